@@ -1,0 +1,75 @@
+// The lessons about replication, with a real simulator process, in a window of 1366x768.
+
+#include "gui/main_window.hpp"
+#include "gui/model/language.hpp"
+#include "gui/panes/canvas.hpp"
+#include "tests/gui/describe.hpp"
+
+#include <QApplication>
+#include <QToolButton>
+#include <gmock/gmock.h>
+
+namespace glasslog::gui {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class LessonTest : public ::testing::Test {
+protected:
+    void open(const std::string& lesson) {
+        const std::string path = GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + lesson + ".scenario";
+        auto source = start_simulator(GLASSLOG_BINARY, path);
+        CHECK(source.has_value());
+        window_ = std::make_unique<MainWindow>(std::move(*source), QString());
+        window_->fit({1366, 768});
+        window_->show();
+        window_->load_until({});
+    }
+
+    Session& session() { return window_->session(); }
+
+    // Simulates the whole lesson, and returns the times of its sentences.
+    std::vector<Instant> sentences() {
+        window_->load_until(Instant::never());
+        std::vector<Instant> out;
+        for (const Mark& mark : session().marks()) {
+            if (mark.kind == MarkKind::said) out.push_back(mark.time);
+        }
+        return out;
+    }
+
+    void show(Instant time) {
+        session().seek(time);
+        window_->refresh();
+        QApplication::processEvents();
+    }
+
+    const Canvas& pane(const char* name) const {
+        return *window_->findChild<Canvas*>(QObject::tr(name));
+    }
+
+    std::string words(const char* name) const { return pane(name).scene().words().toStdString(); }
+
+    std::unique_ptr<MainWindow> window_;
+};
+
+class EveryLessonTest : public LessonTest, public ::testing::WithParamInterface<const char*> {};
+
+INSTANTIATE_TEST_SUITE_P(Replication,
+                         EveryLessonTest,
+                         ::testing::Values("acks",
+                                           "cut-off-leader",
+                                           "leader-crash",
+                                           "rolling-restart",
+                                           "slow-follower",
+                                           "unclean-election"));
+
+TEST_P(EveryLessonTest, NamesItsPartition) {
+    open(GetParam());
+
+    EXPECT_EQ(session().focus().toStdString(), "orders-0");
+}
+
+}  // namespace
+}  // namespace glasslog::gui
