@@ -40,8 +40,19 @@ constexpr int lanes_height_min = 112;  // one log
 // The smallest window in which nothing overlaps; a larger window is shown larger.
 constexpr QSizeF smallest(1366, 700);
 
+// Of the logs, if they are the only pane on the right and the scenario is about one of them.
+constexpr qreal focus_zoom = 1.25;
+
 // Property of an action: the user has chosen whether its pane is shown.
 const char* const chosen = "chosen";
+
+// True if a topic of a user has a partition with several replicas.
+bool has_replication(const trace::Snapshot& snapshot) {
+    const auto is_same = [](const auto& a, const auto& b) {
+        return a.first.name == b.first.name && !a.first.name.topic.starts_with("__");
+    };
+    return std::ranges::adjacent_find(*snapshot.replicas, is_same) != snapshot.replicas->end();
+}
 
 // A pane with a title above it.
 QWidget* titled(const QString& title, QWidget* pane) {
@@ -368,7 +379,7 @@ void MainWindow::set_scale(qreal scale) {
 }
 
 // By default the quorum is shown when there are several voters, unless the scenario is about a
-// partition, and events only without narration.
+// partition or replicated partitions need the room. Events are shown only without narration.
 void MainWindow::show_panes() {
     const trace::Snapshot all = session_.all();
     const int height = int(quorum_height(voters_of(all).size()) * scale_);
@@ -378,10 +389,14 @@ void MainWindow::show_panes() {
         if (box->isVisibleTo(this) != action->isChecked()) box->setVisible(action->isChecked());
     };
     with_quorum_->setEnabled(has_quorum(all));
-    const bool is_about_logs = !session_.focus().isEmpty() && session_.focus() != "quorum";
+    const bool has_focus = !session_.focus().isEmpty();
+    const bool is_replicated = has_replication(all);
+    const bool is_about_logs = has_focus ? session_.focus() != "quorum" : is_replicated;
     show(with_quorum_, quorum_box_, has_quorum(all) && !is_about_logs);
     show(with_logs_, logs_box_, true);
     show(with_events_, events_box_, !has_quorum(all) && !session_.has_narration());
+    const bool is_alone = !with_quorum_->isChecked() && !with_events_->isChecked();
+    lanes_->set_scale(has_focus && is_replicated && is_alone ? scale_ * focus_zoom : scale_);
 }
 
 void MainWindow::refresh() {

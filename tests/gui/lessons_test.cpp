@@ -71,5 +71,15 @@ TEST_P(EveryLessonTest, NamesItsPartition) {
     EXPECT_EQ(session().focus().toStdString(), "orders-0");
 }
 
+TEST_F(LessonTest, ThePartitionIsShownAloneAndLarger) {
+    open("leader-crash");
+
+    show(sentences().front());
+
+    EXPECT_FALSE(pane("Metadata quorum").isVisible());
+    const Canvas& logs = pane("Partition logs");
+    EXPECT_GT(logs.width(), 1.2 * logs.scene().size().width());
+}
+
 }  // namespace
 }  // namespace glasslog::gui
