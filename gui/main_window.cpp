@@ -428,6 +428,8 @@ void MainWindow::refresh_texts() {
                     : is_quiet_               ? tr("● FILE, no new events")
                                               : tr("● LIVE FILE"));
     narration_->setText(spoken(scenario.en, scenario.pt));
+    if (scenario.en.empty() && session_.has_narration())
+        narration_->setText(tr("The cluster starts."));
     const bool is_untouched = session_.time() == asked_ && !session_.is_playing();
     hint_->setText(is_untouched || session_.is_at_stop() ? tr("Space ▶") : QString());
     const bool is_bad = scenario.is_held ? !*scenario.is_held : !scenario.violations.empty();

@@ -92,6 +92,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts() {
         Text{"Smaller", "Diminuir"},
         Text{"Space ▶", "Espaço ▶"},
         Text{"Speed", "Velocidade"},
+        Text{"The cluster starts.", "O cluster inicia."},
         Text{"The trace has too many events for this window; its end is not shown.",
              "O trace tem eventos demais para esta janela; o fim não é mostrado."},
         Text{"Time", "Tempo"},

@@ -19,6 +19,9 @@ namespace kinds = trace::kinds;
 constexpr Duration flight_length = Duration::milliseconds(350);  // of playing time
 constexpr Duration lookahead = Duration::milliseconds(20);       // of playing time
 
+// So far the simulator may be ahead on the way to a sentence: faults can still be injected there.
+constexpr Duration hurried_step = Duration::milliseconds(200);
+
 constexpr std::size_t marks_max = 200;  // with the elections of all partitions
 
 // With so many requests unanswered, the simulator gets no new ones.
@@ -61,6 +64,8 @@ void Session::take_header(const trace::TraceHeader& header) {
     for (const QString& line : shown(header.configuration).split(QLatin1Char('\n'))) {
         const QStringList words = line.simplified().split(QLatin1Char(' '));
         if (words.size() == 2 && words[0] == QLatin1String("focus")) focus_ = words[1];
+        const QString step = line.section(QLatin1Char('#'), 0, 0).simplified();
+        if (step.contains(QLatin1String("say \""))) has_narration_ = true;
     }
 }
 
@@ -84,7 +89,10 @@ void Session::note(const trace::Event& event) {
         marks_.insert(place, {event.time, what, text});
     };
     trace::decode(event).match(
-        [&](const kinds::Said& k) { mark(MarkKind::said, spoken(k.en, k.pt)); },
+        [&](const kinds::Said& k) {
+            has_narration_ = true;
+            mark(MarkKind::said, spoken(k.en, k.pt));
+        },
         [&](const kinds::FaultInjected& k) {
             const std::string verb = k.text.substr(0, k.text.find(' '));
             const bool is_cure = verb == "restart" || verb == "resume" || verb == "heal";
@@ -138,7 +146,8 @@ void Session::show(std::size_t count) {
 bool Session::advance(Duration elapsed) {
     if (!is_playing_) return false;
     const Instant target = time_ + scaled(elapsed);
-    if (unanswered_ < unanswered_max) want(target + scaled(lookahead));
+    const Instant needed = is_hurried_ ? time_ + hurried_step : target + scaled(lookahead);
+    if (unanswered_ < unanswered_max) want(needed);
     if (target > edge() && is_ended()) is_playing_ = false;
     const Instant reached = std::min(target, std::max(playable_until(), time_));
     if (reached == time_) return false;
@@ -175,7 +184,7 @@ std::optional<Instant> Session::next_stop(Instant until) const {
 void Session::play(bool is_playing) {
     if (is_playing && is_ended() && time_ >= edge()) seek(Instant());
     is_playing_ = is_playing;
-    is_hurried_ = false;
+    is_hurried_ = is_playing && has_stops_ && has_narration_ && now_.scenario->en.empty();
 }
 
 void Session::go_on() {

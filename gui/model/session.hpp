@@ -47,6 +47,7 @@ public:
     // at each sentence of the narration, unless set_stops(false) was called.
     bool advance(Duration elapsed);
 
+    // With stops, the start of the cluster is played fast, up to the first sentence.
     void play(bool is_playing);
 
     void set_stops(bool has_stops) { has_stops_ = has_stops; }
@@ -89,9 +90,8 @@ public:
     // No new events for two seconds, although the trace has no end.
     bool is_quiet() const { return !is_ended_ && last_news_.hasExpired(2000); }
 
-    bool has_narration() const {
-        return std::ranges::count(marks_, MarkKind::said, &Mark::kind) > 0;
-    }
+    // Also before the simulator has reached the first sentence.
+    bool has_narration() const { return has_narration_; }
 
     bool is_steerable() const { return source_->is_steerable(); }
 
@@ -154,6 +154,7 @@ private:
     std::map<QString, NodeId> leaders_;  // of partitions, for the marks
     std::optional<trace::TraceHeader> header_;
     QString focus_;
+    bool has_narration_ = false;
     QString problem_;
     bool is_ended_ = false;
 

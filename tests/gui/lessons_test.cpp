@@ -81,5 +81,19 @@ TEST_F(LessonTest, ThePartitionIsShownAloneAndLarger) {
     EXPECT_GT(logs.width(), 1.2 * logs.scene().size().width());
 }
 
+TEST_F(LessonTest, TheFirstKeyLeadsQuicklyToTheFirstSentence) {
+    open("acks");
+
+    session().go_on();
+    for (int frame = 0; frame < 120 && session().is_playing(); ++frame) {
+        session().advance(Duration::milliseconds(16));
+        while (!session().is_answered() && !session().is_ended())
+            session().receive(50);
+    }
+
+    EXPECT_TRUE(session().is_at_stop());
+    EXPECT_EQ(session().command_refusal().toStdString(), "");
+}
+
 }  // namespace
 }  // namespace glasslog::gui
