@@ -175,6 +175,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts() {
         Text{"not known to be committed", "sem confirmação conhecida"},
         Text{"not started", "não iniciado"},
         Text{"observer", "observador"},
+        Text{"old leader", "líder antigo"},
         Text{"on %1", "em %1"},
         Text{"open", "aberto"},
         Text{"page cache only", "só no page cache"},

@@ -35,6 +35,9 @@ public:
             if (log->is_high_watermark_known)
                 committed_ = std::max(committed_, log->high_watermark);
         }
+        // After an unclean election, the old leader has a higher one.
+        if (leader_ != nullptr && leader_->is_high_watermark_known)
+            committed_ = leader_->high_watermark;
         for (const auto& [key, client] : *in.now.clients) {
             if (key.name != newest_->name || is_of_simulator(in.now, key.node)) continue;
             clients_.push_back(&*client);
@@ -72,6 +75,7 @@ private:
     QString name_of(NodeId id) const { return shown(in_.now.node_name(id)); }
 
     void choose_columns();
+    Offset committed_in(const ReplicaPicture& log) const;
     QString header_text() const;
     QString role_text(const ReplicaPicture& log) const;
     CellState state_of(const ReplicaPicture& log, Offset last) const;
@@ -125,10 +129,17 @@ void ReplicatedLog::choose_columns() {
     first_ = Offset(std::max<std::int64_t>(0, columns - room) * per_cell_);
 }
 
+// A replica that has missed an election may have other records than the leader at the same offsets,
+// so only its own high watermark applies to them.
+Offset ReplicatedLog::committed_in(const ReplicaPicture& log) const {
+    const bool may_differ = log.leader_epoch < newest_->leader_epoch && !is_in_sync(log.node);
+    return may_differ && log.is_high_watermark_known ? log.high_watermark : committed_;
+}
+
 CellState ReplicatedLog::state_of(const ReplicaPicture& log, Offset last) const {
     if (log.is_unsure && last >= log.synced) return CellState::unsure;
-    if (last < consumed_) return CellState::consumed;
-    return last < committed_ ? CellState::committed : CellState::above;
+    if (last >= committed_in(log)) return CellState::above;
+    return last < consumed_ ? CellState::consumed : CellState::committed;
 }
 
 QString ReplicatedLog::header_text() const {
@@ -165,6 +176,8 @@ QString ReplicatedLog::role_text(const ReplicaPicture& log) const {
         const int state = int(node->second->state);
         if (*texts[state] != '\0') return tr(texts[state]);
         if (log.state == LogState::recovering) return tr("↻ recovering");
+        if (log.leader == log.node && log.leader_epoch < newest_->leader_epoch)
+            return tr("old leader");
         if (node->second->is_fenced) return tr("⊘ fenced");
     }
     if (&log == leader_) return tr("leader");
@@ -207,7 +220,7 @@ void ReplicatedLog::draw_row(const ReplicaPicture& log) {
 // Where the records from `from` to `end` change their state first.
 Offset ReplicatedLog::end_of_state(const ReplicaPicture& log, Offset from, Offset end) const {
     Offset upto = end;
-    for (const Offset limit : {consumed_, committed_, log.is_unsure ? log.synced : end}) {
+    for (const Offset limit : {consumed_, committed_in(log), log.is_unsure ? log.synced : end}) {
         if (from < limit) upto = std::min(upto, limit);
     }
     return upto;

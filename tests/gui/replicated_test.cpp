@@ -185,5 +185,21 @@ TEST_F(ReplicatedTest, NothingOverlapsOnASmallScreen) {
     }
 }
 
+TEST_F(ReplicatedTest, TheNewLeaderDoesNotCommitTheRecordsOfTheOldOne) {
+    script_.add(620, b2, kinds::HighWatermarkMoved{"orders", p0, Offset(11)});
+
+    EXPECT_NE(lines_with(lanes_at(700), QStringLiteral("above the high watermark")), "");
+}
+
+TEST_F(ReplicatedTest, AnUncleanElectionLowersTheHighWatermark) {
+    script_.add(900, b3, kinds::LeaderChanged{"orders", p0, b3, LeaderEpoch(3)});
+    script_.add(900, b3, kinds::HighWatermarkMoved{"orders", p0, Offset(6)});
+
+    const Scene scene = lanes_at(900);
+
+    EXPECT_EQ(lines_with(scene, QStringLiteral("HW 6")), "text 'HW 6'");
+    EXPECT_EQ(lines_with(scene, QStringLiteral("old leader")), "text 'old leader'");
+}
+
 }  // namespace
 }  // namespace glasslog::gui
