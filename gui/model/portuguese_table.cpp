@@ -297,6 +297,8 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts() {
         Text{"✓ as expected: %1", "✓ como esperado: %1"},
         Text{"✓ holds: %1", "✓ cumprido: %1"},
         Text{"✓ holds: all promises of the scenario", "✓ cumprido: todas as promessas do cenário"},
+        Text{"✕ %1 truncated its log: its records %2–%3 were removed",
+             "✕ %1 truncou o log: os seus registros %2–%3 foram removidos"},
         Text{"✕ = lost", "✕ = perdida"},
         Text{"✕ Crash", "✕ Derrubar"},
         Text{"✕ crashed", "✕ caiu"},

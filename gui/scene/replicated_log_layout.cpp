@@ -20,6 +20,11 @@ constexpr qreal row_height = 35;
 constexpr qreal cell_height = 22;
 constexpr std::int64_t context_cells = 4;  // shown before the high watermark
 
+// Of a log with lost records. `lost` has only the newest batches.
+Offset first_lost(const ReplicaPicture& log) {
+    return log.cut_at.value_or(log.lost.front().base);
+}
+
 class ReplicatedLog {
 public:
     ReplicatedLog(Scene& scene, const LaneInput& in, const Replicas& replicas, qreal top)
@@ -54,6 +59,8 @@ public:
         draw_epochs(rows);
         draw_watermark(rows);
         draw_clients();
+        for (const ReplicaPicture* log : replicas_)
+            draw_truncation_note(*log);
         return y_ + 12;
     }
 
@@ -86,6 +93,7 @@ private:
     Offset end_of_state(const ReplicaPicture& log, Offset from, Offset end) const;
     void draw_cells(const ReplicaPicture& log);
     void draw_truncated(const ReplicaPicture& log);
+    void draw_truncation_note(const ReplicaPicture& log);
     void draw_end(const ReplicaPicture& log);
     void draw_epochs(qreal top);
     void draw_watermark(qreal top);
@@ -244,16 +252,27 @@ void ReplicatedLog::draw_cells(const ReplicaPicture& log) {
 }
 
 void ReplicatedLog::draw_truncated(const ReplicaPicture& log) {
-    for (const BatchPicture& batch : log.lost) {
-        for (Offset at = std::max({batch.base, log.log_end, first_}); at <= batch.last;) {
-            const Offset upto = std::min(batch.last + 1, at + per_cell_);
-            const qreal x = x_of(at);
-            states_.insert(CellState::lost);
-            const QString text = per_cell_ == 1 ? QString::number(at.value()) : QString();
-            add_cell(scene_, {x, y_, x_of(upto) - x, cell_height}, CellState::lost, text, {});
-            at = upto;
-        }
+    if (log.lost.empty()) return;
+    const Offset end = log.lost.back().last + 1;
+    for (Offset at = std::max({first_lost(log), log.log_end, first_}); at < end;) {
+        const Offset upto = std::min(end, at + (per_cell_ - at.value() % per_cell_));
+        const qreal x = x_of(at);
+        states_.insert(CellState::lost);
+        const QString text = upto - at == per_cell_ ? QString::number(at.value()) : QString();
+        add_cell(scene_, {x, y_, x_of(upto) - x, cell_height}, CellState::lost, text, {});
+        at = upto;
     }
+}
+
+// A follower reuses the truncated offsets within milliseconds, so this line stays.
+void ReplicatedLog::draw_truncation_note(const ReplicaPicture& log) {
+    if (log.lost.empty() || !log.cut_at) return;
+    const QString text = tr("✕ %1 truncated its log: its records %2–%3 were removed")
+                             .arg(name_of(log.node))
+                             .arg(first_lost(log).value())
+                             .arg(log.lost.back().last.value());
+    scene_.text_at({margin, y_ + 12}, text, Letters::strong(theme::trouble));
+    y_ += 22;
 }
 
 void ReplicatedLog::draw_end(const ReplicaPicture& log) {

@@ -201,5 +201,15 @@ TEST_F(ReplicatedTest, AnUncleanElectionLowersTheHighWatermark) {
     EXPECT_EQ(lines_with(scene, QStringLiteral("old leader")), "text 'old leader'");
 }
 
+TEST_F(ReplicatedTest, ALongTruncationIsShownCompletelyAndStaysNamed) {
+    append(900, b1, 10, 409, 1);
+    script_.add(910, b1, kinds::LogTruncated{"orders", p0, Offset(10)});
+    append(920, b1, 10, 500, 2);
+
+    EXPECT_EQ(lines_with(lanes_at(910), QStringLiteral("'100'")), "text '100'");
+    EXPECT_EQ(lines_with(lanes_at(920), QStringLiteral("truncated")),
+              "text '✕ b1 truncated its log: its records 10–409 were removed'");
+}
+
 }  // namespace
 }  // namespace glasslog::gui
