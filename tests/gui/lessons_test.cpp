@@ -17,6 +17,8 @@ using ::testing::Not;
 
 class LessonTest : public ::testing::Test {
 protected:
+    ~LessonTest() override { delete qApp->findChild<QTranslator*>(); }
+
     void open(const std::string& lesson) {
         const std::string path = GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + lesson + ".scenario";
         auto source = start_simulator(GLASSLOG_BINARY, path);
@@ -93,6 +95,29 @@ TEST_F(LessonTest, TheFirstKeyLeadsQuicklyToTheFirstSentence) {
 
     EXPECT_TRUE(session().is_at_stop());
     EXPECT_EQ(session().command_refusal().toStdString(), "");
+}
+
+TEST_P(EveryLessonTest, AllTextsAreReadableAtEachSentence) {
+    for (const char* language : {"en", "pt"}) {
+        ASSERT_TRUE(use_language(language));
+        open(GetParam());
+
+        for (const Instant time : sentences()) {
+            show(time);
+            for (const char* name : {"Cluster", "Partition logs", "Time"})
+                EXPECT_EQ(unreadable_texts(pane(name).scene()), "") << session().now().scenario->en;
+        }
+    }
+}
+
+TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
+    ASSERT_TRUE(use_language("pt"));
+    open("leader-crash");
+
+    show({});
+
+    for (const QToolButton* button : window_->findChildren<QToolButton*>())
+        EXPECT_TRUE(button->text().isEmpty() || button->isVisible()) << qPrintable(button->text());
 }
 
 }  // namespace

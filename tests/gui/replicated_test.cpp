@@ -141,17 +141,6 @@ TEST_F(ReplicatedTest, ALongTailHasSeveralRecordsInACell) {
     EXPECT_NE(lines_with(scene, QStringLiteral("end 201")), "");
 }
 
-// The part of a text's box that has letters.
-QRectF letters_of(const Drawable& drawable) {
-    const qreal width = std::min(drawable.letters.width(drawable.text), drawable.box.width());
-    const qreal height = drawable.letters.pixels;
-    QRectF out(0, 0, width - 2, height);
-    out.moveCenter(drawable.box.center());
-    const bool is_centred = drawable.letters.alignment.testFlag(Qt::AlignHCenter);
-    if (!is_centred) out.moveLeft(drawable.box.left());
-    return out;
-}
-
 // The sizes are those of the panes in a window of 1366x768.
 TEST_F(ReplicatedTest, NothingOverlapsOnASmallScreen) {
     for (const NodeId follower : {b2, b3}) {
@@ -166,23 +155,15 @@ TEST_F(ReplicatedTest, NothingOverlapsOnASmallScreen) {
     const Scene map = layout_map({now, now, at_ms(905), QSizeF(612, 560), {}});
 
     std::vector<QRectF> nodes;
-    std::vector<const Drawable*> texts;
     for (const Drawable& drawable : map.drawables()) {
         if (drawable.id.startsWith(QLatin1String("node:"))) nodes.push_back(drawable.box);
-        if (drawable.shape == Shape::text) texts.push_back(&drawable);
     }
     EXPECT_EQ(nodes.size(), 10U);
     for (std::size_t i = 0; i < nodes.size(); ++i) {
         for (std::size_t j = 0; j < i; ++j)
             EXPECT_FALSE(nodes[i].intersects(nodes[j])) << i << " and " << j;
     }
-    for (std::size_t i = 0; i < texts.size(); ++i) {
-        EXPECT_LE(letters_of(*texts[i]).right(), 612) << texts[i]->text.toStdString();
-        for (std::size_t j = 0; j < i; ++j) {
-            EXPECT_FALSE(letters_of(*texts[i]).intersects(letters_of(*texts[j])))
-                << texts[i]->text.toStdString() << " and " << texts[j]->text.toStdString();
-        }
-    }
+    EXPECT_EQ(unreadable_texts(map), "");
 }
 
 TEST_F(ReplicatedTest, TheNewLeaderDoesNotCommitTheRecordsOfTheOldOne) {
