@@ -120,5 +120,13 @@ TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
         EXPECT_TRUE(button->text().isEmpty() || button->isVisible()) << qPrintable(button->text());
 }
 
+TEST_F(LessonTest, RequestsWithAcks0AreNotPending) {
+    open("acks");
+
+    show(sentences().at(1));
+
+    EXPECT_THAT(words("Cluster"), Not(HasSubstr("in total")));
+}
+
 }  // namespace
 }  // namespace glasslog::gui
