@@ -443,9 +443,7 @@ void MainWindow::refresh_texts() {
     const bool is_short = session_.time() == session_.edge() && session_.time() < asked_;
     QString status =
         tr("event %1 of %2 · ").arg(session_.count()).arg(session_.timeline().events().size());
-    status += tr("%1 messages in flight · %2 connections")
-                  .arg(now.in_flight->size())
-                  .arg(now.connections->size());
+    status += tr("connections: %1").arg(now.connections->size());
     if (is_short)
         status += tr(" · the run ends before %1 s; showing its end").arg(time_text(asked_));
     status_->setText(session_.problem().isEmpty() ? status : session_.problem());

@@ -1,6 +1,8 @@
 #include "gui/model/flights.hpp"
 
 #include <algorithm>
+#include <set>
+#include <tuple>
 
 namespace glasslog::gui {
 namespace {
@@ -8,6 +10,14 @@ namespace {
 namespace kinds = trace::kinds;
 
 constexpr std::size_t events_max = 20'000;  // looked at
+
+bool can_travel(const trace::Snapshot& now, NodeId from, const kinds::MessageSent& message) {
+    const auto is_its_link = [&](const trace::LinkPicture& link) {
+        return link.from == from && link.to == message.to;
+    };
+    return now.connections->contains(message.connection) &&
+           std::ranges::none_of(*now.links, is_its_link);
+}
 
 }  // namespace
 
@@ -43,6 +53,39 @@ std::vector<trace::MessagePicture> flights(const trace::Timeline& timeline,
         } else if (kind == kinds::RequestAnswered::kind.number && event.time <= time) {
             if (const auto k = trace::decode<kinds::RequestAnswered>(event)) add(event, *k, true);
         }
+    }
+    return out;
+}
+
+std::vector<trace::MessagePicture> slowed_flights(const trace::Timeline& timeline,
+                                                  const trace::Snapshot& now,
+                                                  Instant time,
+                                                  Duration length) {
+    std::vector<trace::MessagePicture> out;
+    std::set<std::tuple<NodeId, NodeId, std::int16_t, bool, std::int64_t>> seen;
+    // Whole periods are read, so that every frame chooses the same messages.
+    const std::size_t begin = timeline.count_at(time + (Duration() - length * 2));
+    const std::size_t end = std::min(timeline.count_at(time + length), begin + events_max);
+    for (std::size_t i = begin; i < end && out.size() < flights_max; ++i) {
+        const trace::Event& event = timeline.events()[i];
+        if (event.kind.value() != kinds::MessageSent::kind.number) continue;
+        const auto k = trace::decode<kinds::MessageSent>(event);
+        if (!k || k->due_ns < 0 || !can_travel(now, event.node, *k)) continue;
+        const Instant due = Instant::from_nanoseconds(k->due_ns);
+        if (due - event.time >= length) continue;
+        const std::int64_t period = event.time.nanoseconds() / length.nanoseconds();
+        if (!seen.emplace(event.node, k->to, k->api_key, k->is_response, period).second) continue;
+        const Instant sent = k->is_response ? event.time : due + (Duration() - length);
+        if (time < sent || time >= sent + length) continue;
+        out.push_back({.key = {k->connection, k->is_from_opener, k->position},
+                       .from = event.node,
+                       .to = k->to,
+                       .sent = sent,
+                       .due = sent + length,
+                       .api_key = k->api_key,
+                       .correlation = k->correlation,
+                       .is_response = k->is_response,
+                       .event = event.id});
     }
     return out;
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// Messages of real nodes on their way. A real network does not report when a message leaves the
+// Messages that are too fast to see. A real network does not report when a message leaves the
 // sender and when it arrives, only one of both: a node records when it received a request, and when
 // it sent the response.
 
@@ -17,6 +17,15 @@ std::vector<trace::MessagePicture> flights(const trace::Timeline& timeline,
                                            const trace::Snapshot& now,
                                            Instant time,
                                            Duration length);
+
+// The same for the simulated messages that travel for less than `length`: a request arrives, and a
+// response leaves, at its true time. Of the messages of one API and direction on a link, only the
+// first in each period of `length` is returned. Broken links and closed connections have no such
+// messages.
+std::vector<trace::MessagePicture> slowed_flights(const trace::Timeline& timeline,
+                                                  const trace::Snapshot& now,
+                                                  Instant time,
+                                                  Duration length);
 
 inline constexpr std::size_t flights_max = 200;
 

@@ -27,6 +27,11 @@ constexpr std::size_t marks_max = 200;  // with the elections of all partitions
 // With so many requests unanswered, the simulator gets no new ones.
 constexpr std::int64_t unanswered_max = 4;
 
+bool is_controller(const trace::Snapshot& snapshot, NodeId id) {
+    const auto found = snapshot.nodes->find(id);
+    return found != snapshot.nodes->end() && found->second->role == "controller";
+}
+
 }  // namespace
 
 Instant Session::edge() const {
@@ -146,7 +151,8 @@ void Session::show(std::size_t count) {
 bool Session::advance(Duration elapsed) {
     if (!is_playing_) return false;
     const Instant target = time_ + scaled(elapsed);
-    const Instant needed = is_hurried_ ? time_ + hurried_step : target + scaled(lookahead);
+    const Instant needed =
+        is_hurried_ ? time_ + hurried_step : target + scaled(lookahead) + slowed_length();
     if (unanswered_ < unanswered_max) want(needed);
     if (target > edge() && is_ended()) is_playing_ = false;
     const Instant reached = std::min(target, std::max(playable_until(), time_));
@@ -167,10 +173,21 @@ Instant Session::playable_until() const {
     return is_live() ? std::max(Instant(), edge() + (Duration() - delay)) : edge();
 }
 
+Duration Session::slowed_length() const {
+    constexpr Duration longest = Duration::milliseconds(70);  // delays injected faults
+    return std::min(scaled(flight_length), longest);
+}
+
 std::vector<trace::MessagePicture> Session::moving() const {
     const bool is_real = header_ && !header_->origin.machine.empty();
-    if (!is_real) return {};
-    return flights(timeline_, now_, time_, scaled(flight_length));
+    if (is_real) return flights(timeline_, now_, time_, scaled(flight_length));
+    auto slowed = slowed_flights(timeline_, now_, time_, slowed_length());
+    if (focus_.isEmpty() || focus_ == QLatin1String("quorum")) return slowed;
+    // The messages of the controllers would draw attention away from the partition.
+    std::erase_if(slowed, [this](const trace::MessagePicture& message) {
+        return is_controller(now_, message.from) || is_controller(now_, message.to);
+    });
+    return slowed;
 }
 
 std::optional<Instant> Session::next_stop(Instant until) const {

@@ -101,7 +101,7 @@ public:
     // What the scenario is about: a partition ("orders-0"), "quorum", or empty.
     const QString& focus() const { return focus_; }
 
-    // The messages of real nodes at the time shown; empty for a simulation, whose trace has them.
+    // The messages at the time shown that are too fast to see at this speed; see flights.hpp.
     std::vector<trace::MessagePicture> moving() const;
 
     int speed() const { return speed_; }
@@ -135,6 +135,9 @@ private:
         const int speed = is_hurried_ ? std::max(speed_, hurried_speed) : speed_;
         return d * speeds[speed] / 1000;
     }
+
+    // For how much time of the run a fast simulated message is shown.
+    Duration slowed_length() const;
 
     void show(std::size_t count);
 

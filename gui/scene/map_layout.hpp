@@ -20,7 +20,7 @@ struct MapInput {
     QSizeF size;
     QString selected;
     QString focus;
-    std::vector<trace::MessagePicture> moving = {};  // in addition to those of `now`
+    std::vector<trace::MessagePicture> moving = {};  // added to those of `now`, or replace them
 };
 
 // Brokers above, clients below, links between, messages in flight at

@@ -128,5 +128,20 @@ TEST_F(LessonTest, RequestsWithAcks0AreNotPending) {
     EXPECT_THAT(words("Cluster"), Not(HasSubstr("in total")));
 }
 
+TEST_F(LessonTest, AMessageIsVisibleForManyFrames) {
+    open("leader-crash");
+    const Instant begin = sentences().front();
+    std::map<QString, int> frames;
+
+    for (int frame = 0; frame < 40; ++frame) {
+        show(begin + Duration::milliseconds(16) * frame * speeds[default_speed] / 1000);
+        for (const Drawable& one : pane("Cluster").scene().drawables()) {
+            if (one.id.startsWith("message:")) ++frames[one.id];
+        }
+    }
+
+    EXPECT_GE(std::ranges::count_if(frames, [](const auto& one) { return one.second >= 15; }), 4);
+}
+
 }  // namespace
 }  // namespace glasslog::gui

@@ -477,7 +477,7 @@ TEST_F(WindowTest, PlayingRequestsTheSimulationOfTheNextFrames) {
 
     session.advance(Duration::milliseconds(100));
 
-    EXPECT_EQ(lines_, std::vector<std::string>{"run until 1312000000ns"});
+    EXPECT_EQ(lines_, std::vector<std::string>{"run until 1347000000ns"});
 }
 
 TEST_F(WindowTest, TheVerdictIsRequestedAtTheEndOfTheScenario) {
