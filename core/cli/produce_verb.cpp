@@ -258,6 +258,7 @@ ExitCode run(const ProduceFlags& flags) {
     if (!cluster) return complain("produce", cluster.error());
     const auto config = producer_config(flags);
     if (!config) return complain("produce", config.error());
+    cluster->client_id = "console-producer";
     Session session(*cluster);
     Production production(session, flags, *config);
     return production.run();

@@ -36,6 +36,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts() {
         Text{" · ✕ = refused", " · ✕ = recusado"},
         Text{"%1 acked", "%1 confirmados"},
         Text{"%1 acknowledged records were lost", "%1 registros confirmados se perderam"},
+        Text{"%1 crashed", "%1 caiu"},
         Text{"%1 failed", "%1 falharam"},
         Text{"%1 is leader, epoch %2", "%1 é líder, época %2"},
         Text{"%1 leads %2", "%1 lidera %2"},

@@ -6,16 +6,17 @@
 
 namespace glasslog::gui {
 
-// The clients by which the simulator creates topics and reads the logs at the end of a run. They
-// are not in the scenario, and not shown.
-inline bool is_of_simulator(const trace::NodePicture& node) {
+// The clients by which the simulator creates topics and reads the logs at the end of a run, and by
+// which `glasslog up` checks its nodes. The user has not started them, so they are not shown.
+inline bool is_hidden(const trace::NodePicture& node) {
     return (node.role == "admin" && node.name == "admin") ||
-           (node.role == "consumer" && node.name == "auditor");
+           (node.role == "consumer" && node.name == "auditor") ||
+           (node.role == "client" && node.name == "glasslog-up");
 }
 
-inline bool is_of_simulator(const trace::Snapshot& snapshot, NodeId id) {
+inline bool is_hidden(const trace::Snapshot& snapshot, NodeId id) {
     const auto found = snapshot.nodes->find(id);
-    return found != snapshot.nodes->end() && is_of_simulator(*found->second);
+    return found != snapshot.nodes->end() && is_hidden(*found->second);
 }
 
 // By a fault, not by a clean shutdown.

@@ -117,6 +117,9 @@ void Session::note(const trace::Event& event) {
             if (std::exchange(known, k.leader) == k.leader) return;
             mark(MarkKind::election, tr("%1 leads %2").arg(names_[event.node], name));
         },
+        [&](const kinds::NodeCrashed&) {  // in other traces, the fault has a mark
+            if (is_live()) mark(MarkKind::fault, tr("%1 crashed").arg(names_[event.node]));
+        },
         [&](const kinds::NodeStarted& k) { names_[event.node] = shown(k.name); },
         [&](const kinds::InvariantViolated& k) {
             mark(MarkKind::fault, violation_text(k.name, k.text));

@@ -38,8 +38,7 @@ public:
     Lane(Scene& scene, const LaneInput& in, const ReplicaPicture& log, qreal top)
         : scene_(scene), in_(in), log_(log), y_(top) {
         for (const auto& [key, client] : *in.now.clients) {
-            if (key.name == log.name && !is_of_simulator(in.now, key.node))
-                clients_.push_back(&*client);
+            if (key.name == log.name && !is_hidden(in.now, key.node)) clients_.push_back(&*client);
         }
         for (const ClientPicture* client : clients_)
             consumed_upto_ = std::max(consumed_upto_, client->consumed_upto);

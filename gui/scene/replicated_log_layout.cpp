@@ -44,7 +44,7 @@ public:
         if (leader_ != nullptr && leader_->is_high_watermark_known)
             committed_ = leader_->high_watermark;
         for (const auto& [key, client] : *in.now.clients) {
-            if (key.name != newest_->name || is_of_simulator(in.now, key.node)) continue;
+            if (key.name != newest_->name || is_hidden(in.now, key.node)) continue;
             clients_.push_back(&*client);
             consumed_ = std::max(consumed_, client->consumed_upto);
         }

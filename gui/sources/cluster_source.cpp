@@ -286,6 +286,8 @@ bool ClusterSource::is_own(const trace::AnyKind& kind,
     const auto* const named = kind.as<kinds::ClientNamed>();
     if (named != nullptr && named->name == client_id) own_connections_.insert(*connection);
     if (own_connections_.contains(*connection)) return true;
+    // The request is older than the feed. The next request brings the name of the client.
+    if (kind.is<kinds::RequestAnswered>() && !connections_.contains(*connection)) return false;
     const NodeId from = named == nullptr ? no_node : node_of_client(named->name);
     const bool is_new = connections_.insert(*connection).second;
     if (kind.is<kinds::ConnectionOpened>() || (!is_new && from == no_node)) return false;

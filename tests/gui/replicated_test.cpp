@@ -192,5 +192,16 @@ TEST_F(ReplicatedTest, ALongTruncationIsShownCompletelyAndStaysNamed) {
               "text '✕ b1 truncated its log: its records 10–409 were removed'");
 }
 
+TEST_F(ReplicatedTest, TheProbeOfGlasslogUpIsNotShown) {
+    script_.add(900, b1, kinds::ConnectionOpened{1, no_node, b1});
+    script_.add(900, b1, kinds::ClientNamed{1, "glasslog-up"});
+    const auto timeline = trace::timeline_of(script_.events());
+    const trace::Snapshot now = timeline.after(timeline.events().size());
+
+    const Scene map = layout_map({now, now, at_ms(900), QSizeF(612, 560), {}});
+
+    EXPECT_EQ(lines_with(map, QStringLiteral("glasslog-up")), "");
+}
+
 }  // namespace
 }  // namespace glasslog::gui
