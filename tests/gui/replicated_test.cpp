@@ -164,6 +164,7 @@ TEST_F(ReplicatedTest, NothingOverlapsOnASmallScreen) {
             EXPECT_FALSE(nodes[i].intersects(nodes[j])) << i << " and " << j;
     }
     EXPECT_EQ(unreadable_texts(map), "");
+    EXPECT_GT(box_of(map, "link:1:1004").left(), box_of(map, "link:1:1003").left() + 20);
 }
 
 TEST_F(ReplicatedTest, TheNewLeaderDoesNotCommitTheRecordsOfTheOldOne) {
