@@ -1,6 +1,7 @@
 // glasslog produce: sends each line of standard input as a record.
 
 #include "core/cli/json.hpp"
+#include "core/cli/replicas/selection.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/client/producer.hpp"
@@ -11,6 +12,7 @@
 #include <cstdio>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unistd.h>
@@ -40,6 +42,7 @@ struct ProduceFlags {
 constexpr std::size_t read_bytes = 64 * 1024;
 constexpr std::size_t line_bytes_max = 16 * 1024 * 1024;
 constexpr Duration idle_wait = Duration::milliseconds(20);
+constexpr Duration stall_check_interval = Duration::seconds(1);
 
 Expected<client::ProducerConfig, InputError> producer_config(const ProduceFlags& flags) {
     client::ProducerConfig config;
@@ -108,6 +111,7 @@ public:
     ExitCode run() {
         const auto ready = find_topic();
         if (!ready) return fail("produce", ready.error(), flags_.client);
+        check_for_stall_later();
         LineReader reader;
         for (bool has_more = true; has_more && !error_.has_value();) {
             has_more = reader.read(idle_wait);
@@ -146,12 +150,51 @@ private:
     void warn_without_leader(const client::TopicView& topic) {
         for (const auto& [index, partition] : topic.partitions) {
             const bool is_used = !flags_.partition || PartitionIndex{*flags_.partition} == index;
-            if (!is_used || partition.leader != no_node) continue;
+            if (!is_used || partition.leader != no_node || !warned_.insert(index).second) continue;
             fmt::print(stderr,
                        "glasslog produce: {}; records for this partition wait until it has one, at "
                        "most {} ms\n",
                        producer_.cluster().view().missing_leader_text({topic.name, index}),
                        flags_.delivery_timeout_ms);
+        }
+    }
+
+    // The producer retries silently. If records wait for a whole interval and no record is
+    // acknowledged, this prints the likely reason.
+    void check_for_stall_later() {
+        const runtime::Runtime runtime = session_.runtime();
+        const auto check = [this, before = producer_.counters()] {
+            const bool was_waiting = before.record_count > before.acked_count + before.failed_count;
+            if (was_waiting && producer_.counters().acked_count == before.acked_count)
+                producer_.cluster().refresh([this](const auto& done) {
+                    if (done) explain_stall();
+                });
+            check_for_stall_later();
+        };
+        stall_timer_ =
+            runtime.executor.at(runtime.clock.now() + config_.linger + stall_check_interval, check);
+    }
+
+    void explain_stall() {
+        const client::TopicView* const topic = producer_.cluster().view().find_topic(flags_.topic);
+        if (topic == nullptr) return;
+        warn_without_leader(*topic);
+        if (config_.acks != client::Acks::all) return;
+        for (const auto& [index, partition] : topic->partitions) {
+            const bool is_used = !flags_.partition || PartitionIndex{*flags_.partition} == index;
+            const bool is_complete = partition.isr.size() == partition.replicas.size();
+            if (!is_used || is_complete || !warned_.insert(index).second) continue;
+            fmt::print(
+                stderr,
+                "glasslog produce: records are waiting, at most {} ms; {}-{} has replicas {}, in "
+                "sync: {}\n"
+                "  acks=all needs min.insync.replicas in sync; see: glasslog topic describe {}\n",
+                flags_.delivery_timeout_ms,
+                topic->name,
+                index,
+                nodes_text(partition.replicas),
+                nodes_text(partition.isr),
+                topic->name);
         }
     }
 
@@ -251,6 +294,8 @@ private:
     client::Producer producer_;
     std::optional<client::ClientError> error_;
     std::uint64_t line_count_ = 0;
+    std::set<PartitionIndex> warned_;  // each partition is reported once
+    runtime::Timer stall_timer_;
 };
 
 ExitCode run(const ProduceFlags& flags) {
