@@ -6,8 +6,10 @@
 #include "core/client/replicas.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <charconv>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -141,13 +143,16 @@ private:
 };
 
 void print_topic(const TopicFacts& facts) {
-    const std::size_t replicas =
-        facts.topic.partitions.empty() ? 0 : facts.topic.partitions.begin()->second.replicas.size();
+    std::set<std::int64_t> factors;  // without replicas that are still being added
+    for (const PartitionFacts& one : facts.partitions) {
+        const std::int64_t adding = one.reassignment ? std::ssize(one.reassignment->adding) : 0;
+        factors.insert(std::ssize(one.view.replicas) - adding);
+    }
     fmt::print("{}  id {}  partitions {}  replication factor {}\n",
                facts.topic.name,
                facts.topic.id,
                facts.topic.partitions.size(),
-               replicas);
+               fmt::join(factors, " or "));
     for (const client::ConfigEntry& config : facts.configs) {
         if (config.source == protocol::ConfigSource::dynamic_topic)
             fmt::print("  {}={}\n", config.name, config.value.value_or(""));

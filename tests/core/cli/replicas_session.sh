@@ -15,6 +15,9 @@ done
 expect 0 glasslog topic create orders --partitions 2 -b "$address"
 expect 0 glasslog reassign orders-0 --to 1,2 --wait -b "$address"
 
+expect 0 glasslog topic describe orders -b "$address"
+says 'replication factor 2 or 3'
+
 # A producer reports why it waits.
 expect 0 glasslog up --kill 2 --data "$place/cluster"
 until glasslog topic describe --under-min-isr -b "$address" | grep orders-0 >/dev/null; do
