@@ -18,6 +18,18 @@ std::string text_of(const std::vector<NodeId>& ids) {
     return out;
 }
 
+// Also the fenced ones, which Metadata lists only as replicas.
+std::set<NodeId> all_brokers(const client::ClusterView& view) {
+    std::set<NodeId> out;
+    for (const auto& [id, endpoint] : view.brokers())
+        out.insert(id);
+    for (const auto& [name, topic] : view.topics()) {
+        for (const auto& [index, partition] : topic.partitions)
+            out.insert(partition.replicas.begin(), partition.replicas.end());
+    }
+    return out;
+}
+
 }  // namespace
 
 std::vector<trace::Event> ClusterObserver::see(const Observation& seen) {
@@ -46,7 +58,8 @@ bool ClusterObserver::is_new(const client::TopicPartition& name,
 
 // Metadata has only brokers that are not fenced.
 void ClusterObserver::see_brokers(const Observation& seen, std::vector<trace::Event>& out) {
-    for (const auto& [id, endpoint] : seen.view.brokers()) {
+    const std::set<NodeId> brokers = all_brokers(seen.view);
+    for (const NodeId id : brokers) {
         if (nodes_.insert(id).second) {
             out.push_back(make(seen.time,
                                id,
@@ -54,11 +67,12 @@ void ClusterObserver::see_brokers(const Observation& seen, std::vector<trace::Ev
                                                   .role = "broker",
                                                   .reactors = 1}));
         }
-        if (fenced_.erase(id) > 0)
+        if (seen.view.brokers().contains(id) && fenced_.erase(id) > 0)
             out.push_back(make(seen.time, id, kinds::BrokerFenced{id, false}));
     }
     for (const NodeId id : nodes_) {
-        const bool is_listed = seen.view.brokers().contains(id) || voters_.contains(id);
+        const bool is_only_controller = voters_.contains(id) && !brokers.contains(id);
+        const bool is_listed = seen.view.brokers().contains(id) || is_only_controller;
         if (!is_listed && fenced_.insert(id).second)
             out.push_back(make(seen.time, id, kinds::BrokerFenced{id, true}));
     }
@@ -71,7 +85,7 @@ void ClusterObserver::see_partition(const Observation& seen,
     const Leading leading(partition.leader, partition.leader_epoch);
     const auto ends = seen.ends.find(name);
     for (const NodeId node : partition.replicas) {
-        if (!nodes_.contains(node)) continue;
+        if (fenced_.contains(node) && !replicas_.contains({name, node})) continue;  // log unknown
         const auto [known, is_new] = replicas_.try_emplace({name, node}, Leading{no_node, {}});
         if (is_new && ends != seen.ends.end()) {
             const auto& [start, end] = ends->second;

@@ -168,5 +168,21 @@ TEST(ObserverTest, ReportsTheStateOnceAndThenChanges) {
               std::vector{NodeId(2)});
 }
 
+TEST(ObserverTest, ABrokerThatIsAlreadyDownIsShownAsFenced) {
+    protocol::MetadataResponse response = metadata(NodeId(1), {NodeId(1)});
+    response.brokers.pop_back();
+    client::ClusterView view;
+    view.apply(response);
+    trace::Snapshot now;
+
+    for (const trace::Event& event : ClusterObserver().see({at_ms(5), view, {}, {}}))
+        trace::apply(now, event);
+
+    ASSERT_TRUE(now.nodes->contains(NodeId(2)));
+    EXPECT_EQ(now.nodes->at(NodeId(2))->role, "broker");
+    EXPECT_TRUE(now.nodes->at(NodeId(2))->is_fenced);
+    EXPECT_EQ(now.replicas->size(), 1U);
+}
+
 }  // namespace
 }  // namespace glasslog::gui
