@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 
-readonly bin=build/release/bin
+readonly bin=${GLASSLOG_BIN_DIR:-build/release/bin}
 readonly ours=$bin/glasslog
 readonly out=build/demo
 readonly scenario=scenarios/lessons/leader-crash.scenario
@@ -88,7 +88,8 @@ start_cluster() {
 
 # "partition 0  leader 3  epoch 0  replicas 3,2,1  isr 3,2,1"
 partition() {
-    "$ours" topic describe orders --bootstrap-server "$bootstrap" 2>/dev/null | grep -o 'partition 0.*'
+    "$ours" topic describe orders --bootstrap-server "$bootstrap" 2>/dev/null |
+        awk '$1 == "0" { print "partition 0  leader " $2 "  epoch " $3 "  replicas " $4 "  isr " $5 }'
 }
 
 leader() { partition | sed 's/.*leader \([-0-9]*\).*/\1/'; }
