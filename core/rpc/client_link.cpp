@@ -85,7 +85,7 @@ void Client::Link::connected(Expected<std::unique_ptr<runtime::Connection>, IoEr
         return lose(RpcError{RpcFailure::unreachable, connection.error().text()});
     }
     connection_ = std::move(connection).value();
-    frames_ = FrameBuffer(config_.response_bytes_max);
+    frames_ = new_frames();
     state_ = State::negotiating;
     negotiate(protocol::Version(protocol::ApiVersionsRequest::versions.last));
     read_on();

@@ -17,7 +17,7 @@ namespace glasslog::rpc {
 class Client::Link {
 public:
     Link(const runtime::Runtime& runtime, const runtime::Endpoint& peer, const ClientConfig& config)
-        : runtime_(runtime), peer_(peer), config_(config), frames_(config.response_bytes_max) {}
+        : runtime_(runtime), peer_(peer), config_(config), frames_(new_frames()) {}
 
     void enqueue(Call call);
     void drop(const RpcError& error);
@@ -33,6 +33,9 @@ public:
     const std::optional<PeerVersions>& peer_versions() const { return peer_versions_; }
 
 private:
+    // A client has few connections, and has requested what arrives.
+    FrameBuffer new_frames() const { return FrameBuffer(config_.response_bytes_max, 16 << 20); }
+
     // none → (waiting →) connecting → negotiating → ready → none
     enum class State : std::uint8_t { none, waiting, connecting, negotiating, ready };
 

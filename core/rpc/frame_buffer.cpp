@@ -46,13 +46,14 @@ FrameBuffer::Next FrameBuffer::next() {
 }
 
 // Moves bytes of the chunk to partial_, until it has `total` bytes. The capacity doubles, up to
-// `total`, so that it is at most twice the received bytes.
+// `total`, so that it is at most twice the received bytes, or trusted_bytes_.
 void FrameBuffer::collect(std::size_t total) {
     CHECK(partial_.size() <= total);
     const std::size_t taken = std::min(total - partial_.size(), chunk_.size());
     if (taken == 0) return;
     const std::size_t needed = partial_.size() + taken;
-    if (needed > partial_.capacity()) partial_.reserve(std::min(total, needed * 2));
+    if (needed > partial_.capacity())
+        partial_.reserve(std::min(total, std::max(needed * 2, trusted_bytes_)));
     const ByteView view = chunk_.view().first(taken);
     partial_.insert(partial_.end(), view.begin(), view.end());
     chunk_ = taken == chunk_.size() ? Bytes{} : chunk_.slice(taken, chunk_.size() - taken);

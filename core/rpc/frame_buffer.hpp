@@ -26,7 +26,10 @@ public:
 
     using Next = std::variant<NeedsMore, Bytes, BadFrameLength>;
 
-    explicit FrameBuffer(std::size_t frame_bytes_max) : frame_bytes_max_(frame_bytes_max) {}
+    // trusted_bytes: how much memory the length of a frame alone may reserve. A frame up to this
+    // size is copied only once.
+    explicit FrameBuffer(std::size_t frame_bytes_max, std::size_t trusted_bytes = 0)
+        : frame_bytes_max_(frame_bytes_max), trusted_bytes_(trusted_bytes) {}
 
     // Adds the next bytes of the stream. A large frame inside one chunk is not copied.
     void append(Bytes chunk);
@@ -49,6 +52,7 @@ private:
     Bytes take_from_chunk(std::size_t total);
 
     std::size_t frame_bytes_max_;
+    std::size_t trusted_bytes_;
     std::vector<std::uint8_t> partial_;  // the start of a frame, with its length
     Bytes chunk_;                        // the bytes after partial_
 };

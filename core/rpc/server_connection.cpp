@@ -194,8 +194,8 @@ void ServerConnection::accept_frame(const Bytes& frame) {
 // Emits the client id once, as soon as events are recorded: it does not change.
 void ServerConnection::trace_client_id(const protocol::RequestHeader& header) {
     const bool is_recorded = context_.runtime.trace.wants(runtime::TraceLevel::state);
-    if (is_client_id_traced_ || !is_recorded) return;
-    is_client_id_traced_ = true;
+    // Again after a time without a trace, because the next reader has not seen it.
+    if (std::exchange(is_client_id_traced_, is_recorded) || !is_recorded) return;
     std::string name = header.client_id.value_or("").substr(0, trace::kinds::client_name_bytes_max);
     std::replace_if(
         name.begin(),
