@@ -82,9 +82,8 @@ void PartitionQueue::append(const NewRecord& record,
 }
 
 Instant PartitionQueue::ready_at() const {
-    if (waiting_.empty() || in_flight_.size() >= config_->in_flight_count_max) {
-        return Instant::never();
-    }
+    const std::size_t count_max = is_known_to_leader_ ? config_->in_flight_count_max : 1;
+    if (waiting_.empty() || in_flight_.size() >= count_max) return Instant::never();
     if (is_recovering_) return Instant::never();
     const Batch& first = *waiting_.front();
     if (needs_new_epoch_ && !first.may_be_stored) return Instant::never();
@@ -146,6 +145,7 @@ bool PartitionQueue::can_begin_epoch() const {
 std::vector<std::unique_ptr<Batch>> PartitionQueue::begin_epoch(const ProducerIdentity& identity) {
     CHECK(can_begin_epoch());
     needs_new_epoch_ = false;
+    is_known_to_leader_ = false;
     identity_ = identity;
     next_sequence_ = Sequence{0};
     std::vector<std::unique_ptr<Batch>> doubtful;

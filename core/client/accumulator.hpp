@@ -92,6 +92,10 @@ public:
     // Removes a batch that was in flight. The caller completes its records.
     std::unique_ptr<Batch> remove_in_flight(const Batch& batch);
 
+    // Until then only one batch is in flight. A broker accepts any sequence from a producer that it
+    // has not seen, so a second batch could overtake the first (KAFKA-15591).
+    void note_acknowledgement() { is_known_to_leader_ = true; }
+
     // Returns a failed batch to its position in the queue. No batch is sent before `not_before`.
     void give_back(std::unique_ptr<Batch> batch, Instant not_before);
 
@@ -137,6 +141,7 @@ private:
     ProducerIdentity identity_;
     Sequence next_sequence_{0};
     bool needs_new_epoch_ = false;
+    bool is_known_to_leader_ = false;
     bool is_recovering_ = false;
     bool is_flushing_ = false;
     Instant not_before_;

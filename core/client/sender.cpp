@@ -371,7 +371,9 @@ void Producer::Sender::retry(const Sent& sent, const ClientError& error, Stored 
 }
 
 void Producer::Sender::complete(const Sent& sent, Offset base, std::int64_t append_time) {
-    const std::unique_ptr<Batch> batch = queues_.at(sent.partition).remove_in_flight(*sent.batch);
+    PartitionQueue& queue = queues_.at(sent.partition);
+    const std::unique_ptr<Batch> batch = queue.remove_in_flight(*sent.batch);
+    queue.note_acknowledgement();
     buffered_bytes_ -= batch->counted_bytes;
     counters_.acked_count += batch->records.size();
     trace::emit(

@@ -345,6 +345,15 @@ TEST_F(ProducerTest, SendsWithoutLingeringWhenFlushed) {
     EXPECT_TRUE(results_[0]->has_value());
 }
 
+TEST_F(ProducerTest, SendsNoSecondBatchBeforeTheFirstIsAcknowledged) {
+    make(eager);
+    broker_.is_silent = true;
+
+    produce_apart(20);
+
+    EXPECT_EQ(broker_.produced.size(), 1U);
+}
+
 TEST_F(ProducerTest, HasAtMostFiveBatchesPerPartitionInFlight) {
     make_warm(eager);
     broker_.is_silent = true;
