@@ -292,9 +292,8 @@ private:
             directory_,
             gate_.wrap([this, epoch](Expected<std::optional<std::vector<Record>>, IoError> found) {
                 if (!found) return fail(std::move(found).error());
-                lead(epoch,
-                     *found ? std::move(**found)
-                            : Controller(options_.controller, Image()).bootstrap());
+                const Controller first(options_.controller, Image());
+                lead(epoch, *found ? first.bootstrap(std::move(**found)) : first.bootstrap());
             }));
     }
 

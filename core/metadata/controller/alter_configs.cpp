@@ -30,18 +30,16 @@ struct Refusal {
 
 // The ELR depends on min.insync.replicas, so a new value clears it. But while a partition has no
 // leader, it commits nothing, and its eligible replicas still have all committed records: without
-// them it could never elect a leader again. An empty name means all topics.
+// them and its last known leader it could never elect a leader again. An empty name means all
+// topics.
 void clear_elr(const Image& image, const std::string& topic_name, std::vector<Record>& records) {
     std::vector<Record> changes;
     bool keeps_any = false;
     const auto add_changes = [&](const std::string& /*name*/, const TopicPtr& topic) {
         for (std::size_t at = 0; at < topic->partitions.size(); ++at) {
             const PartitionState& partition = topic->partitions[at];
-            if (partition.eligible_leader_replicas.empty()) continue;
-            if (partition.isr.empty()) {
-                keeps_any = true;
-                continue;
-            }
+            keeps_any = keeps_any || partition.isr.empty();
+            if (partition.isr.empty() || partition.eligible_leader_replicas.empty()) continue;
             protocol::PartitionChangeRecord change;
             change.topic_id = topic->id;
             change.partition_id = PartitionIndex(static_cast<std::int32_t>(at));

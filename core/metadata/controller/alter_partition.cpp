@@ -85,6 +85,9 @@ WireError isr_refusal(const Image& image,
     if (rule == IsrRule::any_replica) return WireError::none;
     for (const auto& state : states) {
         if (!is_eligible(image, state)) return WireError::ineligible_replica;
+        const bool joins = !contains(partition.isr, state.broker_id);
+        if (joins && is_replica_offline(image, partition, state.broker_id))
+            return WireError::ineligible_replica;
     }
     return WireError::none;
 }
@@ -182,10 +185,7 @@ WireError Controller::assign_directory(const AssignReplicasToDirsRequest& reques
     ChangeScope scope = scope_of(*topic, ElectionKind::online);
     PartitionTarget target{.directory = std::pair{id, directory}};
     const Broker& broker = *image_.find_broker(id);
-    const auto at = std::find(before->replicas.begin(), before->replicas.end(), id);
-    const auto index = static_cast<std::size_t>(at - before->replicas.begin());
-    const bool was_lost = index < before->directories.size() &&
-                          !is_directory_online(broker, before->directories[index]);
+    const bool was_lost = is_replica_offline(image_, *before, id);
     if (was_lost) {
         // The replica in the new directory starts empty, so it is neither in sync nor eligible.
         scope.presence.unclean = id;
@@ -196,7 +196,13 @@ WireError Controller::assign_directory(const AssignReplicasToDirsRequest& reques
         target.isr = without(before->isr, {id});
     }
     auto change = change_partition(which, *before, target, scope);
-    if (change) records.emplace_back(std::move(*change));
+    if (!change) return WireError::none;
+    PartitionState after = *before;
+    apply_change(after, *change);
+    records.emplace_back(std::move(*change));
+    // The replica can be the last known leader, and only now it can be elected.
+    auto election = change_partition(which, after, {}, scope_of(*topic, ElectionKind::online));
+    if (election) records.emplace_back(std::move(*election));
     return WireError::none;
 }
 

@@ -132,8 +132,16 @@ std::vector<Record> Controller::bootstrap() const {
     for (const SupportedFeature& feature : supported_features()) {
         if (feature.name != metadata_version && feature.name != kraft_version) add(feature);
     }
-    add_elr_records(records);
-    return records;
+    return bootstrap(std::move(records));
+}
+
+std::vector<Record> Controller::bootstrap(std::vector<Record> formatted) const {
+    const bool enables_elr = std::ranges::any_of(formatted, [](const Record& record) {
+        const auto* const level = std::get_if<protocol::FeatureLevelRecord>(&record);
+        return level != nullptr && level->name == elr_version && level->feature_level > 0;
+    });
+    if (enables_elr) add_elr_records(formatted);
+    return formatted;
 }
 
 void Controller::replay(std::span<const Record> records, Offset base, LeaderEpoch epoch) {

@@ -41,7 +41,7 @@ struct ControllerOptions {
     std::string cluster_id;
     StaticConfigs file;  // defaults: num.partitions, …
     std::int32_t partitions_per_request_max = 10'000;
-    std::size_t records_per_request_max = 10'000;  // of one user request; must fit one batch
+    std::size_t records_per_request_max = 10'000;     // of one user request; must fit one batch
     Duration session_timeout = Duration::seconds(9);  // broker.session.timeout.ms
     Duration balance_interval = Duration::seconds(300);
     Duration unclean_interval = Duration::seconds(300);
@@ -80,6 +80,9 @@ public:
 
     // The first records of an empty log: the feature levels.
     std::vector<Record> bootstrap() const;
+
+    // The same with the records of a formatted directory, and what these feature levels require.
+    std::vector<Record> bootstrap(std::vector<Record> formatted) const;
 
     // Applies the records of an appended batch. base: offset of the first.
     void replay(std::span<const Record> records, Offset base, LeaderEpoch epoch);

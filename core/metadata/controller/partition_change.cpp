@@ -15,13 +15,9 @@ std::vector<Uuid> directories_of(const Image& image,
                                  const PartitionState& before,
                                  const std::vector<NodeId>& replicas) {
     std::vector<Uuid> directories;
-    for (const NodeId replica : replicas) {
-        const auto at = std::find(before.replicas.begin(), before.replicas.end(), replica);
-        const auto index = static_cast<std::size_t>(at - before.replicas.begin());
-        directories.push_back(index < before.directories.size()
-                                  ? before.directories[index]
-                                  : default_directory(image, replica));
-    }
+    for (const NodeId replica : replicas)
+        directories.push_back(
+            directory_of(before, replica).value_or(default_directory(image, replica)));
     return directories;
 }
 
@@ -75,12 +71,14 @@ public:
     }
 
 private:
-    // Complete if all remaining replicas are in sync, and the ISR is not empty without the others.
+    // Complete if the added replicas are in sync, and the ISR is not empty without the removed
+    // ones. If fewer replicas remain than there were, all of them must be in sync (KAFKA-19975).
     void complete_reassignment() {
         if (!is_reassigning(after_)) return;
         const auto replicas = without(after_.replicas, after_.removing_replicas);
         const auto isr = without(after_.isr, after_.removing_replicas);
-        if (isr.empty() || !contains_all(isr, replicas)) return;
+        const bool shrinks = after_.adding_replicas.size() < after_.removing_replicas.size();
+        if (isr.empty() || !contains_all(isr, shrinks ? replicas : after_.adding_replicas)) return;
         after_.replicas = replicas;
         after_.isr = isr;
         after_.adding_replicas.clear();

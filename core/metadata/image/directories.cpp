@@ -1,8 +1,16 @@
 #include "core/metadata/image/directories.hpp"
 
+#include "core/metadata/image/features.hpp"
+
 #include <algorithm>
 
 namespace glasslog::metadata {
+
+bool has_directory_ids(const Image& image) {
+    constexpr std::int16_t first_level = 17;  // 3.7-IV2
+    const auto level = image.features.find(std::string(metadata_version));
+    return level == image.features.end() || level->second >= first_level;
+}
 
 bool is_directory_online(const Broker& broker, const Uuid& directory) {
     if (directory == lost_directory) return false;
@@ -11,7 +19,22 @@ bool is_directory_online(const Broker& broker, const Uuid& directory) {
     return std::find(online.begin(), online.end(), directory) != online.end();
 }
 
+std::optional<Uuid> directory_of(const PartitionState& partition, NodeId broker) {
+    const auto at = std::ranges::find(partition.replicas, broker);
+    const auto index = static_cast<std::size_t>(at - partition.replicas.begin());
+    if (at == partition.replicas.end() || index >= partition.directories.size())
+        return std::nullopt;
+    return partition.directories[index];
+}
+
+bool is_replica_offline(const Image& image, const PartitionState& partition, NodeId broker) {
+    const Broker* const found = image.find_broker(broker);
+    const auto directory = directory_of(partition, broker);
+    return found != nullptr && directory && !is_directory_online(*found, *directory);
+}
+
 Uuid default_directory(const Image& image, NodeId broker) {
+    if (!has_directory_ids(image)) return migrating_directory;
     const Broker* found = image.find_broker(broker);
     if (found == nullptr || found->log_directories.size() != 1) return unassigned_directory;
     return found->log_directories.front();

@@ -16,10 +16,19 @@ constexpr bool is_reserved_directory(const Uuid& id) {
     return id.high == 0 && id.low < 100;
 }
 
+// False while metadata.version is too old for directories in the records.
+bool has_directory_ids(const Image& image);
+
 bool is_directory_online(const Broker& broker, const Uuid& directory);
 
+// Empty if the broker has no replica of the partition, or the metadata has no directory for it.
+std::optional<Uuid> directory_of(const PartitionState& partition, NodeId broker);
+
+// True if the broker has a replica of the partition in a directory that is lost or was replaced.
+bool is_replica_offline(const Image& image, const PartitionState& partition, NodeId broker);
+
 // The directory of a new replica on this broker: its only directory, or unassigned_directory if it
-// has several.
+// has several; migrating_directory without has_directory_ids().
 Uuid default_directory(const Image& image, NodeId broker);
 
 // Registered, not fenced, and not in controlled shutdown.

@@ -1,6 +1,7 @@
 #include "core/metadata/image/image_delta.hpp"
 
 #include "core/base/check.hpp"
+#include "core/metadata/image/directories.hpp"
 
 #include <algorithm>
 #include <variant>
@@ -168,6 +169,8 @@ void ImageDelta::apply_one(const protocol::PartitionRecord& record) {
         .leader_epoch = record.leader_epoch,
         .partition_epoch = record.partition_epoch,
     };
+    // Records of old metadata versions have no directories.
+    topic->partitions[at].directories.resize(record.replicas.size(), migrating_directory);
 }
 
 void ImageDelta::apply_one(const protocol::PartitionChangeRecord& record) {
@@ -220,6 +223,7 @@ void apply_change(PartitionState& partition, const protocol::PartitionChangeReco
     if (change.removing_replicas) partition.removing_replicas = *change.removing_replicas;
     if (change.adding_replicas) partition.adding_replicas = *change.adding_replicas;
     if (change.directories) partition.directories = *change.directories;
+    partition.directories.resize(partition.replicas.size(), migrating_directory);
     if (change.eligible_leader_replicas) {
         partition.eligible_leader_replicas = *change.eligible_leader_replicas;
     }

@@ -464,9 +464,9 @@ TEST_F(ReassignmentTest, CancellingRestoresTheOriginalReplicas) {
     EXPECT_EQ(lab_.partition("m").leader, one);
 }
 
-// From {1,2} to {3,2}: when the reassignment is cancelled, only 3 is in sync.
+// From {1} to {3,2}: when the reassignment is cancelled, only 3 is in sync.
 TEST_F(ReassignmentTest, RejectsACancellationThatWouldLoseData) {
-    lab_.create("m", {{1, 2}});
+    lab_.create("m", {{1}});
     move("m", std::vector{three, two});
     lab_.alter(lab_.in_sync("m", {1, 3}));
     lab_.fence(1);
@@ -553,6 +553,31 @@ TEST_F(PartitionsTest, RejectsADowngradeOfElrWhileAnIsrIsEmpty) {
 
     EXPECT_EQ(response.error_code, WireError::invalid_update_version);
     EXPECT_THAT(lab_.last.records, IsEmpty());
+}
+
+TEST_F(PartitionsTest, ANewMinInsyncReplicasKeepsTheLastKnownLeader) {
+    lab_.create("alone", {{1}});
+    lab_.fence(1);
+    auto unclean = lab_.registration(1, 77);
+    unclean.previous_broker_epoch = BrokerEpoch(-1);
+    lab_.enroll(unclean);
+
+    lab_.ask<protocol::IncrementalAlterConfigsResponse>(new_min_isr("alone", "2"));
+    lab_.beat(1);
+
+    EXPECT_EQ(lab_.partition("alone").leader, one);
+}
+
+TEST_F(ReassignmentTest, WaitsForARemainingReplicaOnlyIfFewerRemain) {
+    lab_.create("swapped", {{1, 3}});
+    lab_.fence(3);
+
+    move("t", std::vector{two, three});
+    move("swapped", std::vector{two, three});
+    lab_.alter(lab_.in_sync("swapped", {1, 2}));
+
+    EXPECT_EQ(ongoing("t"), 1U);
+    EXPECT_THAT(lab_.partition("swapped").replicas, ElementsAre(two, three));
 }
 
 }  // namespace

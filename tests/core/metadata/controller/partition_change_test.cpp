@@ -111,13 +111,13 @@ TEST_F(PartitionChangeTest, CompletesAReassignmentWhenTheTargetIsInSync) {
     EXPECT_THAT(*record->directories, ElementsAre(Uuid{1, 3}, Uuid{1, 1}));
 }
 
-TEST_F(PartitionChangeTest, AReassignmentAlsoWaitsForOriginalReplicas) {
+TEST_F(PartitionChangeTest, AReassignmentThatAddsDoesNotWaitForOriginalReplicas) {
     PartitionState before = partition({one, two, three}, {one});
     before.adding_replicas = {three};
 
     change(before, {.isr = std::vector{one, three}});
 
-    EXPECT_THAT(after_.adding_replicas, ElementsAre(three)) << "2 is not in sync";
+    EXPECT_THAT(after_.adding_replicas, IsEmpty()) << "although 2 is not in sync, as in Kafka 4.3";
 }
 
 // 987: with fewer replicas, no replica must catch up.
