@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/replication/isr.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::replication {
@@ -11,6 +12,7 @@ namespace {
 
 // How long a follower waits for a new high watermark when there are no new records.
 constexpr Duration quiet_wait = Duration::milliseconds(10);
+constexpr Duration rejoin_interval = Duration::seconds(1);
 
 bool is_news(const ReadResult& result) {
     return result.error != WireError::none || result.diverging || !result.records.empty();
@@ -36,17 +38,40 @@ void FollowerFeeds::start(FeedRequest request, Answer<std::vector<FeedResult>> d
     feed.wants_all = request.is_first;
     for (const PartitionId& partition : request.forgotten)
         forget(id, feed, partition);
-    for (const PartitionRead& read : request.reads) {
-        const auto [entry, is_new] = feed.entries.try_emplace(read.partition);
-        if (is_new) readers_[read.partition].push_back(id);
-        entry->second.read = read;
-        make_due(feed, read.partition, entry->second);
-    }
+    for (const PartitionRead& read : request.reads)
+        set_position(id, feed, read);
+    repeat_outside_isr(feed);
     if (!feed.is_over) {
         feed.deadline = runtime_.executor.at(runtime_.clock.now() + request.max_wait,
                                              gate_.wrap([this, id] { interrupt(id); }));
     }
     serve_soon(id);
+}
+
+void FollowerFeeds::set_position(FeedId id, Feed& feed, const PartitionRead& read) {
+    const auto [at, is_new] = feed.entries.try_emplace(read.partition);
+    if (is_new) readers_[read.partition].push_back(id);
+    Entry& entry = at->second;
+    // The follower ignores responses to outdated requests, and then needs these offsets again.
+    if (read.offset <= entry.read.offset) entry.high_watermark = no_offset;
+    entry.log_start = std::min(entry.log_start, read.log_start);
+    entry.read = read;
+    entry.is_compared = false;
+    make_due(feed, read.partition, entry);
+}
+
+// Only a read lets a follower join the ISR. If it could not join then, and the partition gets no
+// new records, its position never changes, and the read must be repeated here.
+void FollowerFeeds::repeat_outside_isr(Feed& feed) {
+    const Instant now = runtime_.clock.now();
+    if (now < feed.rejoin_at) return;
+    feed.rejoin_at = now + rejoin_interval;
+    for (auto& [id, entry] : feed.entries) {
+        const Replica* const replica = find_(id);
+        const State* const state = replica == nullptr ? nullptr : replica->state();
+        if (state != nullptr && !is_member(state->isr, feed.follower.node))
+            make_due(feed, id, entry);
+    }
 }
 
 void FollowerFeeds::interrupt(FeedId id) {
@@ -186,20 +211,33 @@ void FollowerFeeds::take(FeedId id,
     if (at == feeds_.end() || !at->second.is_reading) return;
     Feed& feed = at->second;
     feed.is_reading = false;
-    for (std::size_t i = 0; i < read.size(); ++i)
+    std::vector<PartitionId> without_room;
+    for (std::size_t i = 0; i < read.size(); ++i) {
+        const auto entry = feed.entries.find(read[i]);
+        if (entry == feed.entries.end()) continue;
+        if (!is_news(results[i]) && results[i].seen.upto > entry->second.read.offset)
+            without_room.push_back(read[i]);
         keep(feed, read[i], std::move(results[i]));
-    if (!feed.results.empty()) return answer(feed);
-    serve(id);
+    }
+    if (feed.results.empty()) return serve(id);
+    put_first(feed, without_room);
+    answer(feed);
+}
+
+// Only the first partition of a response can exceed the limits, so each must get its turn.
+void FollowerFeeds::put_first(Feed& feed, const std::vector<PartitionId>& partitions) {
+    const std::set<PartitionId> moved(partitions.begin(), partitions.end());
+    std::erase_if(feed.due, [&](const PartitionId& id) { return moved.contains(id); });
+    feed.due.insert(feed.due.begin(), partitions.begin(), partitions.end());
+    for (const PartitionId& id : partitions)
+        feed.entries.at(id).is_due = true;
 }
 
 // Adds the result to the response if it has news. Another high watermark alone can wait a little.
 void FollowerFeeds::keep(Feed& feed, const PartitionId& id, ReadResult result) {
-    const auto at = feed.entries.find(id);
-    if (at == feed.entries.end()) return;
-    Entry& entry = at->second;
+    Entry& entry = feed.entries.at(id);
+    entry.is_compared = result.error == WireError::none && !result.diverging;
     const bool has_news = is_news(result) || feed.wants_all;
-    // The limit of the response left no room for its records.
-    if (!is_news(result) && result.seen.upto > entry.read.offset) make_due(feed, id, entry);
     if (!has_news) {
         feed.quiet.insert(id);
         return;
@@ -220,7 +258,10 @@ void FollowerFeeds::answer(Feed& feed) {
         Entry& entry = feed.entries.at(id);
         const bool is_same =
             state.high_watermark == entry.high_watermark && state.log_start == entry.log_start;
-        if (state.role != Role::leader || is_same) continue;
+        // Otherwise the follower could consider records committed that this leader does not have.
+        const bool is_prefix =
+            entry.is_compared && entry.read.current_leader_epoch == state.leader_epoch;
+        if (state.role != Role::leader || is_same || !is_prefix) continue;
         entry.high_watermark = state.high_watermark;
         entry.log_start = state.log_start;
         feed.results.push_back({id,

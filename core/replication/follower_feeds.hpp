@@ -48,7 +48,8 @@ private:
         PartitionRead read;
         Offset high_watermark = no_offset;  // in the last response
         Offset log_start = no_offset;
-        bool is_due = false;  // in Feed::due
+        bool is_compared = false;  // a read at this position has found no divergence
+        bool is_due = false;       // in Feed::due
     };
 
     struct Feed {
@@ -62,11 +63,15 @@ private:
         bool is_reading = false;
         bool is_over = false;  // answer, even without results
         bool wants_all = false;
+        Instant rejoin_at;  // the next time to repeat the reads outside the ISR
         runtime::Timer deadline;
         runtime::Timer quiet_timer;
         runtime::Timer throttle_timer;
     };
 
+    void set_position(FeedId id, Feed& feed, const PartitionRead& read);
+    void repeat_outside_isr(Feed& feed);
+    void put_first(Feed& feed, const std::vector<PartitionId>& partitions);
     void make_due(Feed& feed, const PartitionId& id, Entry& entry);
     void wait_quietly(FeedId id, Feed& feed);
     void serve_soon(FeedId id);

@@ -94,6 +94,7 @@ void Stepper::shrink_isr() {
             if (!is_caught_up(follower, state_, now_)) std::erase(isr, follower.node);
         }
         if (isr.size() < state_.isr.size()) propose(std::move(isr));
+        advance_high_watermark();  // a follower that was about to join may no longer count
     }
     arm_isr_timer();
 }
@@ -154,7 +155,9 @@ void Stepper::arm_isr_timer() {
     if (state_.role != Role::leader || state_.proposed) return;
     Instant first = Instant::never();
     for (const Follower& follower : state_.followers) {
-        if (!is_member(state_.isr, follower.node) || follower.log_end >= state_.local_end) continue;
+        const bool counts = is_member(state_.isr, follower.node) ||
+                            (follower.is_eligible && is_caught_up(follower, state_, now_));
+        if (!counts || follower.log_end >= state_.local_end) continue;
         const Instant since = follower.caught_up_at.value_or(now_);
         first = std::min(first, since + state_.config.replica_lag_max);
     }

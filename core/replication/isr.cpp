@@ -29,6 +29,11 @@ bool is_caught_up(const Follower& follower, const State& state, Instant now) {
 }
 
 bool has_committed_records(const Follower& follower, const State& state, JoinRule rule) {
+    // The leader cannot compare records that it has deleted, so the follower must delete them, too.
+    const bool has_only_deleted = follower.log_end == state.log_start &&
+                                  follower.log_start != no_offset &&
+                                  follower.log_start < state.log_start;
+    if (has_only_deleted) return false;
     const bool checks_epoch = rule == JoinRule::high_watermark_and_epoch_start;
     return follower.log_end >= state.high_watermark &&
            (!checks_epoch || follower.log_end >= state.epoch_start);

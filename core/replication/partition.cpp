@@ -54,6 +54,7 @@ Effects Stepper::take(const Event& event) {
 
 void Stepper::on(const Configure& event) {
     state_.config = event.config;
+    if (state_.role == Role::leader) advance_high_watermark();  // min.insync.replicas may be lower
     if (!is_flush_due()) {
         arm_flush();
         return;

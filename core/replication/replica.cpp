@@ -237,7 +237,9 @@ void Replica::append_to_log(const Append& append, const Input& input) {
 void Replica::append_replicated(Input& input) {
     const auto& batches = std::get<Replicated>(input.event).batches;
     const Offset upto = batches.back().last_offset + 1;
-    log_.append({.batches = input.batch, .facts = batches},
+    // Too large for the tail cache, in which each small batch would keep a whole response in
+    // memory.
+    log_.append({.batches = input.batch, .facts = batches, .kept_bytes = INT32_MAX},
                 gate_.wrap([this, upto, done = std::move(input.done)](
                                Expected<void, IoError> written) mutable {
                     if (written) {

@@ -11,7 +11,6 @@
 #include "core/trace/log.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
 
@@ -66,8 +65,9 @@ public:
         const metadata::ImagePtr before = replicas_.image();
         set_throttles(*image);
         fetchers_.apply(image);
-        replicas_.apply(image);
+        // First, so that no leader asks to add a broker to the ISR that was just fenced.
         report_brokers(*before, *image);
+        replicas_.apply(image);
     }
 
     void stop(UniqueFunction<void(bool is_clean)> done) {
@@ -82,6 +82,10 @@ public:
     }
 
     void on_failure(UniqueFunction<void(IoError)> report) { failed_ = std::move(report); }
+
+    void on_offline(UniqueFunction<void(const PartitionId&)> report) {
+        offline_ = std::move(report);
+    }
 
     void append(AppendRequest request, Answer<AppendResult> done) {
         const PartitionId id = request.partition;
@@ -218,6 +222,8 @@ public:
                 "partition {} has failed, and stays offline until the broker is restarted: {}",
                 storage::partition_directory_name(partition),
                 error.text()));
+        const metadata::Topic* const topic = replicas_.image()->find_topic(partition.topic);
+        if (topic != nullptr && offline_) offline_({topic->id, partition.index});
     }
 
 private:
@@ -227,23 +233,13 @@ private:
         runtime_.executor.post(gate_.wrap(std::move(call)));
     }
 
-    // The reactors share the rates of the broker.
     void set_throttles(const metadata::Image& image) {
-        const auto rate = [&](std::string_view key) -> std::optional<std::int64_t> {
-            for (const std::string& broker : {fmt::format("{}", options_.node), std::string()}) {
-                const auto& values =
-                    image.configs_of({metadata::ConfigResourceType::broker, broker});
-                const auto at = values.find(key);
-                std::int64_t number = 0;
-                if (at == values.end()) continue;
-                const char* const end = at->second.data() + at->second.size();
-                if (std::from_chars(at->second.data(), end, number).ptr != end) continue;
-                return std::max<std::int64_t>(number / runtime_.reactor_count, 1);
-            }
-            return std::nullopt;
+        const Instant now = runtime_.clock.now();
+        const auto rate = [&](Role role) {
+            return rate_per_reactor(image, options_.node, role, runtime_.reactor_count);
         };
-        throttles_.leader.set_rate(rate("leader.replication.throttled.rate"));
-        throttles_.follower.set_rate(rate("follower.replication.throttled.rate"));
+        throttles_.leader.set_rate(now, rate(Role::leader));
+        throttles_.follower.set_rate(now, rate(Role::follower));
     }
 
     // The leaders of this reactor decide whether their followers can be in the ISR.
@@ -332,6 +328,7 @@ private:
     ReplicaSet replicas_;
     LogMaintenance maintenance_;
     UniqueFunction<void(IoError)> failed_;
+    UniqueFunction<void(const PartitionId&)> offline_;
     UniqueFunction<void(const PartitionId&, AlterIsr)> alter_isr_;
     std::map<PartitionId, ShardNews> shards_;
     runtime::Gate gate_;
@@ -358,6 +355,10 @@ void ReplicaManager::stop(UniqueFunction<void(bool is_clean)> done) {
 
 void ReplicaManager::append(AppendRequest request, Answer<AppendResult> done) {
     core_->append(std::move(request), std::move(done));
+}
+
+void ReplicaManager::on_offline(UniqueFunction<void(const PartitionId&)> report) {
+    core_->on_offline(std::move(report));
 }
 
 void ReplicaManager::on_failure(UniqueFunction<void(IoError)> report) {

@@ -64,6 +64,10 @@ public:
     // `report` is called once, if a log or checkpoint cannot be written. The node must then stop.
     void on_failure(UniqueFunction<void(IoError)> report);
 
+    // `report` is called for a partition that has failed alone, for lack of space or of file
+    // descriptors. It stays offline on this broker until a restart.
+    void on_offline(UniqueFunction<void(const PartitionId&)> report);
+
     // One result per partition, in order.
     void fetch(FetchRequest request, Answer<std::vector<ReadResult>> done);
 

@@ -1,5 +1,6 @@
 #include "core/replication/replica_set.hpp"
 
+#include "core/replication/isr.hpp"
 #include "core/trace/event.hpp"
 
 #include <algorithm>
@@ -26,6 +27,17 @@ const PartitionState* partition_of(const TopicPtr* topic, std::size_t at) {
     return topic == nullptr ? nullptr : (*topic)->find(index_of(at));
 }
 
+// A folder without a topic id may be that of a deleted topic with the same name. It is used only if
+// the partition depends on it; otherwise the replica copies the records again (KAFKA-16814).
+bool is_folder_of(const Topic& topic, const storage::FoundPartition& folder, NodeId self) {
+    const PartitionState* const partition = topic.find(folder.name.index);
+    if (partition == nullptr) return false;
+    if (folder.topic_id) return folder.topic_id == topic.id;
+    const bool is_needed = partition->leader == no_node || is_member(partition->isr, self) ||
+                           is_member(partition->eligible_leader_replicas, self);
+    return is_needed && is_member(partition->replicas, self);
+}
+
 }  // namespace
 
 ReplicaSet::ReplicaSet(const runtime::Runtime& runtime,
@@ -42,7 +54,7 @@ void ReplicaSet::start(metadata::ImagePtr image, UniqueFunction<void()> done) {
     started_ = std::move(done);
     apply(std::move(image));
     has_started_ = true;
-    if (runtime_.reactor == ReactorId(0)) mark_strays();
+    discard_old_folders();
     runtime_.executor.post(gate_.wrap([this] { open_more(); }));
 }
 
@@ -157,7 +169,7 @@ const storage::FoundPartition* ReplicaSet::find_folder(const PartitionId& id,
         name,
         [](const auto& one, const storage::PartitionName& key) { return one.name < key; });
     if (at == found.end() || at->name != name) return nullptr;
-    return at->topic_id.value_or(id.topic) == id.topic ? &*at : nullptr;
+    return is_folder_of(*image_->find_topic(id.topic), *at, options_.node) ? &*at : nullptr;
 }
 
 void ReplicaSet::add(const Topic& topic,
@@ -223,17 +235,22 @@ void ReplicaSet::opened_one() {
     open_more();
 }
 
-// Renames the folders of partitions that are not in the image: their topic was deleted while this
-// broker was down, or the metadata was lost. Nothing is deleted, so that an operator can restore
-// it.
-void ReplicaSet::mark_strays() {
+// Deletes the folders of replicas that were moved away while this broker was down. Folders of
+// partitions that are not in the image are only renamed, because the metadata may have been lost.
+// The reactor of a partition does this, before it creates a folder with the same name.
+void ReplicaSet::discard_old_folders() {
     if (options_.opened == nullptr) return;
     for (const storage::FoundPartition& found : options_.opened->partitions) {
         if (found.name.topic == metadata::metadata_topic) continue;
         const Topic* topic = image_->find_topic(found.name.topic);
-        const bool is_known = topic != nullptr && topic->find(found.name.index) != nullptr &&
-                              found.topic_id.value_or(topic->id) == topic->id;
-        if (is_known) continue;
+        const PartitionId id{topic == nullptr ? Uuid{} : topic->id, found.name.index};
+        if (reactor_of(id, runtime_.reactor_count) != runtime_.reactor) continue;
+        if (topic != nullptr && is_folder_of(*topic, found, options_.node)) {
+            if (find(id) != nullptr) continue;
+            removing_.insert(id);
+            remove_folder(id, found.name);
+            continue;
+        }
         const auto moved = [this, name = found.name](const Expected<void, IoError>& result) {
             if (!result) listener_.on_partition_failure(name, result.error());
         };

@@ -79,7 +79,7 @@ private:
     void make_folder(const PartitionId& id);
     void open_log(const PartitionId& id);
     void opened_one();
-    void mark_strays();
+    void discard_old_folders();
     void closed(const Replica& replica);
     void remove_folder(const PartitionId& id, const storage::PartitionName& name);
     void add_returned(const PartitionId& id);

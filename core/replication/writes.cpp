@@ -20,7 +20,9 @@ void Stepper::record_batch(const log::BatchFacts& facts) {
     // Epochs without records are not known to the leader of this batch.
     if (state_.epochs.latest() > facts.leader_epoch)
         state_.epochs.truncate_from_end(facts.base_offset);
-    state_.epochs.assign(facts.leader_epoch, facts.base_offset);
+    // The first batches of an old log can lack an epoch.
+    if (facts.leader_epoch != no_leader_epoch)
+        state_.epochs.assign(facts.leader_epoch, facts.base_offset);
     state_.log_end = facts.last_offset + 1;
     count_unsynced(facts.last_offset - facts.base_offset + 1);
     const bool must_sync = is_flush_due();
@@ -57,6 +59,7 @@ void Stepper::advance_local_end() {
     }
     start_deadlines();
     advance_high_watermark();
+    follow_log_start();
     arm_isr_timer();
 }
 

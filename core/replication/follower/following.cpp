@@ -23,6 +23,8 @@ void Stepper::on(const Follow& event) {
     state_.leader = event.leader;
     state_.leader_epoch = event.epoch;
     state_.leader_high_watermark = state_.high_watermark;
+    state_.leader_log_start = Offset(0);
+    state_.resume_at = no_offset;
     effects_.follows = event.leader;
     wake_watchers();
     if (rules_.truncation == TruncationRule::own_high_watermark) {
@@ -93,7 +95,7 @@ void Stepper::on(const Replicated& event) {
 // The leader deletes records, and so does this replica; but only those that it knows as committed.
 void Stepper::follow_log_start() {
     const Offset to = std::min(state_.leader_log_start, state_.high_watermark);
-    if (state_.role != Role::follower || to <= state_.log_start) return;
+    if (state_.role != Role::follower || state_.is_truncating || to <= state_.log_start) return;
     effects_.advance_log_start = to;
     move_log_start(to);
 }

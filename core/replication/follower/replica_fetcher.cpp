@@ -3,6 +3,7 @@
 #include "core/protocol/messages/list_offsets.hpp"
 #include "core/replication/follower/next_request.hpp"
 #include "core/replication/follower/received_batches.hpp"
+#include "core/replication/isr.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -122,16 +123,17 @@ std::optional<ReplicaFetcher::Position> ReplicaFetcher::position_of(const Partit
         return std::nullopt;
     }
     if (!may_fetch(*state) || state->leader_epoch <= followed.fenced) return std::nullopt;
-    if (must_slow_down(*replica)) {
-        wake_at(throttle_.free_at(runtime_.clock.now()));
+    const Instant now = runtime_.clock.now();
+    if (throttle_.free_at(now) > now && is_slowed(*replica)) {
+        wake_at(throttle_.free_at(now));
         return std::nullopt;
     }
     return Position{next_request(*state), last_fetched_epoch(*state), state->log_start};
 }
 
-bool ReplicaFetcher::must_slow_down(const Replica& replica) const {
-    const Instant now = runtime_.clock.now();
-    return throttle_.free_at(now) > now &&
+// True if the partition is throttled, and this replica is not in sync.
+bool ReplicaFetcher::is_slowed(const Replica& replica) const {
+    return !is_member(replica.state()->isr, peers_.self) &&
            is_throttled(replica.settings().follower_throttled_replicas,
                         replica.id().index,
                         peers_.self);
@@ -139,25 +141,16 @@ bool ReplicaFetcher::must_slow_down(const Replica& replica) const {
 
 // Adds the partitions whose position differs from what the leader knows. False: there are none.
 bool ReplicaFetcher::add_changes(protocol::FetchRequest& request, Sent& sent) {
-    const auto forget = [&](const PartitionId& id) {
-        auto& topics = request.forgotten_topics_data;
-        if (topics.empty() || topics.back().topic_id != id.topic) {
-            topics.emplace_back();
-            topics.back().topic_id = id.topic;
-        }
-        topics.back().partitions.push_back(id.index);
-    };
-    for (const PartitionId& id : std::exchange(forgotten_, {}))
-        forget(id);
     for (const PartitionId& id : std::exchange(changed_, {})) {
         Followed& followed = partitions_.at(id);
         const auto position = position_of(id, followed);
         if (position == followed.sent) continue;
-        const bool was_sent = std::exchange(followed.sent, position).has_value();
+        followed.sent = position;
         if (!position) {
-            if (was_sent) forget(id);
+            forgotten_.insert(id);
             continue;
         }
+        forgotten_.erase(id);  // Kafka would first add the partition, and then remove it
         if (request.topics.empty() || request.topics.back().topic_id != id.topic) {
             request.topics.emplace_back();
             request.topics.back().topic_id = id.topic;
@@ -170,6 +163,12 @@ bool ReplicaFetcher::add_changes(protocol::FetchRequest& request, Sent& sent) {
         wanted.log_start_offset = position->log_start;
         wanted.partition_max_bytes = options_.partition_bytes_max;
         sent.positions.emplace(id, *position);
+    }
+    for (const PartitionId& id : std::exchange(forgotten_, {})) {
+        auto& topics = request.forgotten_topics_data;
+        if (topics.empty() || topics.back().topic_id != id.topic)
+            topics.emplace_back().topic_id = id.topic;
+        topics.back().partitions.push_back(id.index);
     }
     return !request.topics.empty() || !request.forgotten_topics_data.empty();
 }
@@ -235,7 +234,7 @@ void ReplicaFetcher::take(const PartitionId& id, const FetchResponse::Partition&
     using protocol::WireError;
     const auto at = partitions_.find(id);
     Replica* const replica = find_(id);
-    if (at == partitions_.end() || replica == nullptr || !replica->is_open()) return;
+    if (at == partitions_.end() || replica == nullptr || replica->state() == nullptr) return;
     Followed& followed = at->second;
     if (!followed.confirmed || followed.is_busy) return;
     const Requested requested = followed.confirmed->requested;
@@ -272,8 +271,7 @@ void ReplicaFetcher::replicate(const PartitionId& id,
     if (const auto problem = complaint(*replica.state(), response)) return back_off(id, *problem);
     followed.is_busy = true;
     ++writing_count_;
-    if (is_throttled(replica.settings().follower_throttled_replicas, id.index, peers_.self))
-        throttle_.add(runtime_.clock.now(), received->bytes.size());
+    if (is_slowed(replica)) throttle_.add(runtime_.clock.now(), received->bytes.size());
     replica.replicate(std::move(response), received->bytes, gate_.wrap([this, id] {
         written(id);
     }));
@@ -301,7 +299,8 @@ void ReplicaFetcher::ask_range(const PartitionId& id, const Requested& requested
             changed_.insert(id);
             if (!start || !end) return back_off(id, "the range of the leader's log is unknown");
             Replica* const replica = find_(id);
-            if (replica != nullptr) replica->leader_range({requested, *start, *end});
+            if (replica != nullptr && replica->state() != nullptr)
+                replica->leader_range({requested, *start, *end});
             pump_soon();
         });
     });
@@ -340,6 +339,8 @@ void ReplicaFetcher::back_off(const PartitionId& id, const std::string& why) {
     Followed& followed = partitions_.at(id);
     const Duration wait = backoff(followed.failure_count++, options_.backoff_max);
     followed.not_before = runtime_.clock.now() + wait;
+    // The leader does not repeat a response, so the same position must be sent again.
+    if (std::exchange(followed.sent, std::nullopt)) forgotten_.insert(id);
     changed_.insert(id);
     wake_at(followed.not_before);
     const Replica* const replica = find_(id);

@@ -90,7 +90,7 @@ private:
                     std::int64_t timestamp,
                     UniqueFunction<void(std::optional<Offset>)> done);
     void back_off(const PartitionId& id, const std::string& why);
-    bool must_slow_down(const Replica& replica) const;
+    bool is_slowed(const Replica& replica) const;
     void wake_at(Instant when);
 
     const runtime::Runtime& runtime_;
@@ -100,7 +100,7 @@ private:
     UniqueFunction<Replica*(const PartitionId&)> find_;
     std::map<PartitionId, Followed> partitions_;
     std::set<PartitionId> changed_;    // to be compared with what the leader knows
-    std::set<PartitionId> forgotten_;  // removed from partitions_, but still in the session
+    std::set<PartitionId> forgotten_;  // to be removed from the session
 
     std::unique_ptr<rpc::Client> client_;
     std::deque<Sent> sent_;             // unanswered requests

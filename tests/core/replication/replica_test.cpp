@@ -168,5 +168,18 @@ TEST_F(ReplicaTest, LeadershipDuringATruncationStartsAtTheNewLogEnd) {
     EXPECT_EQ(state().epoch_start, Offset(3));
 }
 
+TEST_F(ReplicaTest, AFollowerDoesNotKeepTheResponseInMemory) {
+    follow(1);
+    const auto response = std::make_shared<Bytes>(make_batch({}).flatten());
+    const Replicated event{.requested = {LeaderEpoch(1), Offset(0)},
+                           .batches = {*log::read_facts(response->view())}};
+
+    replica_->replicate(event, Bytes::sharing(response, response->view()), [] {});
+    lab_.run_until([this] { return state().local_end == Offset(1); });
+
+    EXPECT_EQ(state().local_end, Offset(1));
+    EXPECT_EQ(response.use_count(), 1);
+}
+
 }  // namespace
 }  // namespace glasslog::replication::test

@@ -21,11 +21,23 @@ TEST(ThrottleTest, WaitsUntilTheAverageIsBelowTheRate) {
     throttle.add(now, 5'000);
     EXPECT_EQ(throttle.free_at(now), now) << "without a rate there is no limit";
 
-    throttle.set_rate(1'000);
+    throttle.set_rate(now, 10'000);
     throttle.add(now, 500);
     throttle.add(now, 1'500);
 
-    EXPECT_EQ(throttle.free_at(now), now + Duration::seconds(2));
+    EXPECT_EQ(throttle.free_at(now), now + Duration::milliseconds(200));
+}
+
+TEST(ThrottleTest, ANewRateAppliesToEarlierBytes) {
+    Throttle throttle;
+    const Instant now;
+    throttle.set_rate(now, 1'000);
+    throttle.add(now, 100'000);
+    EXPECT_EQ(throttle.free_at(now), now + Duration::milliseconds(500)) << "to check again";
+
+    throttle.set_rate(now, 1'000'000);
+
+    EXPECT_EQ(throttle.free_at(now), now + Duration::milliseconds(100));
 }
 
 }  // namespace
