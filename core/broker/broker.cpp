@@ -1,6 +1,7 @@
 #include "core/broker/broker.hpp"
 
 #include "core/broker/controller_registrar.hpp"
+#include "core/broker/directory_assignments.hpp"
 #include "core/broker/isr_changes.hpp"
 #include "core/broker/node_options.hpp"
 #include "core/broker/reactor.hpp"
@@ -10,6 +11,7 @@
 #include "core/storage/log_directory.hpp"
 #include "core/trace/log.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -202,6 +204,24 @@ private:
         }));
     }
 
+    std::vector<protocol::RegisteredFeature> features() const {
+        std::vector<protocol::RegisteredFeature> all;
+        for (auto [name, levels] : metadata::supported_features()) {
+            if (name == metadata::metadata_version)
+                levels.last = std::min(levels.last, rules_.metadata_version_max);
+            all.push_back({std::string(name), levels.first, levels.last});
+        }
+        return all;
+    }
+
+    // Ends a node that cannot be a member of its cluster, during its start or later.
+    void reject(protocol::WireError why) {
+        IoError error{.subject = config_.log_directory, .detail = registration_failure(why)};
+        if (started_ || is_stopping_) return fail(std::move(error));
+        log(trace::LogLevel::error, "stopping: " + error.text());
+        if (failed_) std::exchange(failed_, {})(std::move(error));
+    }
+
     void register_controller() {
         protocol::ControllerRegistrationRequest request;
         request.controller_id = config_.node_id;
@@ -210,14 +230,13 @@ private:
             const runtime::Endpoint& advertised = listener.advertised;
             request.listeners.push_back({listener.bind.name, advertised.host, advertised.port, 0});
         }
-        for (const metadata::SupportedFeature& feature : metadata::supported_features()) {
-            request.features.push_back(
-                {std::string(feature.name), feature.levels.first, feature.levels.last});
-        }
-        controller_registrar_ = std::make_unique<ControllerRegistrar>(runtimes_.front(),
-                                                                      *channel_,
-                                                                      *service_,
-                                                                      std::move(request));
+        request.features = features();
+        controller_registrar_ = std::make_unique<ControllerRegistrar>(
+            runtimes_.front(),
+            *channel_,
+            *service_,
+            std::move(request),
+            [this] { reject(protocol::WireError::unsupported_version); });
         controller_registrar_->send();
     }
 
@@ -242,11 +261,8 @@ private:
                     there.replicas().isr_altered(id, answer);
                 });
             });
-        registrar_->start(
-            [this](LifeStage stage) { enter(stage); },
-            [this](protocol::WireError error) {
-                fail({.subject = config_.log_directory, .detail = registration_failure(error)});
-            });
+        registrar_->start([this](LifeStage stage) { enter(stage); },
+                          [this](protocol::WireError error) { reject(error); });
     }
 
     static std::string registration_failure(protocol::WireError error) {
@@ -254,6 +270,11 @@ private:
             return "another broker with this node.id is running; if this data directory is a copy, "
                    "or was restored from a snapshot of the machine, stop one of the two brokers, "
                    "or format a new directory with another node.id";
+        }
+        if (error == protocol::WireError::unsupported_version) {
+            return "the cluster has finalized a feature level that this release does not support; "
+                   "start this node with a newer release (kafka-features describe lists the "
+                   "levels)";
         }
         if (error != protocol::WireError::request_timed_out) {
             return fmt::format("the controller rejected the registration of this broker: {}",
@@ -277,10 +298,7 @@ private:
             request.listeners.push_back(
                 {config_.listeners[i].bind.name, advertised.host, advertised.port, 0});
         }
-        for (const metadata::SupportedFeature& feature : metadata::supported_features()) {
-            request.features.push_back(
-                {std::string(feature.name), feature.levels.first, feature.levels.last});
-        }
+        request.features = features();
         if (const auto rack = config_.properties.find("broker.rack");
             rack != config_.properties.end()) {
             request.rack = rack->second;
@@ -297,7 +315,25 @@ private:
         if (stage == LifeStage::running) serve();
     }
 
+    // With eligible leader replicas, controllers and brokers must use the same value (KIP-966).
+    void warn_of_ignored_min_isr() {
+        const std::string key = "min.insync.replicas";
+        const metadata::ImagePtr image = service_->image();
+        const auto& cluster = image->configs_of({metadata::ConfigResourceType::broker, ""});
+        if (!cluster.contains(key) || !config_.properties.contains(key)) return;
+        if (cluster.at(key) == config_.properties.at(key)) return;
+        log(trace::LogLevel::warning,
+            fmt::format("{0}={1} of this broker is ignored, because the cluster has the value {2}; "
+                        "change it with: kafka-configs --alter --entity-type brokers "
+                        "--entity-default --add-config {0}={1}",
+                        key,
+                        config_.properties.at(key),
+                        cluster.at(key)));
+    }
+
     void open_logs() {
+        warn_of_ignored_min_isr();
+        assignments_.emplace(runtimes_.front(), *channel_, *registrar_, *service_, opened_->meta);
         opening_left_ = table_.reactors.size();
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             reactor0().tell(ReactorId(static_cast<std::int32_t>(i)),
@@ -320,6 +356,9 @@ private:
             there.tell(first_reactor, [this, error = std::move(error)](Reactor&) mutable {
                 lose(std::move(error));
             });
+        });
+        there.replicas().on_offline([this, &there](const replication::PartitionId& id) {
+            there.tell(first_reactor, [this, id](Reactor&) { assignments_->report_lost(id); });
         });
         there.replicas().on_alter_isr(
             [this, &there](const replication::PartitionId& id, replication::AlterIsr change) {
@@ -396,6 +435,7 @@ private:
     std::unique_ptr<Registrar> registrar_;  // only of a broker
     std::unique_ptr<ProducerIds> producer_ids_;
     std::unique_ptr<IsrChanges> isr_changes_;
+    std::optional<DirectoryAssignments> assignments_;
     Started result_;
     std::size_t listening_left_ = 0;
     std::size_t opening_left_ = 0;

@@ -38,6 +38,7 @@ struct BrokerRules {
     storage::StorageRules storage;
     raft::Rules quorum;
     metadata::Rules controller;
+    std::int16_t metadata_version_max = INT16_MAX;     // lower: the node acts as an older release
     replication::StepObserver on_partition_step = {};  // called on the partition's reactor
     raft::StepObserver on_quorum_step = {};            // called on reactor 0
     metadata::StepObserver on_controller_step = {};    // called on reactor 0
@@ -65,8 +66,8 @@ public:
     // Called once, possibly before the reactors run. `done` runs on reactor 0.
     void start(UniqueFunction<void(Expected<Started, IoError>)> done);
 
-    // `report` runs on reactor 0, at most once, when a disk has failed or returned corrupt data.
-    // The process should exit.
+    // `report` runs on reactor 0, at most once, when a disk has failed or returned corrupt data,
+    // or the controller has rejected this node. The process should exit.
     void on_failure(UniqueFunction<void(IoError)> report);
 
     // Called once on reactor 0, after start() was called, possibly before it has completed. `done`

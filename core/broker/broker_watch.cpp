@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::broker {
@@ -11,7 +12,7 @@ namespace glasslog::broker {
 namespace {
 
 constexpr Duration between_connections = Duration::milliseconds(25);
-constexpr int refusals_needed = 2;
+constexpr int refusals_min = 2;
 
 // A killed process closes its connections one by one, and can accept others until it has closed its
 // listener.
@@ -65,8 +66,12 @@ void BrokerWatch::connect(NodeId id) {
         checks_.erase(id);
         return;
     }
-    --check.left;
-    const metadata::ListenerEndpoint& listener = known->endpoints.front();
+    // A running broker can have a listener that refuses this node, such as localhost in a
+    // container.
+    const std::size_t turn = static_cast<std::size_t>(check.refusals) % known->endpoints.size();
+    if (turn == 0) --check.left;
+    check.refusals_needed = std::max(refusals_min, static_cast<int>(known->endpoints.size()));
+    const metadata::ListenerEndpoint& listener = known->endpoints[turn];
     runtime_.transport.connect(
         {listener.host, listener.port, runtime::Security::plaintext},
         gate_.wrap([this, id, epoch = check.epoch](const Connected& connection) {
@@ -79,7 +84,7 @@ void BrokerWatch::connected(NodeId id, BrokerEpoch epoch, bool is_refused) {
     if (at == checks_.end() || at->second.epoch != epoch) return;
     Check& check = at->second;
     check.refusals = is_refused ? check.refusals + 1 : 0;
-    if (check.refusals < refusals_needed) {
+    if (check.refusals < check.refusals_needed) {
         check.next = runtime_.executor.at(runtime_.clock.now() + between_connections,
                                           gate_.wrap([this, id] { connect(id); }));
         return;

@@ -3,10 +3,11 @@
 // BrokerWatch: detects stopped brokers before their session times out. Runs on the active
 // controller. When the connection with a broker's heartbeats ends, it notifies the controller,
 // which then accepts another process with the same directories, and connects to the broker's
-// listener every 25 ms. If two connections in a row are refused, it fences the broker. It stops
-// after the next heartbeat. A new active controller checks all brokers in the same way, because
-// those that stopped with the previous controller never connect to it. Fencing is always safe: a
-// broker that still runs is unfenced by its next heartbeats. Kafka waits for the session timeout.
+// listeners every 25 ms. If all of them refuse, and at least two connections in a row are refused,
+// it fences the broker. It stops after the next heartbeat. A new active controller checks all
+// brokers in the same way, because those that stopped with the previous controller never connect to
+// it. Fencing is always safe: a broker that still runs is unfenced by its next heartbeats. Kafka
+// waits for the session timeout.
 
 #include "core/base/ids.hpp"
 #include "core/metadata/service.hpp"
@@ -41,6 +42,7 @@ private:
         BrokerEpoch epoch;
         int left = 0;      // connections
         int refusals = 0;  // in a row
+        int refusals_needed = 0;
         runtime::Timer next;
     };
 

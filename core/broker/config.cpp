@@ -67,6 +67,8 @@ constexpr std::array durations{
     DurationOption{"replica.fetch.backoff.ms",
                    [](Config& config) -> Duration& { return config.replica_fetch_backoff; },
                    0},
+    DurationOption{"replica.socket.timeout.ms",
+                   [](Config& config) -> Duration& { return config.replica_socket_timeout; }},
     DurationOption{"replica.lag.time.max.ms",
                    [](Config& config) -> Duration& { return config.replica_lag_max; }},
     DurationOption{"broker.heartbeat.interval.ms",

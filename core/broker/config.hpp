@@ -90,6 +90,7 @@ struct Config {
     std::int64_t replica_fetch_response_bytes_max = 10'485'760;  // replica.fetch.response.max.bytes
     Duration replica_fetch_wait_max = Duration::milliseconds(500);   // replica.fetch.wait.max.ms
     Duration replica_fetch_backoff = Duration::milliseconds(1'000);  // replica.fetch.backoff.ms
+    Duration replica_socket_timeout = Duration::seconds(30);         // replica.socket.timeout.ms
     bool selects_near_replicas = false;                              // replica.selector.class
     Duration replica_lag_max = Duration::milliseconds(30'000);       // replica.lag.time.max.ms
 

@@ -1,5 +1,6 @@
 #include "core/broker/controller_registrar.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::broker {
@@ -7,16 +8,26 @@ namespace glasslog::broker {
 ControllerRegistrar::ControllerRegistrar(const runtime::Runtime& runtime,
                                          ControllerChannel& channel,
                                          metadata::Service& service,
-                                         protocol::ControllerRegistrationRequest registration)
+                                         protocol::ControllerRegistrationRequest registration,
+                                         UniqueFunction<void()> outdated)
     : runtime_(runtime),
       channel_(channel),
       service_(service),
-      registration_(std::move(registration)) {}
+      registration_(std::move(registration)),
+      outdated_(std::move(outdated)) {}
 
 bool ControllerRegistrar::is_known() const {
     const auto& controllers = service_.image()->controllers;
     const auto at = controllers.find(registration_.controller_id);
     return at != controllers.end() && at->second.incarnation_id == registration_.incarnation_id;
+}
+
+bool ControllerRegistrar::is_outdated() const {
+    const metadata::ImagePtr image = service_.image();
+    return std::ranges::any_of(registration_.features, [&](const auto& own) {
+        const auto finalized = image->features.find(own.name);
+        return finalized != image->features.end() && finalized->second > own.max_supported_version;
+    });
 }
 
 void ControllerRegistrar::send() {
@@ -26,6 +37,7 @@ void ControllerRegistrar::send() {
     channel_.ask(registration_, gate_.wrap([this](const Expected<Response, std::string>&) {
         is_asking_ = false;
         // Ignore the response: the image shows whether the registration succeeded.
+        if (is_outdated()) return outdated_();
         try_again_later();
     }));
 }

@@ -111,6 +111,7 @@ replication::ReplicaOptions replica_options(const Config& config, const BrokerRu
     options.fetcher.response_bytes_max =
         static_cast<std::int32_t>(config.replica_fetch_response_bytes_max);
     options.fetcher.backoff_max = config.replica_fetch_backoff;
+    options.fetcher.request_timeout = config.replica_fetch_wait_max + config.replica_socket_timeout;
     options.producer_expiration = Duration::milliseconds(config.producer_id_expiration_ms);
     return options;
 }

@@ -113,9 +113,10 @@ private:
     // At most half of the free memory for responses; with none left, single batches.
     std::int64_t bytes_max() const {
         const auto room = static_cast<std::int64_t>(reactor_.server().answer_bytes_left() / 2);
-        return std::clamp<std::int64_t>(std::min<std::int64_t>(room, call_.body.max_bytes),
-                                        0,
-                                        INT32_MAX);
+        return std::clamp<std::int64_t>(
+            std::min<std::int64_t>({room, reactor_.config().fetch_bytes_max, call_.body.max_bytes}),
+            0,
+            INT32_MAX);
     }
 
     void add(std::map<ReactorId, FeedRequest>& parts,
@@ -201,6 +202,10 @@ void close_feeds(Reactor& reactor, const FollowerSession& session) {
 }
 
 void fetch_as_follower(Reactor& reactor, Call<FetchRequest> call) {
+    // A leader rejects all epochs below the highest that it has accepted, so this one must be real.
+    const metadata::Broker* const broker = reactor.image().find_broker(follower_of(call));
+    if (broker != nullptr && call.body.replica_state.replica_epoch > broker->epoch)
+        return refuse(call, WireError::broker_id_not_registered);
     FollowerSessions& sessions = reactor.follower_sessions();
     const std::uint64_t connection = call.connection;
     const bool is_first = call.body.session_epoch <= 0;

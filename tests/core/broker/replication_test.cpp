@@ -1,0 +1,202 @@
+// Two brokers and a controller in the simulator, with the requests of an operator or a wrong peer.
+
+#include "core/client/replicas.hpp"
+#include "core/metadata/configs/configs.hpp"
+#include "core/protocol/messages/fetch.hpp"
+#include "sim/scenario/scenario_cluster.hpp"
+#include "sim/scenario/scenario_parser.hpp"
+#include "tests/core/metadata/registration.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace glasslog::broker::test {
+namespace {
+
+class TwoBrokersTest : public testing::Test {
+protected:
+    static constexpr NodeId b1{1}, b2{2}, c1{3};
+
+    struct Idle final : sim::Program {
+        void start() override {}
+    };
+
+    TwoBrokersTest() {
+        cluster_.begin();
+        world_.start(world_.add_node({.name = "client"}, [this](auto reactors) {
+            runtime_.emplace(reactors.front());
+            return std::make_unique<Idle>();
+        }));
+        pass(1);
+    }
+
+    void pass(std::int64_t seconds) { world_.run_for(Duration::seconds(seconds)); }
+
+    // Makes one call with a new client, and expects it to succeed within a second.
+    template <typename Client>
+    void call(const auto& ask, const auto&... options) {
+        Client one(*runtime_, {.bootstrap = {{"b1", 9092}}}, options...);
+        bool is_done = false;
+        ask(one, [&](const auto& result) { is_done = result.has_value(); });
+        EXPECT_TRUE(world_.run_until([&] { return is_done; }, Duration::seconds(1)));
+    }
+
+    void create(const std::vector<NodeId>& replicas) {
+        call<client::Admin>([&](auto& admin, auto done) {
+            admin.create_topic({.name = "t",
+                                .assignment = {replicas},
+                                .configs = {{"follower.replication.throttled.replicas", "*"}}},
+                               done);
+        });
+    }
+
+    // Records of 100 kB, with acks=all.
+    void produce(int count) {
+        const client::NewRecord record{.topic = "t",
+                                       .value = Bytes::from(std::vector<std::uint8_t>(100'000))};
+        for (int i = 0; i < count; ++i) {
+            call<client::Producer>(
+                [&](auto& producer, auto done) { EXPECT_TRUE(producer.produce(record, done)); },
+                client::ProducerConfig{});
+        }
+    }
+
+    void reassign(const std::vector<NodeId>& replicas) {
+        call<client::ReplicaAdmin>([&](auto& admin, auto done) {
+            admin.reassign({{{"t", PartitionIndex(0)}, replicas}}, done);
+        });
+    }
+
+    void throttle(const std::string& rate) {
+        const client::ReplicaAdmin::ConfigChange change{
+            protocol::ConfigResourceType::broker,
+            "2",
+            {{"follower.replication.throttled.rate", protocol::ConfigOperation::set, rate}}};
+        call<client::ReplicaAdmin>(
+            [&](auto& admin, auto done) { admin.alter_broker(b2, change, done); });
+        pass(1);
+    }
+
+    std::size_t isr_size() {
+        return cluster_.latest_image()->find_topic("t")->partitions[0].isr.size();
+    }
+
+    sim::History history_;
+    sim::ScenarioCluster cluster_{
+        *sim::parse_scenario("cluster brokers 2 controllers 1 reactors 4", ""), 1, history_};
+    sim::World& world_ = cluster_.world();
+    std::optional<runtime::Runtime> runtime_;
+};
+
+// Otherwise each node uses the value in its own file, and eligible replicas can lack records.
+TEST_F(TwoBrokersTest, AFormattedClusterHasOneMinInsyncReplicas) {
+    const metadata::ImagePtr image = cluster_.latest_image();
+
+    EXPECT_TRUE(image->configs_of({protocol::ConfigResourceType::broker, ""})
+                    .contains("min.insync.replicas"));
+}
+
+TEST_F(TwoBrokersTest, DoesNotThrottleAFollowerInSync) {
+    create({b1, b2});
+    throttle("1000");
+
+    produce(3);
+
+    EXPECT_EQ(isr_size(), 2U);
+}
+
+TEST_F(TwoBrokersTest, OnePartitionGetsTheWholeRateOfItsBroker) {
+    create({b1});
+    produce(4);
+    throttle("100000");
+
+    reassign({b1, b2});
+
+    pass(3);
+    EXPECT_EQ(isr_size(), 1U);
+    pass(2);
+    EXPECT_EQ(isr_size(), 2U);
+}
+
+TEST_F(TwoBrokersTest, AReassignmentContinuesWhenItsRateIsRaised) {
+    create({b1});
+    produce(4);
+    throttle("1000");
+    reassign({b1, b2});
+    pass(1);
+
+    throttle("1000000000");
+
+    EXPECT_EQ(isr_size(), 2U);
+}
+
+TEST_F(TwoBrokersTest, DeletesAReplicaThatWasMovedAwayWhileItsBrokerWasDown) {
+    create({b1, b2});
+    produce(1);
+    world_.crash(b2);
+    reassign({b1});
+
+    world_.restart(b2);
+    pass(2);
+
+    EXPECT_THAT(world_.disk(b2).files(),
+                testing::Not(testing::Contains(testing::HasSubstr("/t-0/"))));
+}
+
+TEST_F(TwoBrokersTest, CopiesAReplicaAgainWhoseFolderHasNoTopicId) {
+    create({b1, b2});
+    produce(1);
+    world_.crash(b2);
+    ASSERT_TRUE(world_.disk(b2).remove("data/t-0/partition.metadata"));
+
+    world_.restart(b2);
+    pass(2);
+
+    EXPECT_THAT(world_.disk(b2).files(), testing::Contains(testing::HasSubstr("-stray/")));
+    EXPECT_EQ(isr_size(), 2U);
+}
+
+TEST_F(TwoBrokersTest, AFetchWithAnInventedBrokerEpochDoesNotLockTheFollowerOut) {
+    create({b1, b2});
+    produce(1);
+    protocol::FetchRequest request;
+    request.replica_state = {b2, BrokerEpoch(INT64_MAX)};
+    request.topics.emplace_back().topic_id = cluster_.latest_image()->find_topic("t")->id;
+    request.topics[0].partitions.emplace_back();
+    rpc::Client peer(*runtime_, {"b1", 9092}, {});
+
+    peer.send<protocol::FetchResponse>(request, {}, [](const auto&) {});
+    pass(1);
+
+    produce(1);
+}
+
+TEST_F(TwoBrokersTest, ANewControllerDoesNotFenceABrokerWithOneUnreachableListener) {
+    const NodeId id(9);
+    auto registration = metadata::test::registration_of(id, 1, {Uuid{9, 9}});
+    registration.listeners = {{"OUTSIDE", "b1", 1, 0}, {"PLAINTEXT", "b1", 9092, 0}};
+    client::QuorumAdmin quorum(*runtime_,
+                               {.bootstrap = {{"b1", 9092}}},
+                               client::BootstrapKind::brokers);
+    quorum.cluster_id([&](const auto& found) { registration.cluster_id = *found; });
+    pass(1);
+    rpc::Client peer(*runtime_, {"c1", 9093}, {});
+    peer.send<protocol::BrokerRegistrationResponse>(registration, {}, [](const auto&) {});
+    pass(1);
+    const metadata::ImagePtr image = cluster_.latest_image();
+    peer.send<protocol::BrokerHeartbeatResponse>(
+        metadata::test::heartbeat_of(id, image->find_broker(id)->epoch, image->offset),
+        {},
+        [](const auto&) {});
+    pass(1);
+
+    world_.crash(c1);
+    world_.restart(c1);
+    pass(3);
+
+    ASSERT_EQ(cluster_.controller(), c1);
+    EXPECT_FALSE(cluster_.latest_image()->find_broker(id)->is_fenced);
+}
+
+}  // namespace
+}  // namespace glasslog::broker::test
