@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/node_sets.hpp"
 #include "core/replication/isr.hpp"
+#include "sim/invariants/deletion_requested.hpp"
 #include "sim/invariants/epoch_cache_exact.hpp"
 #include "sim/invariants/leader_candidate_complete.hpp"
 #include "sim/invariants/min_isr_respected.hpp"
@@ -40,6 +41,8 @@ void World::check_step(const Place& place, const replication::Mark& before) {
     Replica& replica = place.replica();
     const replication::State& state = replica.state();
     note(Theorem::partition_sanity, partition_sanity(place.broker.id, before, state));
+    note(Theorem::committed_records,
+         deletion_requested(place.broker.id, state.log_start, partitions_.at(place.index).deleted));
     replica.log.high_watermark = state.high_watermark;
     if (state.high_watermark > before.high_watermark)
         check_high_watermark(place, before.high_watermark);
@@ -75,7 +78,7 @@ void World::check_producers(const Place& place) {
     if (!place.replica().is_running()) return;
     note(Theorem::producer_state_is_a_fold,
          epoch_cache_exact(place.broker.id, place.replica().state().epochs, place.replica().log));
-    if (partitions_.at(place.index).is_pruned) return;
+    if (partitions_.at(place.index).is_pruned()) return;
     note(Theorem::producer_state_is_a_fold,
          producer_state_is_a_fold(place.broker.id,
                                   place.replica().state().producers,
@@ -95,7 +98,7 @@ void World::check_stored(const Place& place, const StoredBatch& batch) {
     const SentBatch& sent = partition.sent.at(static_cast<std::size_t>(batch.crc - 1));
     if (sent.sequence == no_sequence) return;
     note(Theorem::no_duplicate_in_log, no_duplicate_in_log(log, batch));
-    if (partition.is_pruned || !leads_now(place)) return;
+    if (partition.is_pruned() || !leads_now(place)) return;
     Sequence expected(0);
     for (const StoredBatch& stored : log.batches) {
         const SentBatch& other = partition.sent.at(static_cast<std::size_t>(stored.crc - 1));
@@ -180,8 +183,7 @@ void World::check_metadata() {
 // ------------------------------------------------------------------------------------------ budget
 
 // Replication survives a loss of power of one broker, if no other has ended uncleanly since all
-// replicas were in sync (KIP-966). This is the same with flush.messages=1, because a follower
-// confirms a batch when it is written, and syncs it later.
+// replicas were in sync (KIP-966).
 bool World::may_crash(const Broker& broker) const {
     return (lossy_ & ~(1U << broker.id.value())) == 0;
 }

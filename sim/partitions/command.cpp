@@ -78,6 +78,13 @@ std::string_view take_word(std::string_view& line) {
 
 }  // namespace
 
+std::vector<NodeId> brokers_of(std::uint32_t target) {
+    std::vector<NodeId> brokers;
+    for (std::uint32_t rest = target; rest > 0; rest /= 10)
+        brokers.insert(brokers.begin(), NodeId(static_cast<std::int32_t>(rest % 10)));
+    return brokers;
+}
+
 std::string_view word(Verb verb) {
     return command_words.at(static_cast<std::size_t>(verb)).text;
 }

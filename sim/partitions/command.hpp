@@ -7,10 +7,12 @@
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
+#include "core/base/ids.hpp"
 
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace glasslog::sim::partitions {
 
@@ -60,6 +62,9 @@ struct Command {
 
     friend bool operator==(const Command&, const Command&) = default;
 };
+
+// The brokers in the operand of `move`.
+std::vector<NodeId> brokers_of(std::uint32_t target);
 
 std::string_view word(Verb verb);
 

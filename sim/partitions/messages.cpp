@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/node_sets.hpp"
 #include "core/replication/follower/next_request.hpp"
+#include "sim/invariants/fetch_fenced.hpp"
 #include "sim/invariants/prefix_after_reconcile.hpp"
 #include "sim/invariants/reconciled_in_epoch.hpp"
 #include "sim/partitions/world.hpp"
@@ -26,6 +27,12 @@ bool is_active_broker(const metadata::BrokerPtr& broker) {
     return broker != nullptr && !broker->is_fenced && !broker->is_in_controlled_shutdown;
 }
 
+// The broker epoch of the last Fetch that this leader accepted from a follower.
+BrokerEpoch accepted_epoch(const replication::State& leader, NodeId node) {
+    const auto follower = std::ranges::find(leader.followers, node, &replication::Follower::node);
+    return follower == leader.followers.end() ? BrokerEpoch(-1) : follower->broker_epoch;
+}
+
 }  // namespace
 
 // ------------------------------------------------------------------------------------------- fetch
@@ -45,6 +52,8 @@ bool World::fetch(const Place& place) {
                     .last_fetched_epoch = replication::last_fetched_epoch(state),
                     .reader = {.node = place.broker.id, .broker_epoch = place.broker.epoch},
                     .log_start = state.log_start};
+    note(Theorem::prefix_after_reconcile,
+         fetch_names_last_epoch(replica.log, flight.fetch.last_fetched_epoch));
     return true;
 }
 
@@ -97,6 +106,7 @@ FetchAnswer World::answer(const FetchFlight& flight, std::size_t index) {
         controller_.versions()[leader.seen].broker(fetch.reader.node);
     fetch.reader.is_eligible =
         is_active_broker(sender) && sender->epoch == fetch.reader.broker_epoch;
+    const BrokerEpoch latest = accepted_epoch(place.replica().state(), fetch.reader.node);
     step(place, fetch);
     out.reply = fetched_;
     if (out.reply.error != WireError::none || out.reply.diverging) return out;
@@ -104,6 +114,8 @@ FetchAnswer World::answer(const FetchFlight& flight, std::size_t index) {
          reconciled_in_epoch(fetch.reader.node,
                              fetch.current_leader_epoch,
                              place.replica().state().leader_epoch));
+    note(Theorem::prefix_after_reconcile,
+         fetch_of_latest_incarnation(fetch.reader.broker_epoch, latest));
     const ReplicaLog& log = place.replica().log;
     const auto count_max = static_cast<std::size_t>(options_.batch_count);
     for (auto batch = log.from(fetch.offset); batch != log.batches.end(); ++batch) {
@@ -140,7 +152,9 @@ bool World::take(const Place& place) {
                             flight.requested == replication::next_request(state);
     const Offset before = replica.log.end;
     step(place, response);
-    // The machine has only the facts; the content follows here.
+    if (before < replica.log.end)
+        note(Theorem::prefix_after_reconcile,
+             response_of_current_epoch(flight.requested.epoch, state.leader_epoch));
     if (!is_current || state.is_truncating) return true;
     const Replica& leader =
         brokers_.at(static_cast<std::size_t>(flight.leader.value() - 1)).replicas.at(place.index);
@@ -325,11 +339,8 @@ bool World::fence(Broker& broker, bool is_former) {
 }
 
 bool World::move(std::size_t index, std::uint32_t target) {
-    std::vector<NodeId> replicas;
-    for (std::uint32_t rest = target; rest > 0; rest /= 10)
-        replicas.insert(replicas.begin(), NodeId(static_cast<std::int32_t>(rest % 10)));
     const std::size_t version_count = controller_.versions().size();
-    controller_.reassign(index, target == 0 ? std::nullopt : std::optional(std::move(replicas)));
+    controller_.reassign(index, target == 0 ? std::nullopt : std::optional(brokers_of(target)));
     check_metadata();
     return controller_.versions().size() > version_count;
 }

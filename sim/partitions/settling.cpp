@@ -53,10 +53,19 @@ bool World::is_settled(std::size_t index) const {
         const Replica& replica = broker.replicas.at(index);
         const bool is_done = replica.is_running() && replica.log.end == leader.end &&
                              replica.log.high_watermark == leader.end &&
+                             replica.log.start >= leader.start &&
                              broker.seen + 1 == controller_.versions().size();
         if (!is_done) return false;
     }
     return true;
+}
+
+void World::deliver_all() {
+    for (std::size_t index = 0; index < static_cast<std::size_t>(options_.partitions); ++index) {
+        run_round(false);
+        for (int round = 0; round < rounds_max && !is_settled(index); ++round)
+            run_round(false);
+    }
 }
 
 void World::settle() {

@@ -127,7 +127,7 @@ bool World::produce(const Place& place, std::size_t client, bool is_again) {
     const bool is_new = !is_again && (last == 0 || partition.sent[last - 1].is_acked);
     if (is_new) {
         SentBatch batch{.client = static_cast<std::uint8_t>(client)};
-        batch.record_count = partition.sent.size() % 3 == 2 ? 2 : 1;
+        batch.record_count = record_count_of(std::ssize(partition.sent) + 1);
         if (client < idempotent_count) {
             batch.sequence = last == 0 ? Sequence(0)
                                        : log::sequence_after(partition.sent[last - 1].sequence,
@@ -190,7 +190,8 @@ bool World::prune(const Place& place, std::uint32_t kept) {
     const replication::State& state = place.replica().state();
     const Offset to = state.high_watermark - std::int64_t{kept};
     if (to <= state.log_start) return false;
-    partitions_.at(place.index).is_pruned = true;
+    Offset& deleted = partitions_.at(place.index).deleted;
+    deleted = std::max(deleted, to);
     step(place, replication::DeleteRecords{.token = {}, .offset = to, .timeout = produce_timeout});
     return true;
 }

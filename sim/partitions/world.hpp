@@ -48,12 +48,20 @@ struct SentBatch {
     bool is_acked = false;
 };
 
+// The number of records in the batch with this number.
+constexpr std::int32_t record_count_of(std::int64_t number) {
+    return number % 3 == 0 ? 2 : 1;
+}
+
 class World {
 public:
     explicit World(const WorldOptions& options);
 
     // Returns false if the command does not apply.
     bool apply(const Command& command);
+
+    // Delivers all messages and completes all writes, until the replicas are in sync.
+    void deliver_all();
 
     const WorldOptions& options() const { return options_; }
 
@@ -76,13 +84,15 @@ private:
         std::array<std::uint32_t, client_count> last_sent{};  // number of the batch; 0: none
         std::array<Offset, 2> consumed{};                     // positions
         LeaderEpoch known_epoch = no_leader_epoch;            // by the client that asks for the end
-        bool is_pruned = false;
+        Offset deleted{0};                                    // the highest offset of DeleteRecords
         std::vector<SentBatch> sent;
         CommittedRecords committed;
         AckedRecordNotLost acked;
         ConsumedStable read;
         EndOffsetMonotonic ends;
         EpochOffsetUnique unique;
+
+        bool is_pruned() const { return deleted > Offset(0); }
     };
 
     // A replica with its broker.

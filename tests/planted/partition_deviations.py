@@ -31,6 +31,30 @@ DEVIATIONS = {
         "    if (state_.epochs.latest() > facts.leader_epoch)\n"
         "        state_.epochs.truncate_from_end(facts.base_offset);\n",
         ""),
+    "a follower truncates to its own end of the leader's epoch": (
+        "core/replication/follower/following.cpp",
+        "std::min(own.end, event.end.end) : own.end);",
+        "std::max(own.end, event.end.end) : own.end);"),
+    "a follower confirms records before it has written them": (
+        "core/replication/follower/following.cpp",
+        "!state.is_truncating && state.local_end == state.log_end;",
+        "!state.is_truncating;"),
+    "a follower considers all its records committed": (
+        "core/replication/follower/following.cpp",
+        "    state_.leader_high_watermark = event.high_watermark;",
+        "    state_.leader_high_watermark = state_.log_end;"),
+    "a follower below the leader's log start continues at the leader's end": (
+        "core/replication/follower/following.cpp",
+        "Truncate{.restart_at = event.start};",
+        "Truncate{.restart_at = event.end};"),
+    "a follower keeps its producers after a truncation": (
+        "core/replication/partition.cpp",
+        "    state_.producers = with_rules(event.producers, rules_);\n",
+        ""),
+    "a follower keeps its epochs after a truncation": (
+        "core/replication/partition.cpp",
+        "    state_.epochs = event.epochs;\n",
+        ""),
     "the leader counts the offset of a follower whose log diverges": (
         "core/replication/reads.cpp",
         "event.reader.is_follower() && reply.error == WireError::none && !reply.diverging;",
