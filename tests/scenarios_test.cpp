@@ -31,14 +31,13 @@ std::string read(const fs::path& path) {
     return {std::istreambuf_iterator<char>(stream), {}};
 }
 
-// Relative to scenarios/, sorted.
+// Relative to scenarios/, sorted. The exhibits have tests of their own.
 std::vector<std::string> scenario_files() {
     const fs::path root = fs::path(GLASSLOG_SOURCE_DIR) / "scenarios";
     std::vector<std::string> files;
     for (const auto& entry : fs::recursive_directory_iterator(root)) {
-        if (entry.path().extension() == ".scenario") {
-            files.push_back(fs::relative(entry.path(), root).string());
-        }
+        const std::string file = fs::relative(entry.path(), root).string();
+        if (file.ends_with(".scenario") && !file.starts_with("exhibits/")) files.push_back(file);
     }
     std::ranges::sort(files);
     return files;

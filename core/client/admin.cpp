@@ -7,6 +7,7 @@
 #include "core/protocol/messages/describe_configs.hpp"
 #include "core/protocol/messages/incremental_alter_configs.hpp"
 #include "core/protocol/messages/list_offsets.hpp"
+#include "core/protocol/messages/update_features.hpp"
 
 #include <algorithm>
 #include <set>
@@ -89,6 +90,20 @@ void Admin::delete_topic(const std::string& name, ClientDone<void> done) {
         request,
         [name](const protocol::DeleteTopicsResponse& response) {
             return only_success(response.responses, name);
+        },
+        std::move(done));
+}
+
+void Admin::upgrade_features(const std::map<std::string, std::int16_t>& levels,
+                             ClientDone<void> done) {
+    protocol::UpdateFeaturesRequest request;
+    for (const auto& [name, level] : levels)
+        request.feature_updates.push_back({.feature = name, .max_version_level = level});
+    retries_.ask<protocol::UpdateFeaturesResponse, void>(
+        request,
+        [](const protocol::UpdateFeaturesResponse& response) -> Expected<void, ClientError> {
+            if (response.error_code == WireError::none) return {};
+            return Unexpected{refused(response.error_code, response.error_message.value_or(""))};
         },
         std::move(done));
 }

@@ -89,6 +89,10 @@ public:
                              const std::map<std::string, std::optional<std::string>>& changes,
                              ClientDone<void> done);
 
+    // Finalizes these feature levels, all or none. invalid_update_version: a node does not support
+    // one of them. Source: KIP-584.
+    void upgrade_features(const std::map<std::string, std::int16_t>& levels, ClientDone<void> done);
+
     Cluster& cluster() { return cluster_; }
 
 private:

@@ -1,7 +1,8 @@
 #pragma once
 
 // "acked-records-kept": every record that was acknowledged to a producer is in the log, at the
-// acknowledged offset, in the order of producing, and with an idempotent producer only once.
+// acknowledged offset, in the order of producing, and with an idempotent producer only once. With
+// acks=0 nothing is acknowledged, so records may be lost.
 
 #include "sim/scenario/history.hpp"
 
@@ -16,7 +17,7 @@ namespace glasslog::sim {
 inline std::optional<std::string> acked_records_kept(const History& history) {
     for (const auto& [name, producer] : history.producers()) {
         const ProducerAudit audit = audit_producer(history, name);
-        if (audit.lost > 0) {
+        if (audit.lost > 0 && producer.is_acked_by_offset) {
             return fmt::format("{} of {} acked records of {} are lost; the first: {}",
                                audit.lost,
                                producer.acked,

@@ -47,7 +47,8 @@ const std::vector<std::string>& chaos_words() {
         "clog",           "slow-disk",  "stall-disk", "stop",        "busy",
         "slow-link",      "throttle",   "reset",      "half-open",   "refuse-connects",
         "hang-connects",  "wrong-host", "full-disk",  "fail-sync",   "fail-read",
-        "no-descriptors", "dead-disk",  "clock-skew", "clock-drift", "clock-jump"};
+        "no-descriptors", "dead-disk",  "clock-skew", "clock-drift", "clock-jump",
+        "upgrade"};
     return words;
 }
 

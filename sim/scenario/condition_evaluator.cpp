@@ -93,6 +93,7 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"epoch", Subject::server},
                                                      {"committed", Subject::server},
                                                      {"elections", Subject::server},
+                                                     {"metadata-version", Subject::server},
                                                      {"running", Subject::node}};
     return list;
 }
@@ -145,8 +146,9 @@ bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
             if (e.role == "prospective" || e.role == "candidate") ++values.elections;
         },
         [&](const kinds::QuorumCommitted& e) { members_[node].committed = e.to.value(); },
-        // The active controller is read from the nodes; it may change at these events.
+        // Values that are read from the nodes may change at these events.
         [](const kinds::LogLine&) {},
+        [](const kinds::MetadataCommitted&) {},
         [](const kinds::NodeCrashed&) {},
         [](const kinds::NodeStopped&) {});
 }
@@ -227,6 +229,10 @@ std::int64_t ConditionEvaluator::of_member(const Call& call,
                                            const std::map<std::string, std::int64_t>& bound) const {
     const auto node = bound.find(call.argument);
     if (node == bound.end()) return -1;
+    if (call.function == "metadata-version") {
+        const auto level = bound.find(fmt::format("metadata-version {}", node->second));
+        return level == bound.end() ? -1 : level->second;
+    }
     const auto found = members_.find(NodeId(static_cast<std::int32_t>(node->second)));
     const QuorumMemberValues values =
         found == members_.end() ? QuorumMemberValues() : found->second;

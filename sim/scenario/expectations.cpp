@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/invariants/acked_records_kept.hpp"
 #include "sim/invariants/consumed_in_order.hpp"
+#include "sim/scenario/liveness_checks.hpp"
 #include "sim/scenario/quorum_checks.hpp"
 #include "sim/scenario/replica_checks.hpp"
 #include "sim/scenario/step_parser.hpp"
@@ -33,6 +34,7 @@ const std::vector<std::string>& promise_names() {
                                      replication_sound};
         out.insert(out.end(), quorum_promises().begin(), quorum_promises().end());
         out.insert(out.end(), replica_promises().begin(), replica_promises().end());
+        out.insert(out.end(), liveness_promises().begin(), liveness_promises().end());
         return out;
     }();
     return names;
@@ -43,12 +45,13 @@ const Violation* Expectations::find(const std::string& promise) const {
     return found == violations_.end() ? nullptr : &*found;
 }
 
+bool Expectations::is_named(const std::string& promise) const {
+    return is_expected_broken(promise) ||
+           std::ranges::find(scenario_.always, promise, &Always::name) != scenario_.always.end();
+}
+
 void Expectations::violate(const std::string& promise, const std::string& text) {
-    if (find(promise) != nullptr) return;
-    const bool is_named =
-        is_expected_broken(promise) ||
-        std::ranges::find(scenario_.always, promise, &Always::name) != scenario_.always.end();
-    if (!is_named) return;
+    if (find(promise) != nullptr || !is_named(promise)) return;
     violations_.push_back({promise, text, now_(), is_expected_broken(promise)});
     on_violation_(violations_.back());
 }
@@ -64,9 +67,10 @@ void Expectations::see_consumers() {
 
 void Expectations::see_broken(const std::string& promise, const std::string& text) {
     violate(promise, text);
-    const auto& of_replicas = replica_promises();
-    const bool is_of_replicas = std::ranges::find(of_replicas, promise) != of_replicas.end();
-    violate(is_of_replicas ? replication_sound : quorum_sound, promise + ": " + text);
+    if (std::ranges::count(replica_promises(), promise) > 0)
+        violate(replication_sound, promise + ": " + text);
+    if (std::ranges::count(quorum_promises(), promise) > 0)
+        violate(quorum_sound, promise + ": " + text);
 }
 
 void Expectations::see_broken_rule(const std::string& invariants, const std::string& text) {

@@ -28,12 +28,15 @@ public:
     Expectations(const Scenario& scenario, const History& history)
         : scenario_(scenario), history_(history) {}
 
+    // True if an `always` or `expect violation` line has this promise.
+    bool is_named(const std::string& promise) const;
+
     // --- while it runs
     void see(NodeId node, const trace::AnyKind& kind);
     void see_consumers();
 
     // Called if a theorem about the quorum or the replicas is violated (quorum_checks.hpp,
-    // replica_checks.hpp).
+    // replica_checks.hpp, liveness_checks.hpp).
     void see_broken(const std::string& promise, const std::string& text);
 
     // Called if an invariant of a state machine is violated (machine_checks.hpp). No scenario can

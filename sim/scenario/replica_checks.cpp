@@ -1,5 +1,7 @@
 #include "sim/scenario/replica_checks.hpp"
 
+#include "core/protocol/record_batch.hpp"
+#include "sim/invariants/committed_records_recovered.hpp"
 #include "sim/invariants/leader_candidate_complete.hpp"
 #include "sim/invariants/replicas_equal.hpp"
 
@@ -16,7 +18,24 @@ namespace kinds = trace::kinds;
 const std::string committed_same = "committed-records-same";
 const std::string consumed_committed = "consumed-is-committed";
 const std::string candidates_complete = "leader-candidate-complete";
+const std::string recovered = "committed-records-recovered";
 const std::string all_equal = "replicas-equal";
+
+// A write that has failed can leave complete batches in the files, which the trace does not show.
+void add_untraced_batches(ReplicaLog& log, const DiskImage& disk, const kinds::LogOpened& opened) {
+    const std::string prefix = fmt::format("data/{}-{}/", opened.topic, opened.partition);
+    for (const std::string& path : disk.files()) {
+        if (!path.starts_with(prefix) || !path.ends_with(".log")) continue;
+        const Bytes bytes = *disk.contents(path);
+        ByteView rest = bytes.view();
+        while (const auto batch = protocol::BatchView::read(rest)) {
+            rest = rest.subspan(batch->size());
+            if (batch->base_offset() < log.end) continue;
+            log.batches.push_back(
+                {batch->base_offset(), batch->last_offset(), batch->leader_epoch(), batch->crc()});
+        }
+    }
+}
 
 }  // namespace
 
@@ -24,6 +43,7 @@ const std::vector<std::string>& replica_promises() {
     static const std::vector<std::string> names{committed_same,
                                                 consumed_committed,
                                                 candidates_complete,
+                                                recovered,
                                                 all_equal};
     return names;
 }
@@ -45,15 +65,24 @@ void ReplicaChecks::note(const std::string& promise,
 
 void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
     if (kind.is<kinds::NodeCrashed>() || kind.is<kinds::NodeStopped>()) {
+        const auto* const crash = kind.as<kinds::NodeCrashed>();
         for (auto& [name, partition] : partitions_) {
             const auto log = partition.logs.find(node);
-            if (log != partition.logs.end()) log->second.is_open = false;
+            if (log == partition.logs.end()) continue;
+            log->second.is_open = false;
+            if (crash != nullptr && crash->how == "power") log->second.high_watermark = Offset(0);
         }
         return;
     }
     kind.match(
         [&](const kinds::LogOpened& e) {
             ReplicaLog& opened = log(node, e);
+            if (!cluster_.has_damaged_server())
+                note(recovered,
+                     partition(e.topic, e.partition),
+                     committed_records_recovered(opened, e));
+            if (e.log_end > opened.end)
+                add_untraced_batches(opened, cluster_.world().disk(node), e);
             opened.cut_to(e.log_end);
             opened.start_at(e.log_start);
             opened.high_watermark = Offset(0);

@@ -6,6 +6,7 @@
 #include "core/trace/writer.hpp"
 #include "sim/scenario/condition_evaluator.hpp"
 #include "sim/scenario/expectations.hpp"
+#include "sim/scenario/liveness_checks.hpp"
 #include "sim/scenario/quorum_checks.hpp"
 #include "sim/scenario/replica_checks.hpp"
 #include "sim/scenario/step_runner.hpp"
@@ -27,15 +28,14 @@ struct Run::Parts {
           expectations(scenario, history),
           steps(scenario, cluster, conditions, expectations) {
         if (scenario.controllers.empty()) return;
-        quorum_checks.emplace(cluster,
-                              history,
-                              [this](const std::string& promise, const std::string& text) {
-                                  expectations.see_broken(promise, text);
-                              });
-        replica_checks.emplace(cluster,
-                               [this](const std::string& promise, const std::string& text) {
-                                   expectations.see_broken(promise, text);
-                               });
+        const auto broken = [this](const std::string& promise, const std::string& text) {
+            expectations.see_broken(promise, text);
+        };
+        quorum_checks.emplace(cluster, history, broken);
+        replica_checks.emplace(cluster, broken);
+        const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
+        if (std::ranges::any_of(liveness_promises(), is_named))
+            liveness_checks.emplace(scenario, cluster, conditions, broken);
     }
 
     // Destroyed after the world, because callbacks of stopped programs refer to them.
@@ -48,8 +48,9 @@ struct Run::Parts {
     ScenarioCluster cluster;
     Expectations expectations;
     StepRunner steps;
-    std::optional<QuorumChecks> quorum_checks;    // only with controllers
-    std::optional<ReplicaChecks> replica_checks;  // the same
+    std::optional<QuorumChecks> quorum_checks;      // only with controllers
+    std::optional<ReplicaChecks> replica_checks;    // the same
+    std::optional<LivenessChecks> liveness_checks;  // only if the scenario names one of them
 
     void see(const trace::Event& event) {
         if (writer) writer->add(event);

@@ -76,6 +76,7 @@ struct FaultStep {
     std::int64_t number = 0;
     Duration time;
     std::string path;
+    std::string release;  // of `upgrade`; empty: the newest
     std::optional<CrashModel> model;
     std::optional<Duration> lasting;
     std::string label;
@@ -100,7 +101,16 @@ struct CheckStep {
     TextPlace place;
 };
 
-using Step = std::variant<SayStep, FaultStep, HealStep, LetStep, CheckStep>;
+// Requests the feature levels of the newest release.
+struct FinalizeStep {};
+
+// Deletes a topic and creates it again.
+struct RecreateStep {
+    std::string topic;
+};
+
+using Step =
+    std::variant<SayStep, FaultStep, FinalizeStep, RecreateStep, HealStep, LetStep, CheckStep>;
 
 // At this time of the simulated world.
 struct At {
@@ -229,6 +239,7 @@ struct Scenario {
     std::vector<std::string> controllers;  // empty: b1 is the only controller
     bool is_combined = false;              // `controllers` are the brokers
     std::int32_t reactors = 1;
+    std::string release;  // of all servers at the start, "3.9"; empty: the newest
     Settings broker_configs;
     Latency latency = NetworkConfig{}.latency;
     DiskConfig disk;
@@ -248,6 +259,7 @@ std::vector<std::string> server_names(const Scenario& scenario);
 
 // The scenario as a file that parses to the same value.
 std::string print(const Scenario& scenario);
+std::string print(const Term& term);
 std::string print(const Condition& condition);
 std::string print(const Step& step);
 

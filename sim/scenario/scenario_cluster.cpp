@@ -3,6 +3,8 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/metadata/bootstrap.hpp"
+#include "core/metadata/image/features.hpp"
+#include "core/metadata/image/releases.hpp"
 #include "core/metadata/service.hpp"
 #include "core/trace/log.hpp"
 #include "sim/scenario/mistakes.hpp"
@@ -29,6 +31,10 @@ WorldConfig world_config(const Scenario& scenario, std::uint64_t seed) {
 
 bool is_one_of(const std::vector<std::string>& names, const std::string& name) {
     return std::ranges::find(names, name) != names.end();
+}
+
+const metadata::Release& release_named(const std::string& name) {
+    return name.empty() ? metadata::releases().back() : *metadata::find_release(name);
 }
 
 NodeConfig node_config(const std::string& name, const std::string& role) {
@@ -108,7 +114,7 @@ void ScenarioCluster::add_broker_node(const std::string& name,
                 end_broker(name, end, error);
             };
             stopping_.erase(*world_.find_node(name));
-            broker::BrokerRules rules = rules_with(scenario_.mistake);
+            broker::BrokerRules rules = rules_of(name);
             check_machines(rules, name, broken_rule_);
             return std::make_unique<BrokerProgram>(std::move(reactors), settings, rules, ended);
         });
@@ -139,7 +145,7 @@ void ScenarioCluster::format(const std::string& name) {
 // Writes the files of `glasslog storage format`.
 void ScenarioCluster::format_as(const std::string& name, const Uuid& directory_id, bool is_voter) {
     const NodeId node = *world_.find_node(name);
-    const auto levels = metadata::initial_levels(std::nullopt, {});
+    const auto levels = metadata::initial_levels(release_named(scenario_.release), {});
     CHECK(levels.has_value(), "the default feature levels are valid");
     metadata::Formatting formatting;
     formatting.meta = {cluster_id_, node, directory_id};
@@ -211,6 +217,43 @@ bool ScenarioCluster::restore(const std::string& name) {
     return true;
 }
 
+void ScenarioCluster::upgrade(const std::string& name, const std::string& release) {
+    upgraded_[name] = release;
+    stop(*world_.find_node(name));
+}
+
+broker::BrokerRules ScenarioCluster::rules_of(const std::string& name) const {
+    const auto upgraded = upgraded_.find(name);
+    const bool is_upgraded = upgraded != upgraded_.end();
+    broker::BrokerRules rules = rules_with(is_upgraded ? "" : scenario_.mistake);
+    rules.metadata_version_max =
+        release_named(is_upgraded ? upgraded->second : scenario_.release).level;
+    return rules;
+}
+
+// True if the cluster has finalized a metadata.version that the server's release does not support.
+bool ScenarioCluster::is_outdated(const std::string& name) {
+    return std::ranges::any_of(server_names(scenario_), [&](const std::string& other) {
+        return metadata_version(*world_.find_node(other)) > rules_of(name).metadata_version_max;
+    });
+}
+
+OperatorProgram& ScenarioCluster::operator_client() {
+    if (!world_.find_node("operator")) {
+        const auto program = [this](std::vector<runtime::Runtime> reactors) {
+            return std::make_unique<OperatorProgram>(reactors.front(), client_config_);
+        };
+        world_.start(world_.add_node(node_config("operator", "admin"), program));
+    }
+    return dynamic_cast<OperatorProgram&>(*world_.program(*world_.find_node("operator")));
+}
+
+bool ScenarioCluster::has_damaged_server() {
+    return std::ranges::any_of(server_names(scenario_), [this](const std::string& name) {
+        return has_disk_fault(*world_.find_node(name)) || has_running_copy(name);
+    });
+}
+
 // True when a fault made the node's disk fail or return wrong data.
 bool ScenarioCluster::has_disk_fault(NodeId node) {
     return std::ranges::any_of(world_.faults(), [node](const FaultReport& report) {
@@ -226,15 +269,15 @@ bool ScenarioCluster::has_disk_fault(NodeId node) {
 }
 
 // A broker whose disk failed is crashed: the scenario may restart it, and the promises are still
-// checked. A broker is also rejected while a copy of it has its place in the cluster. Without such
-// a fault, the end of a broker is a problem.
+// checked. A broker is also rejected while a copy of it has its place in the cluster, or if its
+// release is too old. Without such a fault, the end of a broker is a problem.
 void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {
     const NodeId node = *world_.find_node(name);
     if (name.ends_with(copy_suffix)) {
         world_.at(world_.now(), [this, node] { world_.crash(node); });
         return;
     }
-    if (!has_disk_fault(node) && !has_running_copy(name)) {
+    if (!has_disk_fault(node) && !has_running_copy(name) && !is_outdated(name)) {
         const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";
         problems_.push_back(
             fmt::format("{} {} although its disk has no fault: {}", name, what, error.text()));
@@ -308,6 +351,8 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                               history_);
                    },
                    [&](const ReassignLoad&) -> Made {
+                       // Otherwise a broker without power could block it for the whole run.
+                       cluster.request_timeout = Duration::seconds(2);
                        const auto topic =
                            std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
                        std::vector<NodeId> brokers;
@@ -395,6 +440,8 @@ LoadProgram* ScenarioCluster::running_load(const LoadSpec& load) {
 }
 
 void ScenarioCluster::start_brokers() {
+    for (auto& [name, release] : upgraded_)
+        release.clear();
     for (const std::string& name : server_names(scenario_))
         world_.restart(*world_.find_node(name));
 }
@@ -414,6 +461,20 @@ bool ScenarioCluster::are_topics_created() {
 metadata::Service* ScenarioCluster::metadata(NodeId node) {
     auto* const server = dynamic_cast<BrokerProgram*>(world_.program(node));
     return server == nullptr ? nullptr : server->metadata();
+}
+
+const raft::State* ScenarioCluster::quorum_state(NodeId node) {
+    metadata::Service* const service = metadata(node);
+    if (service == nullptr || service->log().state().voter_history.empty()) return nullptr;
+    return &service->log().state();
+}
+
+std::int16_t ScenarioCluster::metadata_version(NodeId node) {
+    const metadata::Service* const service = metadata(node);
+    if (service == nullptr) return -1;
+    const metadata::ImagePtr image = service->image();
+    const auto level = image->features.find(std::string(metadata::metadata_version));
+    return level == image->features.end() ? std::int16_t{-1} : level->second;
 }
 
 std::optional<NodeId> ScenarioCluster::controller() {

@@ -9,6 +9,7 @@
 #include "core/protocol/messages/control_records.hpp"
 #include "sim/scenario/history.hpp"
 #include "sim/scenario/machine_checks.hpp"
+#include "sim/scenario/operator_program.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/workload.hpp"
 #include "sim/world.hpp"
@@ -57,6 +58,23 @@ public:
     // directory.
     metadata::Service* metadata(NodeId node);
 
+    // nullptr when the node is not running or still opens its metadata log.
+    const raft::State* quorum_state(NodeId node);
+
+    // The finalized metadata.version in the node's image; -1 without one.
+    std::int16_t metadata_version(NodeId node);
+
+    // True if a server may be unable to work although it runs: its disk had an error, or a copy has
+    // its place.
+    bool has_damaged_server();
+
+    // The client for the steps of an operator. Its node starts at the first call.
+    OperatorProgram& operator_client();
+
+    // Stops the node. It starts again with this release (empty: the newest), and without the
+    // scenario's mistake.
+    void upgrade(const std::string& name, const std::string& release);
+
     // A clean shutdown of the node: it syncs its logs and closes its connections.
     void stop(NodeId node);
 
@@ -85,7 +103,7 @@ public:
     void finish_loads();
     bool are_loads_idle();
 
-    // Starts every broker that is down.
+    // Starts every server that is down, with a release that the cluster accepts.
     void start_brokers();
     bool are_brokers_ready();
 
@@ -119,6 +137,8 @@ private:
     void format(const std::string& name);
     void format_as(const std::string& name, const Uuid& directory_id, bool is_voter);
     Uuid draw_id(const std::string& entity);
+    broker::BrokerRules rules_of(const std::string& name) const;
+    bool is_outdated(const std::string& name);
     bool has_disk_fault(NodeId node);
     void end_broker(const std::string& name, BrokerEnd end, const IoError& error);
     void add_admin();
@@ -139,6 +159,7 @@ private:
     std::optional<Offset> quiet_at_;
     std::set<NodeId> stopping_;
     std::map<std::string, DiskImage> backups_;
+    std::map<std::string, std::string> upgraded_;  // the release of each upgraded server
     bool are_loads_finished_ = false;
     AuditProgram::Done audited_;
     std::function<void(const BrokenRule&)> broken_rule_;

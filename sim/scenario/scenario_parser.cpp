@@ -155,7 +155,8 @@ private:
 
     static bool is_cluster_word(const TokenReader& line) {
         const std::string& text = line.peek().text;
-        return text == "reactors" || text == "controllers" || text.find('=') != std::string::npos;
+        return text == "reactors" || text == "controllers" || text == "release" ||
+               text.find('=') != std::string::npos;
     }
 
     Read<void> take_names(TokenReader& line, std::vector<std::string>& into) {
@@ -167,7 +168,7 @@ private:
     }
 
     Read<void> read_cluster(TokenReader& line) {
-        names_.insert({"controller", "follower", "others", "leader", "followers"});
+        names_.insert({"controller", "follower", "others", "leader", "followers", "operator"});
         TRY(line.take_one_of({"brokers"}));
         const TextPlace place = line.place();
         TRY(take_members(line, "b", scenario_.brokers));
@@ -176,11 +177,14 @@ private:
                 scenario_.reactors = static_cast<std::int32_t>(TRY(line.take_count(1, 8)));
             } else if (line.skip("controllers")) {
                 TRY(read_controllers(line));
+            } else if (!scenario_.controllers.empty() && line.skip("release")) {
+                scenario_.release = TRY(take_release(line));
             } else if (line.peek().text.find('=') != std::string::npos) {
                 TRY(take_setting(line, scenario_.broker_configs));
             } else {
                 return Unexpected{
-                    line.error("controllers, reactors or key=value", {"controllers", "reactors"})};
+                    line.error("controllers, release (after controllers), reactors or key=value",
+                               {"controllers", "reactors"})};
             }
         }
         if (scenario_.brokers.size() > 1 && scenario_.controllers.empty()) {

@@ -1,6 +1,7 @@
 #include "sim/scenario/step_parser.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/metadata/image/releases.hpp"
 #include "sim/scenario/scenario_parser.hpp"
 
 #include <fmt/format.h>
@@ -20,6 +21,7 @@ using Read = Expected<T, InputError>;
 enum class Object : std::uint8_t {
     node,       // crash b1
     server,     // wipe c1: a broker or controller
+    release,    // upgrade b1 to 4.0
     machine,    // power-loss b1 lose-unsynced
     pair,       // cut b1 | p1
     cut,        // like pair, or cut b1 -> p1
@@ -56,7 +58,8 @@ constexpr std::array verbs{
     Verb{"busy", Object::node},          Verb{"wrong-host", Object::arrow},
     Verb{"clone", Object::server},       Verb{"wipe", Object::server},
     Verb{"backup", Object::server},      Verb{"restore", Object::server},
-    Verb{"fail-read", Object::path},     Verb{"no-descriptors", Object::node}};
+    Verb{"fail-read", Object::path},     Verb{"no-descriptors", Object::node},
+    Verb{"upgrade", Object::release}};
 
 const Verb* find_verb(const std::string& word) {
     const auto found =
@@ -202,6 +205,7 @@ Read<void> take_rest(TokenReader& line, Object object, FaultStep& step) {
             return take_jump(line, step);
         case Object::node:
         case Object::server:
+        case Object::release:
         case Object::pair:
         case Object::cut:
         case Object::arrow:
@@ -224,6 +228,10 @@ Read<void> take_object(TokenReader& line, const Vocabulary& words, Object object
             return take_second(line, words, step);
         case Object::server:
             step.first = TRY(take_server(line, words));
+            return {};
+        case Object::release:
+            step.first = TRY(take_server(line, words));
+            if (line.skip("to")) step.release = TRY(take_release(line));
             return {};
         case Object::pair_time:
             TRY(take_pair(line, words, step));
@@ -267,95 +275,6 @@ Read<Step> take_fault(TokenReader& line, const Vocabulary& words, const Verb& ve
     return Step(std::move(step));
 }
 
-// The argument of the function must be of the right kind: a producer, a consumer, a partition, …
-Read<std::string> take_subject(TokenReader& line,
-                               const Vocabulary& words,
-                               const ConditionFunction& function) {
-    struct Choice {
-        const char* kind;
-        const std::vector<std::string>* names;
-    };
-
-    const auto choose = [&]() -> Choice {
-        switch (function.subject) {
-            case Subject::producer:
-                return {"a producer", &words.producers};
-            case Subject::consumer:
-                return {"a consumer", &words.consumers};
-            case Subject::partition:
-                return {"a partition", &words.partitions};
-            case Subject::creator:
-                return {"a load that creates topics", &words.creators};
-            case Subject::changer:
-                return {"a load that changes the voters", &words.changers};
-            case Subject::mover:
-                return {"a load that reassigns replicas", &words.movers};
-            case Subject::server:
-                return {"a broker or controller", &words.servers};
-            case Subject::node:
-                break;
-        }
-        return {"a node", &words.nodes};
-    };
-    const Choice choice = choose();
-    const bool is_node = choice.names == &words.nodes || choice.names == &words.servers;
-    if (is_node && line.peek().text == "{") {
-        line.skip("{");
-        const std::string let = TRY(line.take_name("a name defined by a let above", words.lets));
-        TRY(line.take_sign("}"));
-        return "{" + let + "}";
-    }
-    return line.take_name(choice.kind, *choice.names);
-}
-
-Read<Term> take_term(TokenReader& line, const Vocabulary& words) {
-    const TextPlace place = line.place();
-    if (line.peek().kind == TokenKind::word) {
-        if (const auto number = to_integer(line.peek().text)) {
-            TRY(line.take_word("a number"));
-            return Term(Number{*number});
-        }
-    }
-    std::vector<std::string> names;
-    for (const ConditionFunction& function : condition_functions())
-        names.emplace_back(function.name);
-    std::vector<std::string> all = names;
-    all.insert(all.end(), words.lets.begin(), words.lets.end());
-    all.insert(all.end(), words.nodes.begin(), words.nodes.end());
-    if (line.skip("{")) {
-        const std::string let = TRY(line.take_name("a name defined by a let above", words.lets));
-        TRY(line.take_sign("}"));
-        return Term(Name{"{" + let + "}", place});
-    }
-    const bool is_call = line.is_at_call();
-    const std::string word = TRY(line.take_one_of(all));
-    const bool is_node = std::ranges::find(words.nodes, word) != words.nodes.end();
-    if (is_node && !is_call) return Term(Name{word, place});  // "follower" is also a function
-    const auto function =
-        std::ranges::find_if(condition_functions(),
-                             [&](const ConditionFunction& f) { return f.name == word; });
-    if (function == condition_functions().end()) return Term(Name{word, place});
-    TRY(line.take_sign("("));
-    const std::string argument = TRY(take_subject(line, words, *function));
-    TRY(line.take_sign(")"));
-    return Term(::glasslog::sim::Call{word, argument, place});
-}
-
-constexpr std::array<std::pair<std::string_view, Relation>, 6> relations{
-    {{"==", Relation::equal},
-     {"!=", Relation::unequal},
-     {"<=", Relation::at_most},
-     {">=", Relation::at_least},
-     {"<", Relation::less},
-     {">", Relation::more}}};
-
-Read<Relation> take_relation(TokenReader& line) {
-    for (const auto& [sign, relation] : relations) {
-        if (line.skip(sign)) return relation;
-    }
-    return Unexpected{line.error("==, !=, <, <=, > or >=")};
-}
-
 constexpr std::array<std::pair<const char*, Unsynced>, 5> fates{
     {{"keep", Unsynced::kept},
      {"lose-unsynced", Unsynced::lost},
@@ -367,7 +286,8 @@ constexpr std::array<std::pair<const char*, Unsynced>, 5> fates{
 
 const std::vector<std::string>& step_words() {
     static const std::vector<std::string> list = [] {
-        std::vector<std::string> words{"say", "say.pt", "let", "heal", "check"};
+        std::vector<std::string>
+            words{"say", "say.pt", "let", "heal", "check", "finalize", "recreate"};
         for (const Verb& verb : verbs)
             words.emplace_back(verb.name);
         return words;
@@ -392,6 +312,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
                    load.work);
     }
     for (const TopicSpec& topic : scenario.topics) {
+        words.topics.push_back(topic.name);
         for (std::int32_t i = 0; i < topic.partitions; ++i)
             words.partitions.push_back(fmt::format("{}-{}", topic.name, i));
     }
@@ -411,6 +332,8 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
         return Step(std::move(let));
     }
     if (word == "check") return Step(CheckStep{TRY(take_condition(line, words)), place});
+    if (word == "finalize") return Step(FinalizeStep{});
+    if (word == "recreate") return Step(RecreateStep{TRY(line.take_name("a topic", words.topics))});
     if (word == "heal") {
         const TextPlace label_place = line.place();
         const std::string label =
@@ -421,16 +344,13 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
     return take_fault(line, words, *find_verb(word));
 }
 
-Expected<Condition, InputError> take_condition(TokenReader& line, const Vocabulary& words) {
-    Condition condition;
-    while (true) {
-        Comparison comparison;
-        comparison.left = TRY(take_term(line, words));
-        comparison.relation = TRY(take_relation(line));
-        comparison.right = TRY(take_term(line, words));
-        condition.push_back(std::move(comparison));
-        if (!line.skip("and")) return condition;
-    }
+Expected<std::string, InputError> take_release(TokenReader& line) {
+    const std::string expected = fmt::format("a release from {:.3} to {:.3}",
+                                             metadata::releases().front().name,
+                                             metadata::releases().back().name);
+    if (metadata::find_release(line.peek().text) == nullptr)
+        return Unexpected{line.error(expected)};
+    return line.take_word(expected);
 }
 
 // "lose-unsynced+tear+names-keep".
@@ -478,21 +398,14 @@ Expected<CrashModel, InputError> take_crash_model(TokenReader& line) {
 
 namespace {
 
-std::string print_term(const Term& term) {
-    return std::visit(overloaded{[](const Number& n) { return std::to_string(n.value); },
-                                 [](const Name& n) { return n.name; },
-                                 [](const ::glasslog::sim::Call& c) {
-                                     return fmt::format("{}({})", c.function, c.argument);
-                                 }},
-                      term);
-}
-
 std::string print_object(const FaultStep& step, Object object) {
     const std::string pair = fmt::format("{} | {}", step.first, step.second);
     switch (object) {
         case Object::node:
         case Object::server:
             return step.first;
+        case Object::release:
+            return step.release.empty() ? step.first : step.first + " to " + step.release;
         case Object::machine:
             return step.model ? fmt::format("{} {}", step.first, text(*step.model)) : step.first;
         case Object::pair:
@@ -544,34 +457,19 @@ std::string print_fault(const FaultStep& step) {
 
 }  // namespace
 
-std::string print(const Condition& condition) {
-    std::string out;
-    for (const Comparison& comparison : condition) {
-        if (!out.empty()) out += " and ";
-        const auto sign = std::ranges::find_if(relations, [&](const auto& r) {
-            return r.second == comparison.relation;
-        });
-        out += fmt::format("{} {} {}",
-                           print_term(comparison.left),
-                           sign->first,
-                           print_term(comparison.right));
-    }
-    return out;
-}
-
 std::string print(const Step& step) {
     return std::visit(
-        overloaded{[](const SayStep& s) {
-                       const std::string en = fmt::format("say \"{}\"", s.en);
-                       return s.pt.empty() ? en
-                                           : fmt::format("{}\n         say.pt \"{}\"", en, s.pt);
-                   },
-                   [](const FaultStep& s) { return print_fault(s); },
-                   [](const HealStep& s) { return "heal " + s.label; },
-                   [](const LetStep& s) {
-                       return fmt::format("let {} = {}", s.name, print_term(s.value));
-                   },
-                   [](const CheckStep& s) { return "check " + print(s.condition); }},
+        overloaded{
+            [](const SayStep& s) {
+                const std::string en = fmt::format("say \"{}\"", s.en);
+                return s.pt.empty() ? en : fmt::format("{}\n         say.pt \"{}\"", en, s.pt);
+            },
+            [](const FaultStep& s) { return print_fault(s); },
+            [](const FinalizeStep&) { return std::string("finalize"); },
+            [](const RecreateStep& s) { return "recreate " + s.topic; },
+            [](const HealStep& s) { return "heal " + s.label; },
+            [](const LetStep& s) { return fmt::format("let {} = {}", s.name, print(s.value)); },
+            [](const CheckStep& s) { return "check " + print(s.condition); }},
         step);
 }
 

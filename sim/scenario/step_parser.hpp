@@ -21,6 +21,7 @@ struct Vocabulary {
     std::vector<std::string> movers;    // clients that change replicas
     std::vector<std::string> producers;
     std::vector<std::string> consumers;
+    std::vector<std::string> topics;
     std::vector<std::string> partitions;  // "orders-0"
     std::vector<std::string> lets;
     std::vector<std::string> labels;
@@ -33,8 +34,12 @@ Vocabulary vocabulary_of(const Scenario& scenario);
 const std::vector<std::string>& step_words();
 
 Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words);
+Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words);
 Expected<Condition, InputError> take_condition(TokenReader& line, const Vocabulary& words);
 Expected<CrashModel, InputError> take_crash_model(TokenReader& line);
+
+// A release of Kafka, such as "3.9".
+Expected<std::string, InputError> take_release(TokenReader& line);
 
 // The names of the checks for `always` and `expect violation`.
 const std::vector<std::string>& promise_names();

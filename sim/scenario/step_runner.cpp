@@ -22,7 +22,7 @@ const std::string followers_of = "followers(";
 // These faults end by a restart, all others by healing.
 bool ends_by_restart(const std::string& verb) {
     return verb == "crash" || verb == "power-loss" || verb == "bounce" || verb == "stop" ||
-           verb == "wipe" || verb == "restore";
+           verb == "wipe" || verb == "restore" || verb == "upgrade";
 }
 
 // A broker must be restarted to use these partitions again.
@@ -33,7 +33,7 @@ bool takes_partitions_offline(const std::string& verb) {
 // These verbs are carried out by the cluster, not by the world.
 bool is_of_cluster(const std::string& verb) {
     return verb == "stop" || verb == "clone" || verb == "wipe" || verb == "backup" ||
-           verb == "restore";
+           verb == "restore" || verb == "upgrade";
 }
 
 // Why the name of a step refers to no node.
@@ -166,6 +166,7 @@ const std::map<std::string, std::int64_t>& StepRunner::bound() {
         const NodeId node = *world.find_node(name);
         bound_[name] = node.value();
         bound_["running " + name] = world.is_running(node) ? 1 : 0;
+        bound_[fmt::format("metadata-version {}", node)] = cluster_.metadata_version(node);
     }
     for (const std::string role : {"controller", "follower"}) {
         bound_.erase(role);
@@ -192,6 +193,11 @@ void StepRunner::perform(const Step& step) {
                 if (say_) say_(s.en, s.pt);
             },
             [&](const FaultStep& s) { inject(s); },
+            [&](const FinalizeStep&) { cluster_.operator_client().finalize(); },
+            [&](const RecreateStep& s) {
+                const auto topic = std::ranges::find(scenario_.topics, s.topic, &TopicSpec::name);
+                cluster_.operator_client().recreate(*topic);
+            },
             [&](const HealStep& s) {
                 const auto found = labels_.find(s.label);
                 if (found != labels_.end()) {
@@ -327,6 +333,7 @@ void StepRunner::change_cluster(const FaultStep& step, NodeId node) {
         return problem(name + " is not a broker or controller");
     world.emit(no_node, trace::kinds::FaultInjected{step.verb + " " + name});
     if (step.verb == "wipe") return cluster_.wipe(name);
+    if (step.verb == "upgrade") return cluster_.upgrade(name, step.release);
     if (step.verb == "backup") return cluster_.backup(name);
     if (step.verb == "restore") {
         if (!cluster_.restore(name)) problem("there is no backup of " + name);
@@ -339,7 +346,7 @@ void StepRunner::change_cluster(const FaultStep& step, NodeId node) {
 void StepRunner::lasts(const Injected& injected, const FaultStep& step) {
     World& world = cluster_.world();
     std::optional<Duration> lasting = step.lasting;
-    if (step.verb == "bounce" && !lasting) lasting = bounce_time;
+    if ((step.verb == "bounce" || step.verb == "upgrade") && !lasting) lasting = bounce_time;
     if (!lasting) return;
     world.at(world.now() + *lasting, [this, injected] { end_fault(injected); });
 }
@@ -372,16 +379,30 @@ void StepRunner::happen(const ChaosPlay::Happening& what) {
     const NodeId node = *world.find_node(what.target);
     if (!world.is_running(node) || world.is_paused(node)) return;
     if (step.verb == "wrong-host" && step.second == "others") return;
-    // Otherwise acknowledged records could be lost although all works as it should.
-    const bool loses_data = step.verb == "power-loss" || step.verb == "fail-sync";
-    if (loses_data && is_replicated_broker(what.target) && !cluster_.are_replicas_in_sync()) return;
-    if (step.verb == "stop") {
-        cluster_.stop(node);
+    if (is_replicated_broker(what.target) && !spend_budget(step.verb)) return;
+    if (step.verb == "upgrade" && cluster_.metadata(node) == nullptr) return;
+    if (is_of_cluster(step.verb)) {
+        change_cluster(step, node);
         return lasts({FaultId(0), step.verb, node}, step);
     }
     const FaultId id = world.inject(*fault_of(step));
     by_chance_.insert(id);
     lasts({id, step.verb, node}, step);
+}
+
+// Replication survives that one broker loses data, if no other one ends uncleanly until all
+// replicas are in sync again (KIP-966). Returns false if this fault would exceed that.
+bool StepRunner::spend_budget(const std::string& verb) {
+    // A broker that has lost power stays in the ISR until its session ends, but is not ready.
+    const bool is_complete = cluster_.are_replicas_in_sync() && cluster_.are_brokers_ready();
+    if (is_complete) has_lost_data_ = false;
+    if (verb == "power-loss" || verb == "fail-sync") {
+        if (is_complete) has_lost_data_ = true;
+        return is_complete;
+    }
+    const bool is_unclean =
+        verb == "crash" || verb == "dead-disk" || takes_partitions_offline(verb);
+    return !is_unclean || !has_lost_data_;
 }
 
 bool StepRunner::is_replicated_broker(const std::string& name) const {

@@ -48,7 +48,7 @@ public:
     }
 
     // Values of lets ("L", "{L}") and of nodes ("b1"; "controller", while there is an active one),
-    // and "running b1".
+    // "running b1", and "metadata-version 1" with the number of a node.
     const std::map<std::string, std::int64_t>& bound();
 
 private:
@@ -71,6 +71,7 @@ private:
     std::vector<std::string> targets_of(const Chaos& chaos) const;
     void change_cluster(const FaultStep& step, NodeId node);
     void happen(const ChaosPlay::Happening& what);
+    bool spend_budget(const std::string& verb);
     bool is_replicated_broker(const std::string& name) const;
     void resume(NodeId node);
     std::optional<std::string> refusal_of(const FaultStep& step);
@@ -83,6 +84,7 @@ private:
     Expectations& expectations_;
     std::size_t next_ = 0;  // the block that runs next
     bool is_waiting_ = false;
+    bool has_lost_data_ = false;  // a broker, by a random fault, since all were in sync
     bool is_poke_planned_ = false;
     std::map<std::string, std::int64_t> bound_;
     std::map<std::string, std::vector<Injected>> labels_;

@@ -4,11 +4,13 @@
 #include "sim/invariants/acked_topics_kept.hpp"
 #include "sim/invariants/broker_epochs.hpp"
 #include "sim/invariants/committed_records.hpp"
+#include "sim/invariants/committed_records_recovered.hpp"
 #include "sim/invariants/consumed_in_order.hpp"
 #include "sim/invariants/controller_exclusion.hpp"
 #include "sim/invariants/high_watermark_sound.hpp"
 #include "sim/invariants/log_contiguous.hpp"
 #include "sim/invariants/metadata_log_matching.hpp"
+#include "sim/invariants/partition_available.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -248,6 +250,42 @@ TEST_F(HistoryTest, ReportsAConsumedRecordThatTheLogDoesNotHold) {
     history_.audited(record(0, 7));
 
     EXPECT_THAT(consumed_is_in_log(history_), Optional(HasSubstr("which is not in the log")));
+}
+
+TEST(CommittedRecordsRecoveredTest, ReportsALogThatEndsBelowItsHighWatermark) {
+    const ReplicaLog before{.end = Offset(9), .high_watermark = Offset(5)};
+
+    EXPECT_EQ(committed_records_recovered(before, opened(5)), std::nullopt);
+    EXPECT_THAT(committed_records_recovered(before, opened(4)), Optional(HasSubstr("ends at 4")));
+}
+
+TEST(PartitionAvailableTest, DemandsOnlyWhatTheLinksAllow) {
+    const NodeId b2(2);
+    const NodeId controller(3);
+    const auto under = [&](const Fault& fault, std::vector<NodeId> isr) {
+        const std::vector<FaultReport> faults{{.fault = fault}};
+        return partition_available(Topology({b1, b2, controller}, faults),
+                                   controller,
+                                   {.replicas = {b1, b2}, .isr = std::move(isr), .leader = b1},
+                                   {.high_watermark = 4, .log_end = 5, .min_isr = 2});
+    };
+
+    EXPECT_THAT(under(Cut{b1, controller}, {b1, b2}), Optional(HasSubstr("does not elect")));
+    EXPECT_EQ(under(Cut{b1, controller}, {b1}), std::nullopt);
+    EXPECT_THAT(under(Reset{b1, b2}, {b1}), Optional(HasSubstr("not in sync")));
+    EXPECT_THAT(under(Reset{b1, b2}, {b1, b2}), Optional(HasSubstr("stays at 4")));
+    EXPECT_EQ(under(Cut{b1, b2}, {b1}), std::nullopt);
+}
+
+TEST(AckedRecordsKeptTest, PromisesNothingToAProducerWithoutAcknowledgements) {
+    History history;
+    history.acked("p1", history.produced("p1"), {.partition = {"orders", zero}});
+    history.audit_is_complete();
+    ASSERT_NE(acked_records_kept(history), std::nullopt);
+
+    history.producer("p1").is_acked_by_offset = false;
+
+    EXPECT_EQ(acked_records_kept(history), std::nullopt);
 }
 
 }  // namespace

@@ -1,0 +1,48 @@
+#include "sim/scenario/operator_program.hpp"
+
+#include "core/metadata/image/features.hpp"
+#include "core/trace/log.hpp"
+
+#include <map>
+
+namespace glasslog::sim {
+
+template <typename T>
+void OperatorProgram::report(const std::string& step,
+                             const Expected<T, client::ClientError>& result) {
+    trace::log(runtime_.trace,
+               result ? trace::LogLevel::info : trace::LogLevel::warning,
+               "operator",
+               step + ": " + (result ? "done" : result.error().text()));
+}
+
+void OperatorProgram::finalize() {
+    std::map<std::string, std::int16_t> levels;
+    for (const metadata::SupportedFeature& feature : metadata::supported_features())
+        levels.emplace(feature.name, feature.levels.last);
+    admin_.upgrade_features(levels, gate_.wrap([this](const auto& upgraded) {
+        report("finalize", upgraded);
+    }));
+}
+
+void OperatorProgram::recreate(const TopicSpec& topic) {
+    admin_.describe_topic(topic.name, gate_.wrap([this, topic](const auto& view) {
+        if (!view) return report("recreate " + topic.name, view);
+        client::NewTopic again{.name = topic.name};
+        again.configs.insert(topic.configs.begin(), topic.configs.end());
+        for (const auto& [index, partition] : view->partitions)
+            again.assignment.push_back(partition.replicas);
+        replace(again);
+    }));
+}
+
+// The deletion can fail because its first response was lost, so only the creation decides.
+void OperatorProgram::replace(const client::NewTopic& topic) {
+    admin_.delete_topic(topic.name, gate_.wrap([this, topic](const auto& /*deleted*/) {
+        admin_.create_topic(topic, gate_.wrap([this, name = topic.name](const auto& created) {
+            report("recreate " + name, created);
+        }));
+    }));
+}
+
+}  // namespace glasslog::sim

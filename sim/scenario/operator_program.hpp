@@ -1,0 +1,39 @@
+#pragma once
+
+// OperatorProgram: the admin client that executes the steps `finalize` and `recreate`.
+
+#include "core/client/admin.hpp"
+#include "core/runtime/gate.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world.hpp"
+
+#include <string>
+
+namespace glasslog::sim {
+
+// The result of each step is a log line in the trace.
+class OperatorProgram final : public Program {
+public:
+    OperatorProgram(const runtime::Runtime& runtime, const client::ClusterConfig& cluster)
+        : runtime_(runtime), admin_(runtime, cluster) {}
+
+    void start() override {}
+
+    // Requests the feature levels of the newest release, like `kafka-features upgrade`.
+    void finalize();
+
+    // Deletes the topic, and creates it again with the same replicas, also on fenced brokers.
+    void recreate(const TopicSpec& topic);
+
+private:
+    void replace(const client::NewTopic& topic);
+
+    template <typename T>
+    void report(const std::string& step, const Expected<T, client::ClientError>& result);
+
+    runtime::Runtime runtime_;
+    client::Admin admin_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::sim
