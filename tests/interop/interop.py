@@ -19,10 +19,10 @@ from suite.outcome import Failure, Skip, say
 
 def tests():
     """{name: function of a session}; imported late, since the clients may be absent."""
-    from suite import (case_admin, case_advertised, case_chaos, case_clients, case_directory,
-                       case_disk, case_dump, case_failover, case_hostile, case_judge,
-                       case_kill9, case_quorum, case_replica_tools, case_replication,
-                       case_restarts, case_storage)
+    from suite import (case_admin, case_advertised, case_chaos, case_clients, case_digest,
+                       case_directory, case_disk, case_dump, case_failover, case_hostile,
+                       case_judge, case_kill9, case_mixed, case_quorum, case_replica_tools,
+                       case_replication, case_restarts, case_storage)
     return {
         "kcat": lambda s: case_clients.run_client(s, "kcat"),
         "confluent": lambda s: case_clients.run_client(s, "confluent"),
@@ -45,6 +45,8 @@ def tests():
         "quorum": case_quorum.run,
         "replication": case_replication.run,
         "replica-tools": case_replica_tools.run,
+        "digest": case_digest.run,
+        "mixed": case_mixed.run,
         "failover": case_failover.run,
     }
 

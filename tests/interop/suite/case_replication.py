@@ -39,18 +39,22 @@ def run(session):
             say(f"  no cut links: {reason}")
         say(f"  {rounds} rounds with seed {session.options.seed}, faults {', '.join(faults)}")
         cluster = stack.enter_context(Cluster(session, ["combined"] * 3, CONFIG, network=network))
-        name = session.topic_name()
-        with session.admin(cluster.bootstrap()) as admin:
-            admin.create(name, PARTITIONS, TOPIC, replicas=3)
-        cluster.wait_until_in_sync(name)
-        campaign = Campaign(session, cluster, name, faults)
-        try:
-            campaign.start()
-            for number in range(1, rounds + 1):
-                campaign.round(number)
-            campaign.finish()
-        finally:
-            campaign.kill()
+        run_rounds(session, cluster, faults, rounds)
+
+
+def run_rounds(session, cluster, faults, rounds):
+    name = session.topic_name()
+    with session.admin(cluster.bootstrap()) as admin:
+        admin.create(name, PARTITIONS, TOPIC, replicas=3)
+    cluster.wait_until_in_sync(name)
+    campaign = Campaign(session, cluster, name, faults)
+    try:
+        campaign.start()
+        for number in range(1, rounds + 1):
+            campaign.round(number)
+        campaign.finish()
+    finally:
+        campaign.kill()
 
 
 class Campaign:

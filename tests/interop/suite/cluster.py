@@ -73,7 +73,7 @@ class Node(OwnBroker):
             **quorum,
             "log.dirs": self.data,
             **({"inter.broker.listener.name": "PLAINTEXT"} if self.broker else {}),
-            **(KAFKA_CONFIG if self.is_kafka else {}), **more}
+            **(self.cluster.kafka_config if self.is_kafka else {}), **more}
 
     def configure(self, more=None):
         rows = self.properties({**self.cluster.config, **(more or {})})
@@ -89,7 +89,7 @@ class Node(OwnBroker):
 
     def command(self):
         if self.is_kafka:
-            command = kafka_command("kafka.Kafka", str(self.config_path))
+            command = [*self.cluster.kafka_server(), str(self.config_path)]
         else:
             command = [self.cluster.binary, "broker", "--config", str(self.config_path)]
         return self.cluster.network.inside(self.id, command) if self.cluster.network else command
@@ -148,8 +148,10 @@ class Cluster:
         self.is_static = is_static
         self.network = network
         self.config = config or {}
+        self.kafka_config = KAFKA_CONFIG
         self.id = random_id()
         self.release = release  # metadata.version to format with; None: the newest
+        self.features = []  # other levels to format with: "group.version=0"
         self.scratch = place.scratch(f"{session.name}-cluster")
         self.nodes = []
         for kind in kinds:
@@ -205,13 +207,17 @@ class Cluster:
             if node.is_voter and not self.is_static:
                 words += form
             words += ["--release-version", release] if release else []
-            command = self.storage_tool() + words
+            words += [word for level in self.features for word in ("--feature", level)]
+            command = self.storage_tool(node) + words
             done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=90)
             check(done.returncode == 0, f"{' '.join(command)[-400:]} ended with status "
                                         f"{done.returncode}: {done.stdout}{done.stderr}"[-2500:])
 
-    def storage_tool(self):
-        if not self.is_kafka and has_verb(self.binary, "storage"):
+    def kafka_server(self):
+        return kafka_command("kafka.Kafka")
+
+    def storage_tool(self, node):
+        if not node.is_kafka and has_verb(self.binary, "storage"):
             return [self.binary, "storage"]
         return kafka_command("kafka.tools.StorageTool")
 
