@@ -14,6 +14,9 @@ shows the median of the rounds and their range. What is measured:
   system calls       per batch of 16 KiB: one at a time, and 20 in flight
   memory under load  MiB at the highest, over the whole run
 
+With --replicated: three processes, three replicas, acks all, values of 1 KiB. CPU seconds are those
+of all three, and the latency is measured at 1,000 records a second.
+
 The load comes from librdkafka (load.cpp), the same for both. A page that a virtual machine has not
 touched before costs more than all else, so free memory is touched once at the start (--warm-gib).
 """
@@ -52,8 +55,8 @@ METRICS = {
     "consume_cpu_s_per_gb": ("consume 1 KiB", "CPU s/GB", 3),
     "consume_mb_per_s": ("  throughput", "MB/s", 0),
     "small_records_per_cpu_s": ("produce 100 B, acks all", "records/CPU s", 0),
-    "acknowledged_p50_us": ("acknowledged at 5,000/s, p50", "us", 0),
-    "acknowledged_p99_us": ("acknowledged at 5,000/s, p99", "us", 0),
+    "acknowledged_p50_us": ("acknowledged, p50", "us", 0),
+    "acknowledged_p99_us": ("acknowledged, p99", "us", 0),
     "through_p50_us": ("through to a consumer, p50", "us", 0),
     "through_p99_us": ("through to a consumer, p99", "us", 0),
     "syscalls_per_batch_alone": ("system calls per batch, one at a time", "", 2),
@@ -70,6 +73,7 @@ def parse():
     parser.add_argument("--kafka-peer", default=os.environ.get("KAFKA_PEER"), metavar="DIR",
                         help="an Apache Kafka to run beside; the default is KAFKA_PEER")
     parser.add_argument("--load-bin", required=True, help="the compiled load.cpp (run.sh does it)")
+    parser.add_argument("--replicated", action="store_true", help="measure a cluster of three")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--gib", type=float, default=1.0, help="size of each large load")
     parser.add_argument("--warm-gib", type=float, default=None,
@@ -96,6 +100,7 @@ def warm(gib):
 
 class Run:
     """Starts one broker and runs all measurements."""
+    replicas = 1
 
     def __init__(self, server, options):
         self.server, self.options = server, options
@@ -129,27 +134,30 @@ class Run:
     def new_topic(self):
         self.topics += 1
         name = f"bench-{self.topics}"
-        raw.create_topic(self.server.address, name, PARTITIONS)
+        raw.create_topic(self.server.address, name, PARTITIONS, self.replicas)
         return name
+
+    def cpu_seconds(self):
+        return servers.cpu_seconds(self.server.process.pid)
 
     def load(self, verb, **options):
         """Runs the load; returns its figures and the CPU seconds (user, system) of the broker."""
         words = [f"{k}={v}" for k, v in {
             "bootstrap": self.server.address, "partitions": PARTITIONS, "acks": -1, "linger_ms": 5,
             "batch_bytes": 131_072, **options}.items()]
-        before = servers.cpu_seconds(self.server.process.pid)
+        before = self.cpu_seconds()
         done = subprocess.run([self.options.load_bin, verb, *words], capture_output=True,
                               text=True, check=False, timeout=600)
-        after = servers.cpu_seconds(self.server.process.pid)
+        after = self.cpu_seconds()
         if done.returncode:
             raise Failure(f"{self.server.label}: load {verb} {' '.join(words)}: {done.stderr}")
         return json.loads(done.stdout), after[0] - before[0], after[1] - before[1]
 
-    def large(self):
+    def large(self, modes=(("acks1", 1), ("all", -1))):
         records = int(self.options.gib * (1 << 20))
         # Warm up: code is compiled and caches are filled before the measurement.
         self.load("produce", topic=self.new_topic(), records=records // 3, size=1024)
-        for name, acks in (("acks1", 1), ("all", -1)):
+        for name, acks in modes:
             topic = self.new_topic()
             got, user, system = self.load("produce", topic=topic, records=records, size=1024,
                                           acks=acks)
@@ -169,9 +177,9 @@ class Run:
         # A CPU second has 100 ticks; less than one tick cannot be measured.
         self.figures["small_records_per_cpu_s"] = got["records"] / max(user + system, 0.01)
 
-    def latency(self):
-        got, _, _ = self.load("latency", topic=self.new_topic(), records=55_000, rate=5_000,
-                              size=100, linger_ms=0)
+    def latency(self, rate=5_000, size=100):
+        got, _, _ = self.load("latency", topic=self.new_topic(), records=11 * rate, rate=rate,
+                              size=size, linger_ms=0)
         self.figures.update({k: v for k, v in got.items() if k in METRICS})
 
     def system_calls(self):
@@ -188,6 +196,24 @@ class Run:
                 self.server.address, topic, records, c, d))
             if calls is not None:
                 self.figures[f"syscalls_per_batch_{name}"] = calls / count
+
+
+class ReplicatedRun(Run):
+    """The same for servers.ThreeNodes."""
+    replicas = 3
+
+    def measure(self):
+        with self.server:
+            self.large(modes=(("all", -1),))
+            os.sync()  # otherwise the kernel writes that load during the next one
+            for _ in ("warm-up", "measurement"):
+                self.latency(rate=1_000, size=1024)
+            self.figures["peak_mib"] = max(n.memory_kib("VmHWM") for n in self.server.nodes) / 1024
+        return self.figures
+
+    def cpu_seconds(self):
+        each = [servers.cpu_seconds(node.process.pid) for node in self.server.nodes]
+        return tuple(map(sum, zip(*each)))
 
 
 def count_calls(pid, act):
@@ -219,14 +245,18 @@ def table(results):
             low, high = min(values), max(values)
             cells.append(f"{statistics.median(values):,.{digits}f} "
                          f"({low:,.{digits}f}-{high:,.{digits}f})")
-        say(f"{text:40}" + "".join(f"{cell:>28}" for cell in cells) + f"  {unit}")
+        if set(cells) != {"-"}:
+            say(f"{text:40}" + "".join(f"{cell:>28}" for cell in cells) + f"  {unit}")
 
 
 def main():
     options = parse()
-    makers = [lambda: servers.Glasslog(options.broker_bin)]
+    run, ours, kafka = Run, servers.Glasslog, servers.Kafka
+    if options.replicated:
+        run, ours, kafka = ReplicatedRun, servers.ThreeNodes, servers.ThreeNodes
+    makers = [lambda: ours(options.broker_bin)]
     if options.kafka_peer:
-        makers.append(lambda: servers.Kafka(options.kafka_peer))
+        makers.append(lambda: kafka(home=options.kafka_peer))
     else:
         say("KAFKA_PEER is not set: no Apache Kafka to compare with")
     if os.getloadavg()[0] > 1:
@@ -238,7 +268,7 @@ def main():
         for make in makers:
             server = make()
             say(f"round {number}: {server.label}")
-            results.setdefault(server.label, []).append(Run(server, options).measure())
+            results.setdefault(server.label, []).append(run(server, options).measure())
     table(results)
     if options.json:
         about = {"load_average": os.getloadavg(), "cores": os.cpu_count(), "gib": options.gib}

@@ -3,7 +3,7 @@
 of them have a leader after kill -9 of a node, and until its replicas are in sync again after its
 restart; memory and open files of a node.
 
-    tests/bench/partitions.py GLASSLOG [--partitions 100,1000,9000] [--json]
+    tests/bench/partitions.py GLASSLOG [--partitions 100,1000,9000] [--json] [--plot FILE.png]
 """
 import argparse
 import json
@@ -105,22 +105,43 @@ def measure(program, port, partitions):
         return result
 
 
+def plot(results, path):
+    from matplotlib.figure import Figure  # only --plot needs it
+    figure = Figure(figsize=(9, 3.4), layout="constrained")
+    times, memory = figure.subplots(1, 2)
+    counts = [one["partitions"] for one in results]
+    for key, label in (("create_s", "created"), ("in_sync_s", "in sync after a restart"),
+                       ("leaders_s", "all led after kill -9")):
+        times.plot(counts, [one[key] for one in results], "o-", label=label)
+    times.legend()
+    memory.plot(counts, [one["memory_mb"] for one in results], "o-")
+    for axes, label in ((times, "seconds"), (memory, "memory of a node, MB")):
+        axes.set(xlabel="partitions, each with three replicas", ylabel=label, xlim=0, ylim=0)
+        axes.grid(alpha=0.3)
+    figure.savefig(path)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n\n", maxsplit=1)[0])
     parser.add_argument("program", help="the glasslog program")
     parser.add_argument("--partitions", default="100,1000,3000,9000", help="numbers of partitions")
     parser.add_argument("--port", type=int, default=29092)
     parser.add_argument("--json", action="store_true")
+    parser.add_argument("--plot", metavar="FILE", help="also draw the growth (needs matplotlib)")
     options = parser.parse_args()
+    results = []
     if not options.json:
         print("partitions  create  all led  in sync  memory of a node  open files")
     for partitions in map(int, options.partitions.split(",")):
         one = measure(options.program, options.port, partitions)
+        results.append(one)
         if options.json:
             print(json.dumps(one), flush=True)
             continue
         print(f"{partitions:10}  {one['create_s']:5.2f} s  {one['leaders_s']:5.2f} s  {one['in_sync_s']:5.2f} s"
               f"  {one['memory_mb']:13} MB  {one['open_files']:10}", flush=True)
+    if options.plot:
+        plot(results, options.plot)
 
 
 if __name__ == "__main__":

@@ -58,14 +58,14 @@ def produce_error(answer, topic):
     return struct.unpack_from(">h", answer, 4 + 4 + 2 + len(topic) + 4 + 4)[0]
 
 
-def create_topic_request(topic, partitions):
+def create_topic_request(topic, partitions, replicas=1):
     """A framed CreateTopics v2."""
-    body = struct.pack(">i", 1) + _text(topic) + struct.pack(">ihii", partitions, 1, 0, 0)
+    body = struct.pack(">i", 1) + _text(topic) + struct.pack(">ihii", partitions, replicas, 0, 0)
     return wire.request(19, 2, body + struct.pack(">ib", 30_000, 0))
 
 
-def create_topic(address, topic, partitions):
-    _retry(address, create_topic_request(topic, partitions),
+def create_topic(address, topic, partitions, replicas=1):
+    _retry(address, create_topic_request(topic, partitions, replicas),
            lambda answer: struct.unpack_from(">h", answer, 4 + 4 + 4 + 2 + len(topic))[0],
            time.monotonic() + 60, also_good=(36,))
 

@@ -2,8 +2,10 @@
 import os
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 from suite.broker import OwnBroker
+from suite.cluster import Cluster
 from suite.outcome import Failure, Skip
 
 STOCK_JVM = "-Xms1G -Xmx1G -XX:+UseG1GC"  # what Kafka's start script gives a broker
@@ -54,6 +56,25 @@ class Kafka(OwnBroker):
 
     def launch(self, environment=None):
         super().launch({**os.environ, "KAFKA_HEAP_OPTS": STOCK_JVM, **(environment or {})})
+
+
+class ThreeNodes(Cluster):
+    """Three processes that are broker and controller, with default settings: Glasslog from `binary`,
+    or Apache Kafka from `home`."""
+
+    def __init__(self, binary=None, home=None):
+        session = SimpleNamespace(name="bench", options=SimpleNamespace(broker_bin=binary))
+        super().__init__(session, ["combined"] * 3, is_kafka=bool(home))
+        self.label = "kafka" if home else "glasslog"
+        self.home = home
+        self.address = self.node(1).broker
+        self.kafka_config = {}
+
+    def kafka_server(self):
+        return ["env", f"KAFKA_HEAP_OPTS={STOCK_JVM}", f"{self.home}/bin/kafka-server-start.sh"]
+
+    def storage_tool(self, node):
+        return [f"{self.home}/bin/kafka-storage.sh"] if self.home else super().storage_tool(node)
 
 
 def cpu_seconds(pid):
