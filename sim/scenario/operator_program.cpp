@@ -40,7 +40,7 @@ void OperatorProgram::recreate(const TopicSpec& topic) {
 void OperatorProgram::replace(const client::NewTopic& topic) {
     admin_.delete_topic(topic.name, gate_.wrap([this, topic](const auto& /*deleted*/) {
         admin_.create_topic(topic, gate_.wrap([this, name = topic.name](const auto& created) {
-            report("recreate " + name, created);
+            this->report("recreate " + name, created);
         }));
     }));
 }
