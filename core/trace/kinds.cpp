@@ -5,6 +5,7 @@
 #include "core/protocol/writer.hpp"
 #include "core/trace/json.hpp"
 #include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/group.hpp"
 
 #include <fmt/format.h>
 
@@ -95,7 +96,18 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::QuorumVoteAnswered,
                           kinds::QuorumCommitted,
                           kinds::QuorumVotersChanged,
-                          kinds::QuorumSnapshot>;
+                          kinds::QuorumSnapshot,
+                          kinds::GroupChanged,
+                          kinds::GroupLoaded,
+                          kinds::MemberJoined,
+                          kinds::MemberAssigned,
+                          kinds::MemberRemoved,
+                          kinds::OffsetCommitted,
+                          kinds::CommitRefused,
+                          kinds::PartitionsChanged,
+                          kinds::ReadingResumed,
+                          kinds::RecordProcessed,
+                          kinds::CommitAnswered>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {
