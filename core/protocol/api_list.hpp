@@ -11,9 +11,13 @@
 #include "core/protocol/messages/add_raft_voter.hpp"
 #include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/begin_quorum_epoch.hpp"
+#include "core/protocol/messages/consumer_group_describe.hpp"
+#include "core/protocol/messages/consumer_group_heartbeat.hpp"
+#include "core/protocol/messages/delete_groups.hpp"
 #include "core/protocol/messages/delete_records.hpp"
 #include "core/protocol/messages/describe_cluster.hpp"
 #include "core/protocol/messages/describe_configs.hpp"
+#include "core/protocol/messages/describe_groups.hpp"
 #include "core/protocol/messages/describe_log_dirs.hpp"
 #include "core/protocol/messages/describe_quorum.hpp"
 #include "core/protocol/messages/describe_topic_partitions.hpp"
@@ -21,12 +25,21 @@
 #include "core/protocol/messages/envelope.hpp"
 #include "core/protocol/messages/fetch.hpp"
 #include "core/protocol/messages/fetch_snapshot.hpp"
+#include "core/protocol/messages/find_coordinator.hpp"
+#include "core/protocol/messages/heartbeat.hpp"
 #include "core/protocol/messages/init_producer_id.hpp"
+#include "core/protocol/messages/join_group.hpp"
+#include "core/protocol/messages/leave_group.hpp"
+#include "core/protocol/messages/list_groups.hpp"
 #include "core/protocol/messages/list_offsets.hpp"
 #include "core/protocol/messages/metadata.hpp"
+#include "core/protocol/messages/offset_commit.hpp"
+#include "core/protocol/messages/offset_delete.hpp"
+#include "core/protocol/messages/offset_fetch.hpp"
 #include "core/protocol/messages/offset_for_leader_epoch.hpp"
 #include "core/protocol/messages/produce.hpp"
 #include "core/protocol/messages/remove_raft_voter.hpp"
+#include "core/protocol/messages/sync_group.hpp"
 #include "core/protocol/messages/update_raft_voter.hpp"
 #include "core/protocol/messages/vote.hpp"
 
@@ -55,7 +68,20 @@ using OtherApis = ApiList<ProduceRequest,
                           DescribeTopicPartitionsRequest,
                           AddRaftVoterRequest,
                           RemoveRaftVoterRequest,
-                          UpdateRaftVoterRequest>;
+                          UpdateRaftVoterRequest,
+                          OffsetCommitRequest,
+                          OffsetFetchRequest,
+                          FindCoordinatorRequest,
+                          JoinGroupRequest,
+                          HeartbeatRequest,
+                          LeaveGroupRequest,
+                          SyncGroupRequest,
+                          DescribeGroupsRequest,
+                          ListGroupsRequest,
+                          DeleteGroupsRequest,
+                          OffsetDeleteRequest,
+                          ConsumerGroupHeartbeatRequest,
+                          ConsumerGroupDescribeRequest>;
 
 using AllApis = decltype(joined(ControllerApis{}, OtherApis{}));
 
