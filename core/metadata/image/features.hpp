@@ -1,6 +1,6 @@
 #pragma once
 
-// The feature levels that this node supports. Other features of Kafka 4.3 (group.version,
+// The feature levels that this node supports. Other features of Kafka 4.3 (share.version,
 // transaction.version, …) are not implemented yet. Source: KIP-584.
 
 #include "core/metadata/image/image.hpp"
@@ -16,6 +16,8 @@ inline constexpr std::string_view kraft_version = "kraft.version";
 inline constexpr std::string_view metadata_version = "metadata.version";
 // 1: replicas that left the ISR below min.insync.replicas can become leader (KIP-966).
 inline constexpr std::string_view elr_version = "eligible.leader.replicas.version";
+// 1: groups can use the consumer protocol (KIP-848).
+inline constexpr std::string_view group_version = "group.version";
 
 struct SupportedFeature {
     std::string_view name;
@@ -24,6 +26,7 @@ struct SupportedFeature {
 
 inline constexpr std::array supported_feature_table{
     SupportedFeature{elr_version, {0, 1}},
+    SupportedFeature{group_version, {0, 1}},
     SupportedFeature{kraft_version, {0, 1}},
     SupportedFeature{metadata_version, {7, 30}},  // 3.3-IV3 … 4.3-IV0
 };
