@@ -19,6 +19,8 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <unistd.h>
+#include <utility>
 #include <vector>
 
 namespace glasslog::cli {
@@ -31,6 +33,7 @@ struct BrokerFlags {
     std::int64_t reactors = 0;  // 0: from the configuration file
     std::string trace;
     std::vector<std::string> properties;  // key=value
+    bool is_temporary = false;
 };
 
 constexpr const char* broker_examples =
@@ -39,6 +42,7 @@ constexpr const char* broker_examples =
     "  glasslog broker --config server.properties --reactors 2\n"
     "  glasslog broker --data /tmp/glasslog --listen 127.0.0.1:0 --trace broker.trace\n"
     "  glasslog broker --data /tmp/glasslog --listen :9092 --set num.partitions=3\n"
+    "  glasslog broker --temporary\n"
     "SIGTERM, SIGHUP and Ctrl-C stop the broker cleanly; a second signal ends it immediately.";
 
 // Options override the configuration file, which overrides the defaults.
@@ -104,6 +108,29 @@ private:
     runtime::Timer timer_;
 };
 
+// Calls `on_end` when the parent process has ended. PR_SET_PDEATHSIG would already report the end
+// of the thread that started this process, and test frameworks start it from short-lived threads.
+class ParentWatch {
+public:
+    ParentWatch(const runtime::Runtime& runtime, int parent, runtime::Task on_end)
+        : runtime_(runtime), parent_(parent), on_end_(std::move(on_end)) {
+        arm();
+    }
+
+private:
+    void arm() {
+        timer_ = runtime_.executor.at(runtime_.clock.now() + Duration::milliseconds(200), [this] {
+            if (::getppid() == parent_) return arm();
+            on_end_();
+        });
+    }
+
+    runtime::Runtime runtime_;
+    int parent_;
+    runtime::Task on_end_;
+    runtime::Timer timer_;
+};
+
 // The name of this node in the trace: "broker 1" or "controller 1"; with both in process.roles it
 // is "node 1", as in `glasslog up`.
 trace::kinds::NodeStarted start_of(const broker::Config& config) {
@@ -118,6 +145,12 @@ trace::kinds::NodeStarted start_of(const broker::Config& config) {
 // Unlike fmt::print, does nothing if the output is closed.
 void print_line(const std::string& text) {
     std::fputs(fmt::format("glasslog broker: {}\n", text).c_str(), stderr);
+}
+
+void print_address(const broker::Started& started) {
+    if (started.listening.empty()) return;
+    std::puts(started.listening.front().text().c_str());
+    std::fflush(stdout);
 }
 
 // Lets programs on this machine watch the broker. It runs without this, too.
@@ -138,7 +171,8 @@ std::size_t creating_logs_max(const broker::Config& config) {
     return std::clamp<std::size_t>(each / 16, 1, config.creating_logs_max);
 }
 
-ExitCode serve(broker::Config config, TraceOutput& output) {
+// `parent` is the process that a temporary broker runs for.
+ExitCode serve(broker::Config config, TraceOutput& output, std::optional<int> parent) {
     config.creating_logs_max = creating_logs_max(config);
     std::vector<BrokerTrace*> traces;
     const auto count = static_cast<std::int32_t>(config.reactor_count);
@@ -169,8 +203,15 @@ ExitCode serve(broker::Config config, TraceOutput& output) {
             failure = std::move(error);
             node.stop();
         });
-        node.on_terminate([&] { broker.stop([&] { node.stop(); }); });
+        bool is_stopping = false;
+        const auto stop_once = [&] {
+            if (!std::exchange(is_stopping, true)) broker.stop([&] { node.stop(); });
+        };
+        node.on_terminate(stop_once);
+        std::optional<ParentWatch> watch;
+        if (parent) watch.emplace(node.runtimes().front(), *parent, stop_once);
         broker.start([&](const Expected<broker::Started, IoError>& started) {
+            if (started && parent) print_address(*started);
             if (started) return offer(*started, output.feed());
             failure = started.error();
             node.stop();
@@ -251,7 +292,7 @@ Expected<void, InputError> check_cluster(const broker::Config& config) {
                                  "controller.quorum.voters"}};
 }
 
-ExitCode run(const BrokerFlags& flags) {
+ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     // `glasslog broker … 2>&1 | head` closes its output.
     os::survive_closed_output();
     auto config = config_of(flags);
@@ -266,7 +307,31 @@ ExitCode run(const BrokerFlags& flags) {
     if (!output) return complain("broker", output.error());
     if ((*output)->is_ring() && config->reactor_count > 1)
         return complain("broker", ring_needs_one);
-    return serve(*config, **output);
+    return serve(*config, **output, parent);
+}
+
+// A broker for the tests of an application: docs/testing-your-application.md.
+ExitCode run_temporary(BrokerFlags flags) {
+    const int parent = ::getppid();
+    if (!flags.data.empty() || !flags.config_file.empty())
+        return complain("broker",
+                        "--temporary has its own data directory and settings; remove --data and "
+                        "--config, and use --set");
+    const auto directory = os::make_temporary_directory("glasslog-temporary-");
+    if (!directory) {
+        print_line(directory.error().text());
+        return ExitCode::failed;
+    }
+    flags.data = *directory;
+    if (flags.listen.empty()) flags.listen = "127.0.0.1:0";
+    // The first group starts sooner with these. Later settings override them.
+    for (const char* setting :
+         {"group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1"})
+        flags.properties.emplace(flags.properties.begin(), setting);
+    const ExitCode code = run(flags, parent);
+    if (const auto removed = os::remove_tree(*directory); !removed)
+        print_line(removed.error().text());
+    return code;
 }
 
 }  // namespace
@@ -292,8 +357,16 @@ void add_broker_verb(CLI::App& app, Action& action) {
     verb->add_option("--set KEY=VALUE",
                      flags->properties,
                      "Setting, as in server.properties; can be repeated");
+    verb->add_flag("--temporary",
+                   flags->is_temporary,
+                   "For tests: use a free port and print the address, stop when the parent process "
+                   "ends, and delete the data at exit");
     verb->footer(broker_examples);
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    verb->callback([flags, &action] {
+        action = [flags] {
+            return flags->is_temporary ? run_temporary(*flags) : run(*flags, std::nullopt);
+        };
+    });
 }
 
 }  // namespace glasslog::cli
