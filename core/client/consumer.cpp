@@ -17,6 +17,18 @@ void Consumer::assign(std::vector<Assignment> assignments) {
     fetcher_->assign(std::move(assignments));
 }
 
+void Consumer::add(const Assignment& assignment) {
+    fetcher_->add(assignment);
+}
+
+void Consumer::remove(const TopicPartition& partition) {
+    fetcher_->remove(partition);
+}
+
+void Consumer::cancel_poll() {
+    fetcher_->cancel_poll();
+}
+
 void Consumer::poll(std::size_t records_max,
                     Duration timeout,
                     ClientDone<std::vector<ConsumedRecord>> done) {
@@ -25,6 +37,10 @@ void Consumer::poll(std::size_t records_max,
 
 std::optional<Offset> Consumer::position(const TopicPartition& partition) const {
     return fetcher_->position(partition);
+}
+
+LeaderEpoch Consumer::leader_epoch(const TopicPartition& partition) const {
+    return fetcher_->leader_epoch(partition);
 }
 
 std::optional<Offset> Consumer::high_watermark(const TopicPartition& partition) const {

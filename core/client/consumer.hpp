@@ -38,6 +38,10 @@ using StartAt = std::variant<Offset, Earliest, Latest, WallTime>;
 struct Assignment {
     TopicPartition partition;
     StartAt start;
+
+    // Of the record before `start`, if known. A leader of an older epoch may lack that record, so
+    // its OFFSET_OUT_OF_RANGE does not reset the position. Source: KIP-320.
+    LeaderEpoch leader_epoch = no_leader_epoch;
 };
 
 struct ConsumerCounters {
@@ -59,6 +63,10 @@ public:
     // Replaces the assignment, and starts fetching.
     void assign(std::vector<Assignment> assignments);
 
+    // Change one partition of the assignment, and discard the records that were fetched for it.
+    void add(const Assignment& assignment);
+    void remove(const TopicPartition& partition);
+
     // Returns up to `records_max` records as soon as records are available, or no records after
     // `timeout`. Records of one partition are in order. One poll at a time. Retries after retriable
     // errors. Other errors are returned, for example out_of_range with OutOfRange::fail.
@@ -66,8 +74,14 @@ public:
               Duration timeout,
               ClientDone<std::vector<ConsumedRecord>> done);
 
+    // Ends the waiting poll, if any, without calling its callback.
+    void cancel_poll();
+
     // Offset of the next record that poll() returns; empty until the start offset is known.
     std::optional<Offset> position(const TopicPartition& partition) const;
+
+    // Of the last record that poll() has returned, or else from the Assignment.
+    LeaderEpoch leader_epoch(const TopicPartition& partition) const;
 
     // From the last Fetch response.
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;

@@ -34,11 +34,20 @@ Consumer::Fetcher::Fetcher(const runtime::Runtime& runtime,
 
 void Consumer::Fetcher::assign(std::vector<Assignment> assignments) {
     positions_.clear();
-    for (Assignment& assignment : assignments) {
-        cluster_.watch(assignment.partition.topic);
-        start_at(positions_[assignment.partition], assignment.start);
-    }
+    for (const Assignment& assignment : assignments)
+        add(assignment);
+}
+
+void Consumer::Fetcher::add(const Assignment& assignment) {
+    cluster_.watch(assignment.partition.topic);
+    Position& added = positions_[assignment.partition];
+    start_at(added, assignment.start);
+    added.consumed_epoch = added.start_epoch = assignment.leader_epoch;
     pump_soon();
+}
+
+void Consumer::Fetcher::remove(const TopicPartition& partition) {
+    positions_.erase(partition);
 }
 
 void Consumer::Fetcher::seek(const TopicPartition& partition, StartAt start) {
@@ -62,6 +71,11 @@ std::optional<Offset> Consumer::Fetcher::position(const TopicPartition& partitio
     const auto found = positions_.find(partition);
     if (found == positions_.end() || found->second.looking_for.has_value()) return std::nullopt;
     return found->second.consumed;
+}
+
+LeaderEpoch Consumer::Fetcher::leader_epoch(const TopicPartition& partition) const {
+    const auto found = positions_.find(partition);
+    return found == positions_.end() ? no_leader_epoch : found->second.consumed_epoch;
 }
 
 std::optional<Offset> Consumer::Fetcher::high_watermark(const TopicPartition& partition) const {
@@ -209,7 +223,8 @@ void Consumer::Fetcher::fetch(NodeId leader, const std::vector<Positions::iterat
         wanted.fetch_offset = position.fetched;
         wanted.partition_max_bytes = config_.partition_fetch_bytes_max;
         request.topics.back().partitions.push_back(wanted);
-        asked.push_back({partition, position.generation});
+        const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
+        asked.push_back({partition, position.generation, epoch});
         entry->second.is_asked = true;
     }
     fetching_.insert(leader);
@@ -262,7 +277,10 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     Position* const position = find(asked);
     if (position == nullptr) return;
     if (answer.error_code == WireError::offset_out_of_range) {
-        return out_of_range(asked.partition, *position);
+        if (asked.leader_epoch >= position->start_epoch)
+            return out_of_range(asked.partition, *position);
+        again_later(*position);
+        return want_metadata();
     }
     if (answer.error_code != WireError::none) {
         again_later(*position);
@@ -272,6 +290,7 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
         error_ = error;
         return;
     }
+    position->start_epoch = no_leader_epoch;
     position->high_watermark = answer.high_watermark;
     if (!answer.records.has_value() || answer.records->empty()) return;
     FetchedBatches chunk(answer.records->flatten());
@@ -302,6 +321,7 @@ void Consumer::Fetcher::out_of_range(const TopicPartition& partition, Position& 
         return;
     }
     ++counters_.reset_count;
+    position.consumed_epoch = no_leader_epoch;
     if (config_.out_of_range == OutOfRange::latest) {
         position.looking_for = Latest{};
     } else {
@@ -322,6 +342,11 @@ void Consumer::Fetcher::poll(std::size_t records_max,
         if (poll_.has_value()) finish_poll(std::vector<ConsumedRecord>{});
     }));
     pump_soon();
+}
+
+void Consumer::Fetcher::cancel_poll() {
+    poll_timer_.cancel();
+    poll_.reset();
 }
 
 void Consumer::Fetcher::serve_poll() {
@@ -391,6 +416,7 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
     }
     const std::size_t taken = records.size() - before;
     if (taken == 0) return;
+    position.consumed_epoch = records.back().leader_epoch;
     counters_.record_count += taken;
     trace::emit(runtime_.trace,
                 trace::kinds::RecordConsumed{.topic = partition.topic,

@@ -45,12 +45,16 @@ public:
             const ConsumerConfig& config);
 
     void assign(std::vector<Assignment> assignments);
+    void add(const Assignment& assignment);
+    void remove(const TopicPartition& partition);
+    void cancel_poll();
     void seek(const TopicPartition& partition, StartAt start);
     void poll(std::size_t records_max,
               Duration timeout,
               ClientDone<std::vector<ConsumedRecord>> done);
 
     std::optional<Offset> position(const TopicPartition& partition) const;
+    LeaderEpoch leader_epoch(const TopicPartition& partition) const;
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
 
     const std::optional<ClientError>& last_refusal() const { return last_refusal_; }
@@ -68,6 +72,8 @@ private:
         Offset consumed = no_offset;
         Offset decoded = no_offset;
         Offset fetched = no_offset;
+        LeaderEpoch consumed_epoch = no_leader_epoch;
+        LeaderEpoch start_epoch = no_leader_epoch;  // until the first Fetch succeeds
         std::optional<Offset> high_watermark;
         std::deque<ConsumedRecord> records;
         std::deque<FetchedBatches> chunks;
@@ -77,6 +83,7 @@ private:
     struct Asked {
         TopicPartition partition;
         std::uint64_t generation = 0;
+        LeaderEpoch leader_epoch = no_leader_epoch;  // of the leader that a Fetch was sent to
     };
 
     struct Poll {

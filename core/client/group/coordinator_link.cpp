@@ -1,0 +1,83 @@
+#include "core/client/group/coordinator_link.hpp"
+
+#include "core/base/clear_in_order.hpp"
+#include "core/protocol/messages/find_coordinator.hpp"
+
+#include <iterator>
+
+namespace glasslog::client {
+namespace {
+
+using protocol::FindCoordinatorResponse;
+
+template <typename Found>
+Expected<runtime::Endpoint, ClientError> coordinator_in(const Found& found,
+                                                        const std::string& group_id) {
+    if (found.error_code != protocol::WireError::none)
+        return Unexpected{refused(found.error_code, "group " + group_id)};
+    return runtime::Endpoint{.host = found.host, .port = static_cast<std::uint16_t>(found.port)};
+}
+
+}  // namespace
+
+Expected<void, ClientError> CoordinatorLink::check(protocol::WireError code,
+                                                   const std::optional<std::string>& message) {
+    if (code == protocol::WireError::none) return {};
+    if (code == protocol::WireError::not_coordinator ||
+        code == protocol::WireError::coordinator_not_available) {
+        discard_coordinator();
+    }
+    return Unexpected{refused(code, message.value_or("group " + group_id_))};
+}
+
+void CoordinatorLink::cancel_requests() {
+    gate_.close();
+    waiting_.clear();
+    clear_in_order(connections_);
+}
+
+void CoordinatorLink::discard_coordinator() {
+    coordinator_.reset();
+    is_confirmed_ = false;
+}
+
+void CoordinatorLink::connect(ClientDone<rpc::Client*> done) {
+    if (!coordinator_.has_value()) {
+        waiting_.push_back(std::move(done));
+        if (waiting_.size() == 1) find_coordinator();
+        return;
+    }
+    std::unique_ptr<rpc::Client>& client = connections_[*coordinator_];
+    if (client == nullptr) {
+        const rpc::ClientConfig config{.client_id = cluster_.config().client_id};
+        client = std::make_unique<rpc::Client>(cluster_.runtime(), *coordinator_, config);
+    }
+    done(client.get());
+}
+
+// Brokers take turns, because one that is cut off from the controller names a former coordinator.
+// The first turn is for any connection, which includes the bootstrap endpoints.
+void CoordinatorLink::find_coordinator() {
+    const auto& brokers = cluster_.view().brokers();
+    const auto turn = static_cast<std::ptrdiff_t>(search_count_++ % (brokers.size() + 1));
+    cluster_.send<FindCoordinatorResponse>(
+        turn == 0 ? no_node : std::next(brokers.begin(), turn - 1)->first,
+        protocol::FindCoordinatorRequest{.coordinator_key = group_id_,
+                                         .coordinator_keys = {group_id_}},
+        rpc::SendOptions{.timeout = cluster_.config().request_timeout},
+        gate_.wrap(
+            [this](const Expected<rpc::Answered<FindCoordinatorResponse>, rpc::RpcError>& answer) {
+                if (!answer) return finish_search(Unexpected{from_rpc(answer.error())});
+                const auto& listed = answer->response.coordinators;  // from version 4 on
+                finish_search(listed.empty() ? coordinator_in(answer->response, group_id_)
+                                             : coordinator_in(listed.front(), group_id_));
+            }));
+}
+
+void CoordinatorLink::finish_search(const Expected<runtime::Endpoint, ClientError>& found) {
+    if (found) coordinator_ = *found;
+    for (ClientDone<rpc::Client*>& done : std::exchange(waiting_, {}))
+        found ? connect(std::move(done)) : done(Unexpected{found.error()});
+}
+
+}  // namespace glasslog::client

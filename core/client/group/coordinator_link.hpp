@@ -1,0 +1,88 @@
+#pragma once
+
+// Finds the coordinator of one group, and sends requests to it. Uses connections of its own,
+// because a waiting JoinGroup delays all requests behind it.
+
+#include "core/client/cluster.hpp"
+#include "core/runtime/gate.hpp"
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace glasslog::client {
+
+class CoordinatorLink {
+public:
+    CoordinatorLink(Cluster& cluster, std::string group_id)
+        : cluster_(cluster), group_id_(std::move(group_id)) {}
+
+    ~CoordinatorLink() { cancel_requests(); }
+
+    // One attempt, preceded by FindCoordinator if necessary. Requests keep their order.
+    template <typename Request, typename Response = typename Request::Response>
+    void send(Request request,
+              const rpc::SendOptions& options,
+              ClientDone<typename Request::Response> done) {
+        connect([this, options, body = std::move(request), reply = std::move(done)](
+                    const Expected<rpc::Client*, ClientError>& client) mutable {
+            if (!client) return reply(Unexpected{client.error()});
+            (*client)->send<Response>(
+                std::move(body),
+                options,
+                [this, finish = std::move(reply)](
+                    Expected<rpc::Answered<Response>, rpc::RpcError> answer) mutable {
+                    if (answer) return finish(std::move(answer->response));
+                    discard_coordinator();
+                    finish(Unexpected{from_rpc(answer.error())});
+                });
+        });
+    }
+
+    // Converts the error code of a response. If it means that the coordinator has moved, the next
+    // request finds it again.
+    Expected<void, ClientError> check(protocol::WireError code,
+                                      const std::optional<std::string>& message = std::nullopt);
+
+    // The same for the result of send(), if the response has its error code at the top.
+    template <typename Response>
+    Expected<void, ClientError> check(const Expected<Response, ClientError>& response) {
+        if (!response) return Unexpected{response.error()};
+        if constexpr (requires { response->error_message; }) {
+            return check(response->error_code, response->error_message);
+        } else {
+            return check(response->error_code);
+        }
+    }
+
+    // Closes the connections; waiting callbacks are not called. Not from within such a callback.
+    void cancel_requests();
+
+    // Records that the present coordinator has accepted the member's generation. A former
+    // coordinator that is cut off from the cluster does not, and would return outdated offsets.
+    void confirm() { is_confirmed_ = coordinator_.has_value(); }
+
+    bool is_confirmed() const { return is_confirmed_; }
+
+    const std::string& group_id() const { return group_id_; }
+
+private:
+    void connect(ClientDone<rpc::Client*> done);
+    void find_coordinator();
+    void finish_search(const Expected<runtime::Endpoint, ClientError>& found);
+    void discard_coordinator();
+
+    Cluster& cluster_;
+    std::string group_id_;
+    std::optional<runtime::Endpoint> coordinator_;
+    bool is_confirmed_ = false;
+    std::size_t search_count_ = 0;
+    std::vector<ClientDone<rpc::Client*>> waiting_;  // for the response to FindCoordinator
+    std::map<runtime::Endpoint, std::unique_ptr<rpc::Client>> connections_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::client
