@@ -22,6 +22,8 @@ const Route* find_route(ApiKey key) {
                               api_versions_routes,
                               topics_routes,
                               configs_routes,
+                              describe_quotas_routes,
+                              security_routes,
                               alter_configs_routes,
                               log_dirs_routes,
                               forwarded_routes}) {

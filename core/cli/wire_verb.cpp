@@ -40,7 +40,7 @@ ExitCode schema(const WireFlags& flags) {
         fmt::print("{}\n", protocol::schema_json());
         return ExitCode::done;
     }
-    fmt::print("{:>4} {:<28} {:>9} {:>11} {:>9}  {}\n",
+    fmt::print("{:>4} {:<37} {:>9} {:>11} {:>9}  {}\n",
                "KEY",
                "NAME",
                "SUPPORTED",
@@ -49,12 +49,13 @@ ExitCode schema(const WireFlags& flags) {
                "LISTENERS");
     for (const protocol::Api& api : protocol::apis()) {
         const bool is_served = api.served_on != protocol::ListenerKinds{};
-        fmt::print("{:>4} {:<28} {:>9} {:>11} {:>9}  {}\n",
+        const bool is_flexible = api.flexible_from != protocol::never_flexible;
+        fmt::print("{:>4} {:<37} {:>9} {:>11} {:>9}  {}\n",
                    static_cast<int>(api.key),
                    api.name,
                    protocol::schema_versions(api.versions),
                    is_served ? protocol::schema_versions(api.advertised) : "-",
-                   fmt::format("{}+", api.flexible_from),
+                   is_flexible ? fmt::format("{}+", api.flexible_from) : "-",
                    listeners(api.listener_kinds));
     }
     return ExitCode::done;

@@ -1,9 +1,11 @@
 #include "core/metadata/scram.hpp"
 
+#include "core/base/check.hpp"
 #include "core/metadata/sha2.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <map>
@@ -14,9 +16,6 @@
 namespace glasslog::metadata {
 
 namespace {
-
-constexpr std::int32_t iterations_min = 4096;
-constexpr std::int32_t iterations_max = 16384;
 
 struct Mechanism {
     std::string_view name;
@@ -85,14 +84,15 @@ Expected<Parts, InputError> parse_parts(std::string_view text) {
 
 Expected<std::int32_t, InputError> iterations_of(const Parts& parts) {
     const auto found = parts.find("iterations");
-    if (found == parts.end()) return iterations_min;
+    if (found == parts.end()) return scram_iterations_min;
     const std::string& text = found->second;
     std::int32_t count = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
     const bool is_number = error == std::errc() && end == text.data() + text.size();
-    if (is_number && count >= iterations_min && count <= iterations_max) return count;
-    return refuse(fmt::format("invalid iterations={}", text),
-                  fmt::format("a number from {} to {}", iterations_min, iterations_max));
+    if (is_number && count >= scram_iterations_min && count <= scram_iterations_max) return count;
+    return refuse(
+        fmt::format("invalid iterations={}", text),
+        fmt::format("a number from {} to {}", scram_iterations_min, scram_iterations_max));
 }
 
 Expected<Bytes, InputError> bytes_of(const Parts& parts, const char* key) {
@@ -121,6 +121,18 @@ Expected<Bytes, InputError> salted_password(const Parts& parts,
 
 }  // namespace
 
+bool is_scram_mechanism(std::int8_t number) {
+    return std::ranges::find(mechanisms, number, &Mechanism::number) != mechanisms.end();
+}
+
+void derive_scram_keys(ByteView salted, protocol::UserScramCredentialRecord& record) {
+    const auto mechanism = std::ranges::find(mechanisms, record.mechanism, &Mechanism::number);
+    CHECK(mechanism != mechanisms.end());
+    const Digest client = hmac(mechanism->hash, salted, as_bytes("Client Key"));
+    record.stored_key = Bytes::from(sha2(mechanism->hash, client));
+    record.server_key = Bytes::from(hmac(mechanism->hash, salted, as_bytes("Server Key")));
+}
+
 Expected<protocol::UserScramCredentialRecord, InputError> scram_credential(std::string_view text,
                                                                            const Bytes& salt) {
     const std::size_t sign = std::min(text.find('='), text.size());
@@ -141,9 +153,7 @@ Expected<protocol::UserScramCredentialRecord, InputError> scram_credential(std::
     record.salt = parts.contains("salt") ? TRY(bytes_of(parts, "salt")) : salt;
     record.iterations = TRY(iterations_of(parts));
     const Bytes salted = TRY(salted_password(parts, mechanism->hash, record));
-    const Digest client = hmac(mechanism->hash, salted.view(), as_bytes("Client Key"));
-    record.stored_key = Bytes::from(sha2(mechanism->hash, client));
-    record.server_key = Bytes::from(hmac(mechanism->hash, salted.view(), as_bytes("Server Key")));
+    derive_scram_keys(salted.view(), record);
     return record;
 }
 

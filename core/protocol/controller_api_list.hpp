@@ -4,8 +4,11 @@
 // `Controller::decide` (core/metadata/controller).
 
 #include "core/protocol/messages/allocate_producer_ids.hpp"
+#include "core/protocol/messages/alter_client_quotas.hpp"
+#include "core/protocol/messages/alter_configs.hpp"
 #include "core/protocol/messages/alter_partition.hpp"
 #include "core/protocol/messages/alter_partition_reassignments.hpp"
+#include "core/protocol/messages/alter_user_scram_credentials.hpp"
 #include "core/protocol/messages/assign_replicas_to_dirs.hpp"
 #include "core/protocol/messages/broker_heartbeat.hpp"
 #include "core/protocol/messages/broker_registration.hpp"
@@ -38,6 +41,9 @@ using ControllerApis = ApiList<CreateTopicsRequest,
                                AssignReplicasToDirsRequest,
                                ElectLeadersRequest,
                                AlterPartitionReassignmentsRequest,
-                               ListPartitionReassignmentsRequest>;
+                               ListPartitionReassignmentsRequest,
+                               AlterConfigsRequest,
+                               AlterClientQuotasRequest,
+                               AlterUserScramCredentialsRequest>;
 
 }  // namespace glasslog::protocol

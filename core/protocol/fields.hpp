@@ -81,7 +81,8 @@ void* reset(void* container, std::size_t count) {
     C& to = *static_cast<C*>(container);
     if constexpr (is_optional<C>) {
         to.reset();
-        return count == 0 ? nullptr : &to.emplace();
+        // Not emplace(): clang rejects it for a nested struct with default member values.
+        return count == 0 ? nullptr : &to.emplace(typename C::value_type{});
     } else {
         C(count).swap(to);
         return to.data();

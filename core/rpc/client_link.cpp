@@ -87,7 +87,7 @@ void Client::Link::connected(Expected<std::unique_ptr<runtime::Connection>, IoEr
     connection_ = std::move(connection).value();
     frames_ = new_frames();
     state_ = State::negotiating;
-    negotiate(protocol::Version(protocol::ApiVersionsRequest::versions.last));
+    negotiate(protocol::Version(protocol::ApiVersionsRequest::advertised.last));
     read_on();
 }
 

@@ -87,6 +87,7 @@ BrokerEpoch ControllerHost::enroll(NodeId broker, BrokerEpoch clean_epoch) {
     request.incarnation_id = {7, ++incarnations_};
     request.listeners.push_back({"PLAINTEXT", "localhost", 9092, 0});
     request.features = {{"eligible.leader.replicas.version", 0, 1},
+                        {"group.version", 0, 1},
                         {"kraft.version", 0, 1},
                         {"metadata.version", 7, 30}};
     request.log_dirs = {Uuid{9, static_cast<std::uint64_t>(broker.value())}};

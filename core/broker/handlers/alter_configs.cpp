@@ -1,6 +1,8 @@
-// IncrementalAlterConfigs: the broker first checks changes that depend on its own configuration,
-// and forwards the rest to the controller. As in Kafka, clients send the changes of a broker to
-// that broker.
+// IncrementalAlterConfigs and AlterConfigs: the broker first checks changes that depend on its own
+// configuration, and forwards the rest to the controller. As in Kafka, clients send the changes of
+// a broker to that broker.
+
+#include "core/protocol/messages/alter_configs.hpp"
 
 #include "core/broker/handlers/forward.hpp"
 #include "core/broker/handlers/routes.hpp"
@@ -20,15 +22,11 @@ namespace glasslog::broker {
 namespace {
 
 using protocol::ConfigResourceType;
-using protocol::IncrementalAlterConfigsRequest;
-using protocol::IncrementalAlterConfigsResponse;
 using protocol::WireError;
-using Answer = IncrementalAlterConfigsResponse::Resource;
-using Resource = IncrementalAlterConfigsRequest::Resource;
 using ResourceKey = std::pair<ConfigResourceType, std::string>;
 
 std::optional<std::string> complaint_of(const metadata::ConfigLayers& layers,
-                                        const Resource& resource) {
+                                        const auto& resource) {
     if (resource.resource_type != ConfigResourceType::broker) return std::nullopt;
     const bool is_this = resource.resource_name == std::to_string(layers.broker.value());
     if (!is_this && !resource.resource_name.empty()) {
@@ -40,25 +38,25 @@ std::optional<std::string> complaint_of(const metadata::ConfigLayers& layers,
     for (const auto& change : resource.configs) {
         // The controller rejects a repeated name. Checking it each time could take minutes.
         if (!names.insert(change.name).second) return std::nullopt;
-        if (change.config_operation == protocol::ConfigOperation::remove || !change.value) continue;
+        if constexpr (requires { change.config_operation; }) {
+            if (change.config_operation == protocol::ConfigOperation::remove) continue;
+        }
+        if (!change.value) continue;
         if (auto sentence = metadata::pool_complaint(layers, change.name, *change.value))
             return sentence;
     }
     return std::nullopt;
 }
 
-Answer answer_to(const Resource& resource, WireError error, std::optional<std::string> message) {
-    return {.error_code = error,
-            .error_message = std::move(message),
-            .resource_type = resource.resource_type,
-            .resource_name = resource.resource_name};
-}
-
 // A request with results from this broker and from the controller.
+template <typename Body>
 class SplitRequest {
 public:
-    SplitRequest(const metadata::ConfigLayers& layers, IncrementalAlterConfigsRequest request)
-        : whole_(std::move(request)) {
+    using Response = typename Body::Response;
+    using Resource = typename Body::Resource;
+    using Answer = typename Response::Resource;
+
+    SplitRequest(const metadata::ConfigLayers& layers, Body request) : whole_(std::move(request)) {
         std::map<ResourceKey, int> times;
         for (const Resource& resource : whole_.resources)
             ++times[key_of(resource)];
@@ -74,8 +72,8 @@ public:
     }
 
     // The request for the controller. Empty if no resources are left.
-    std::optional<IncrementalAlterConfigsRequest> left() const {
-        IncrementalAlterConfigsRequest left;
+    std::optional<Body> left() const {
+        Body left;
         left.validate_only = whole_.validate_only;
         for (const Resource& resource : whole_.resources) {
             if (!answers_.contains(key_of(resource))) left.resources.push_back(resource);
@@ -85,7 +83,7 @@ public:
     }
 
     // All results, in the order of the request.
-    IncrementalAlterConfigsResponse joined(IncrementalAlterConfigsResponse decided) {
+    Response joined(Response decided) {
         for (Answer& answer : decided.responses) {
             ResourceKey key{answer.resource_type, answer.resource_name};
             answers_.emplace(std::move(key), std::move(answer));
@@ -104,19 +102,29 @@ public:
     }
 
 private:
+    static Answer answer_to(const Resource& resource,
+                            WireError error,
+                            std::optional<std::string> message) {
+        return {.error_code = error,
+                .error_message = std::move(message),
+                .resource_type = resource.resource_type,
+                .resource_name = resource.resource_name};
+    }
+
     static ResourceKey key_of(const Resource& resource) {
         return {resource.resource_type, resource.resource_name};
     }
 
-    IncrementalAlterConfigsRequest whole_;
+    Body whole_;
     std::map<ResourceKey, Answer> answers_;
 };
 
-void handle_alter_configs(Reactor& reactor, Call<IncrementalAlterConfigsRequest> call) {
+template <typename Body>
+void handle_alter_configs(Reactor& reactor, Call<Body> call) {
     const metadata::ConfigLayers layers{reactor.image(),
                                         reactor.config().properties,
                                         reactor.config().node_id};
-    SplitRequest split(layers, std::move(call.body));
+    SplitRequest<Body> split(layers, std::move(call.body));
     auto left = split.left();
     if (!left) return call.answer(split.joined({}));
     const protocol::Version version = call.version;
@@ -124,7 +132,7 @@ void handle_alter_configs(Reactor& reactor, Call<IncrementalAlterConfigsRequest>
                    std::move(*left),
                    version,
                    [split = std::move(split),
-                    call = std::move(call)](IncrementalAlterConfigsResponse decided) mutable {
+                    call = std::move(call)](typename Body::Response decided) mutable {
                        call.answer(split.joined(std::move(decided)));
                    });
 }
@@ -132,7 +140,8 @@ void handle_alter_configs(Reactor& reactor, Call<IncrementalAlterConfigsRequest>
 }  // namespace
 
 Routes alter_configs_routes() {
-    return routes_to<handle_alter_configs>;
+    return routes_to<handle_alter_configs<protocol::IncrementalAlterConfigsRequest>,
+                     handle_alter_configs<protocol::AlterConfigsRequest>>;
 }
 
 }  // namespace glasslog::broker

@@ -1,9 +1,10 @@
-// DescribeConfigs, from the image of this reactor.
+// DescribeConfigs and ListConfigResources, from the image of this reactor.
 
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/messages/describe_configs.hpp"
+#include "core/protocol/messages/list_config_resources.hpp"
 
 #include <algorithm>
 #include <set>
@@ -18,6 +19,10 @@ using protocol::ConfigResourceType;
 using protocol::DescribeConfigsRequest;
 using protocol::DescribeConfigsResponse;
 using protocol::WireError;
+
+// Groups and client metrics need not exist to be described, so the size of the cluster does not
+// limit their part of a response.
+constexpr std::size_t described_non_topics_max = 10'000;
 
 struct Refusal {
     WireError error;
@@ -47,9 +52,15 @@ Entries broker_entries(const metadata::ConfigLayers& layers, const std::string& 
                             name)}};
 }
 
-// Groups and client metrics have no settings yet. Only their name is checked.
-Entries named_entries(const std::string& name, std::string_view kind) {
-    if (!name.empty()) return std::vector<ConfigEntry>();
+// The log of a broker has one level, and no loggers with names.
+Entries logger_entries(const metadata::ConfigLayers& layers, const std::string& name) {
+    if (name == std::to_string(layers.broker.value())) return std::vector<ConfigEntry>();
+    return Unexpected{Refusal{
+        WireError::invalid_request,
+        fmt::format("Unexpected broker id, expected {}, but received {}", layers.broker, name)}};
+}
+
+Entries missing_name(std::string_view kind) {
     return Unexpected{
         Refusal{WireError::invalid_request, fmt::format("the name of the {} is missing", kind)}};
 }
@@ -62,10 +73,13 @@ Entries entries_of(const metadata::ConfigLayers& layers,
         case ConfigResourceType::broker:
             return broker_entries(layers, resource.resource_name);
         case ConfigResourceType::group:
-            return named_entries(resource.resource_name, "group");
+            if (resource.resource_name.empty()) return missing_name("group");
+            return metadata::describe_group(layers, resource.resource_name);
         case ConfigResourceType::client_metrics:
-            return named_entries(resource.resource_name, "client metrics resource");
+            if (resource.resource_name.empty()) return missing_name("client metrics resource");
+            return metadata::describe_client_metrics(layers, resource.resource_name);
         case ConfigResourceType::broker_logger:
+            return logger_entries(layers, resource.resource_name);
         case ConfigResourceType::unknown:
             break;
     }
@@ -111,12 +125,19 @@ void handle_describe_configs(Reactor& reactor, Call<DescribeConfigsRequest> call
                                         reactor.config().node_id};
     DescribeConfigsResponse response;
     std::set<std::pair<ConfigResourceType, std::string_view>> answered;
+    std::size_t non_topic_count = 0;
     for (const DescribeConfigsRequest::Resource& resource : call.body.resources) {
         // Describe each resource only once: 5 bytes of a request cause 60 KB of the response.
         if (!answered.insert({resource.resource_type, resource.resource_name}).second) continue;
         DescribeConfigsResponse::Resource& out = response.results.emplace_back();
         out.resource_type = resource.resource_type;
         out.resource_name = resource.resource_name;
+        if (resource.resource_type != ConfigResourceType::topic &&
+            ++non_topic_count > described_non_topics_max) {
+            out.error_code = WireError::invalid_request;
+            out.error_message = "too many resources; split the request";
+            continue;
+        }
         Entries entries = entries_of(layers, resource);
         if (!entries) {
             out.error_code = entries.error().error;
@@ -132,10 +153,64 @@ void handle_describe_configs(Reactor& reactor, Call<DescribeConfigsRequest> call
     call.answer(response);
 }
 
+// All topics and brokers, and the groups and client metrics that have settings. Empty for an
+// unknown type.
+std::optional<std::vector<std::string>> resource_names(const metadata::Image& image,
+                                                       ConfigResourceType type) {
+    std::vector<std::string> names;
+    switch (type) {
+        case ConfigResourceType::topic:
+            image.topics.for_each(
+                [&](const std::string& name, const auto&) { names.push_back(name); });
+            return names;
+        case ConfigResourceType::broker:
+        case ConfigResourceType::broker_logger:
+            image.brokers.for_each(
+                [&](NodeId id, const auto&) { names.push_back(std::to_string(id.value())); });
+            return names;
+        case ConfigResourceType::group:
+        case ConfigResourceType::client_metrics:
+            image.configs.for_each([&](const metadata::ConfigResource& resource, const auto&) {
+                if (resource.type == type) names.push_back(resource.name);
+            });
+            return names;
+        case ConfigResourceType::unknown:
+            break;
+    }
+    return std::nullopt;
+}
+
+std::set<ConfigResourceType> listed_types(const Call<protocol::ListConfigResourcesRequest>& call) {
+    if (call.version == protocol::Version(0)) return {ConfigResourceType::client_metrics};
+    const auto& types = call.body.resource_types;
+    if (!types.empty()) return {types.begin(), types.end()};
+    return {ConfigResourceType::topic,
+            ConfigResourceType::broker,
+            ConfigResourceType::broker_logger,
+            ConfigResourceType::client_metrics,
+            ConfigResourceType::group};
+}
+
+void handle_list_config_resources(Reactor& reactor,
+                                  Call<protocol::ListConfigResourcesRequest> call) {
+    protocol::ListConfigResourcesResponse response;
+    for (const ConfigResourceType type : listed_types(call)) {
+        auto names = resource_names(reactor.image(), type);
+        if (!names) {
+            response.error_code = WireError::unsupported_version;
+            response.config_resources.clear();
+            break;
+        }
+        for (std::string& name : *names)
+            response.config_resources.push_back({std::move(name), type});
+    }
+    call.answer(response);
+}
+
 }  // namespace
 
 Routes configs_routes() {
-    return routes_to<handle_describe_configs>;
+    return routes_to<handle_describe_configs, handle_list_config_resources>;
 }
 
 }  // namespace glasslog::broker

@@ -1,9 +1,12 @@
 // DescribeLogDirs: the size of each partition, collected from all reactors.
+// AlterReplicaLogDirs: a broker has one log directory, so no replica ever moves.
 
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/scatter.hpp"
+#include "core/protocol/messages/alter_replica_log_dirs.hpp"
 #include "core/protocol/messages/describe_log_dirs.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string_view>
@@ -90,10 +93,40 @@ void handle_describe_log_dirs(Reactor& reactor, Call<DescribeLogDirsRequest> cal
         });
 }
 
+// No error if the replica is already in the directory `path`. topic: null if unknown.
+protocol::WireError move_error(const Config& config,
+                               const std::string& path,
+                               const metadata::Topic* topic,
+                               PartitionIndex index) {
+    using protocol::WireError;
+    if (path != config.log_directory) return WireError::log_dir_not_found;
+    const metadata::PartitionState* partition = topic == nullptr ? nullptr : topic->find(index);
+    if (partition == nullptr) return WireError::unknown_topic_or_partition;
+    const bool is_here = std::ranges::count(partition->replicas, config.node_id) > 0;
+    return is_here ? WireError::none : WireError::replica_not_available;
+}
+
+void handle_alter_replica_log_dirs(Reactor& reactor,
+                                   Call<protocol::AlterReplicaLogDirsRequest> call) {
+    protocol::AlterReplicaLogDirsResponse response;
+    for (const auto& directory : call.body.dirs) {
+        for (const auto& wanted : directory.topics) {
+            const metadata::Topic* topic = reactor.image().find_topic(wanted.name);
+            auto& result = response.results.emplace_back();
+            result.topic_name = wanted.name;
+            for (const PartitionIndex index : wanted.partitions) {
+                const auto error = move_error(reactor.config(), directory.path, topic, index);
+                result.partitions.push_back({index, error});
+            }
+        }
+    }
+    call.answer(response);
+}
+
 }  // namespace
 
 Routes log_dirs_routes() {
-    return routes_to<handle_describe_log_dirs>;
+    return routes_to<handle_describe_log_dirs, handle_alter_replica_log_dirs>;
 }
 
 }  // namespace glasslog::broker

@@ -28,6 +28,8 @@ Routes offsets_routes();
 Routes api_versions_routes();
 Routes topics_routes();
 Routes configs_routes();
+Routes describe_quotas_routes();
+Routes security_routes();
 Routes alter_configs_routes();
 Routes log_dirs_routes();
 Routes forwarded_routes();

@@ -179,9 +179,8 @@ struct Plan {
 Expected<void, InputError> add_credentials(const StorageFlags& flags,
                                            Formatter& formatter,
                                            Plan& plan) {
-    constexpr std::int16_t first_with_scram = 11;  // 3.5-IV2
     if (flags.scram.empty()) return {};
-    if (plan.levels.find(metadata::metadata_version)->second < first_with_scram) {
+    if (plan.levels.find(metadata::metadata_version)->second < metadata::first_level_with_scram) {
         return Unexpected{
             InputError{"--add-scram",
                        "this release does not store SCRAM credentials in its metadata",

@@ -1,4 +1,4 @@
-// All topic and broker settings of Apache Kafka 4.3.1 (DescribeConfigs), with their limits.
+// All settings of Apache Kafka 4.3.1 (DescribeConfigs), with their limits.
 
 #include "core/metadata/configs/configs.hpp"
 
@@ -13,6 +13,7 @@ constexpr std::array<std::string_view, 2> cleanup_words{"compact", "delete"};
 constexpr std::array<std::string_view, 6> compression_words{
     "uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"};
 constexpr std::array<std::string_view, 2> timestamp_words{"CreateTime", "LogAppendTime"};
+constexpr std::array<std::string_view, 2> isolation_words{"read_committed", "read_uncommitted"};
 
 constexpr ConfigBounds at_least(std::int64_t first) {
     return {.first = first};
@@ -86,6 +87,47 @@ constexpr ConfigDefinition topic_table[] = {
      at_least(1)},
     {"unclean.leader.election.enable", boolean, "false", cluster_wide, false,
      {"unclean.leader.election.enable"}},
+};
+
+constexpr ConfigDefinition group_table[] = {
+    {"consumer.assignment.interval.ms", int32, "1000", cluster_wide, false,
+     {"group.consumer.assignment.interval.ms"}, at_least(0)},
+    {"consumer.heartbeat.interval.ms", int32, "5000", cluster_wide, false,
+     {"group.consumer.heartbeat.interval.ms"}, at_least(1)},
+    {"consumer.session.timeout.ms", int32, "45000", cluster_wide, false,
+     {"group.consumer.session.timeout.ms"}, at_least(1)},
+    {"share.assignment.interval.ms", int32, "1000", cluster_wide, false,
+     {"group.share.assignment.interval.ms"}, at_least(0)},
+    {"share.auto.offset.reset", string, "latest", cluster_wide},
+    {"share.delivery.count.limit", int32, "5", cluster_wide, false,
+     {"group.share.delivery.count.limit"}, at_least(1)},
+    {"share.heartbeat.interval.ms", int32, "5000", cluster_wide, false,
+     {"group.share.heartbeat.interval.ms"}, at_least(1)},
+    {"share.isolation.level", string, "read_uncommitted", cluster_wide, false, {},
+     words(isolation_words)},
+    {"share.partition.max.record.locks", int32, "2000", cluster_wide, false,
+     {"group.share.partition.max.record.locks"}, at_least(1)},
+    {"share.record.lock.duration.ms", int32, "30000", cluster_wide, false,
+     {"group.share.record.lock.duration.ms"}, at_least(1)},
+    {"share.renew.acknowledge.enable", boolean, "true", cluster_wide},
+    {"share.session.timeout.ms", int32, "45000", cluster_wide, false,
+     {"group.share.session.timeout.ms"}, at_least(1)},
+    {"streams.assignment.interval.ms", int32, "1000", cluster_wide, false,
+     {"group.streams.assignment.interval.ms"}, at_least(0)},
+    {"streams.heartbeat.interval.ms", int32, "5000", cluster_wide, false,
+     {"group.streams.heartbeat.interval.ms"}, at_least(1)},
+    {"streams.initial.rebalance.delay.ms", int32, "3000", cluster_wide, false,
+     {"group.streams.initial.rebalance.delay.ms"}, at_least(0)},
+    {"streams.num.standby.replicas", int32, "0", cluster_wide, false,
+     {"group.streams.num.standby.replicas"}, at_least(0)},
+    {"streams.session.timeout.ms", int32, "45000", cluster_wide, false,
+     {"group.streams.session.timeout.ms"}, at_least(1)},
+};
+
+constexpr ConfigDefinition client_metrics_table[] = {
+    {"interval.ms", int32, "300000", cluster_wide, false, {}, range(100, 3'600'000)},
+    {"match", list, "", cluster_wide},
+    {"metrics", list, "", cluster_wide},
 };
 
 constexpr ConfigDefinition broker_table[] = {
@@ -455,6 +497,14 @@ std::span<const ConfigDefinition> topic_config_table() {
 
 std::span<const ConfigDefinition> broker_config_table() {
     return broker_table;
+}
+
+std::span<const ConfigDefinition> group_config_table() {
+    return group_table;
+}
+
+std::span<const ConfigDefinition> client_metrics_config_table() {
+    return client_metrics_table;
 }
 
 }  // namespace glasslog::metadata

@@ -218,13 +218,15 @@ ConfigEntry finished(const ConfigDefinition& definition, ConfigEntry entry) {
     return entry;
 }
 
-ConfigEntry describe_topic_key(const ConfigDefinition& definition,
-                               const BrokerLayers& broker,
-                               const ConfigValues& values) {
+// A setting whose default can come from broker settings. values: those of the topic or group, which
+// are reported with `source`.
+ConfigEntry describe_key(const ConfigDefinition& definition,
+                         const BrokerLayers& broker,
+                         const ConfigValues& values,
+                         ConfigSource source) {
     ConfigEntry entry;
     if (const std::string* value = find_value(values, definition.name)) {
-        entry.synonyms.push_back(
-            {std::string(definition.name), *value, ConfigSource::dynamic_topic});
+        entry.synonyms.push_back({std::string(definition.name), *value, source});
     }
     for (const std::string_view synonym : definition.synonyms) {
         if (!synonym.empty()) broker.add(synonym, entry.synonyms);
@@ -280,6 +282,30 @@ std::string text_of(const std::vector<ConfigEntry>& entries, std::string_view na
     return at == entries.end() ? std::string() : at->value.value_or("");
 }
 
+std::int64_t group_value(const ConfigLayers& layers,
+                         const ConfigValues& values,
+                         std::string_view key) {
+    const ConfigDefinition* definition = find_group_config(key);
+    CHECK(definition != nullptr, "unknown group setting {}", key);
+    const ConfigEntry entry =
+        describe_key(*definition, BrokerLayers(layers), values, ConfigSource::dynamic_group);
+    return parse_integer(entry.value.value_or("")).value_or(0);
+}
+
+// The definition of a group setting with the limits that the broker sets for it.
+ConfigDefinition with_broker_limits(const ConfigLayers& layers, ConfigDefinition definition) {
+    const std::string_view group_type = definition.name.substr(0, definition.name.find('.'));
+    std::string_view setting = definition.name.substr(group_type.size() + 1);
+    if (setting == "num.standby.replicas") setting = "standby.replicas";
+    const auto limit = [&](std::string_view end, std::int64_t otherwise) {
+        const std::string key = fmt::format("group.{}.{}.{}", group_type, end, setting);
+        return find_broker_config(key) == nullptr ? otherwise : broker_number(layers, key);
+    };
+    definition.bounds.first = limit("min", definition.bounds.first);
+    definition.bounds.last = limit("max", definition.bounds.last);
+    return definition;
+}
+
 }  // namespace
 
 const ConfigDefinition* find_topic_config(std::string_view name) {
@@ -288,6 +314,14 @@ const ConfigDefinition* find_topic_config(std::string_view name) {
 
 const ConfigDefinition* find_broker_config(std::string_view name) {
     return find_in(broker_config_table(), name);
+}
+
+const ConfigDefinition* find_group_config(std::string_view name) {
+    return find_in(group_config_table(), name);
+}
+
+const ConfigDefinition* find_client_metrics_config(std::string_view name) {
+    return find_in(client_metrics_config_table(), name);
 }
 
 std::optional<std::string> complaint(const ConfigDefinition& definition, std::string_view value) {
@@ -339,12 +373,54 @@ std::optional<std::string> topic_config_complaint(const ConfigValues& values) {
     return std::nullopt;
 }
 
+std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
+                                                  const ConfigValues& values) {
+    for (const auto& [name, value] : values) {
+        const ConfigDefinition* definition = find_group_config(name);
+        if (definition == nullptr) return fmt::format("unknown group setting {}", name);
+        if (auto sentence = complaint(with_broker_limits(layers, *definition), value))
+            return sentence;
+    }
+    for (const char* group_type : {"consumer", "share", "streams"}) {
+        const std::string session = fmt::format("{}.session.timeout.ms", group_type);
+        const std::string heartbeat = fmt::format("{}.heartbeat.interval.ms", group_type);
+        if (!values.contains(session) && !values.contains(heartbeat)) continue;
+        if (group_value(layers, values, session) <= group_value(layers, values, heartbeat))
+            return fmt::format("{} must be greater than {}", session, heartbeat);
+    }
+    const std::string* start = find_value(values, "share.auto.offset.reset");
+    if (start == nullptr || *start == "earliest" || *start == "latest" ||
+        start->starts_with("by_duration:P")) {
+        return std::nullopt;
+    }
+    return "share.auto.offset.reset must be earliest, latest, or a duration like by_duration:PT1H";
+}
+
+std::optional<std::string> client_match_complaint(std::string_view match) {
+    static constexpr std::array<std::string_view, 6> selectors{"client_id",
+                                                               "client_instance_id",
+                                                               "client_software_name",
+                                                               "client_software_version",
+                                                               "client_source_address",
+                                                               "client_source_port"};
+    const ConfigBounds bounds{.words = selectors};
+    for (const std::string_view word : words_of(match)) {
+        const std::size_t sign = word.find('=');
+        if (sign != std::string_view::npos && is_allowed(bounds, trimmed(word.substr(0, sign))))
+            continue;
+        return fmt::format("match: '{}' is not SELECTOR=PATTERN with one of {}",
+                           word,
+                           allowed_words(bounds));
+    }
+    return std::nullopt;
+}
+
 std::vector<ConfigEntry> describe_topic(const ConfigLayers& layers, const ConfigValues& values) {
     const BrokerLayers broker(layers);
     std::vector<ConfigEntry> entries;
     entries.reserve(topic_config_table().size());
     for (const ConfigDefinition& definition : topic_config_table())
-        entries.push_back(describe_topic_key(definition, broker, values));
+        entries.push_back(describe_key(definition, broker, values, ConfigSource::dynamic_topic));
     return entries;
 }
 
@@ -359,6 +435,30 @@ std::vector<ConfigEntry> describe_broker(const ConfigLayers& layers) {
     entries.reserve(broker_config_table().size());
     for (const ConfigDefinition& definition : broker_config_table())
         entries.push_back(describe_broker_key(definition, broker));
+    return entries;
+}
+
+std::vector<ConfigEntry> describe_group(const ConfigLayers& layers, std::string_view group) {
+    const BrokerLayers broker(layers);
+    const ConfigResource resource{ConfigResourceType::group, std::string(group)};
+    const ConfigValues& values = layers.image.configs_of(resource);
+    std::vector<ConfigEntry> entries;
+    for (const ConfigDefinition& definition : group_config_table())
+        entries.push_back(describe_key(definition, broker, values, ConfigSource::dynamic_group));
+    return entries;
+}
+
+std::vector<ConfigEntry> describe_client_metrics(const ConfigLayers& layers,
+                                                 std::string_view name) {
+    const BrokerLayers broker(layers);
+    const ConfigResource resource{ConfigResourceType::client_metrics, std::string(name)};
+    const ConfigValues& values = layers.image.configs_of(resource);
+    std::vector<ConfigEntry> entries;
+    for (const ConfigDefinition& definition : client_metrics_config_table()) {
+        entries.push_back(
+            describe_key(definition, broker, values, ConfigSource::dynamic_client_metrics));
+        entries.back().synonyms.pop_back();  // Kafka does not list the default here
+    }
     return entries;
 }
 
@@ -386,7 +486,9 @@ std::string topic_value(const ConfigLayers& layers, std::string_view topic, std:
     const ConfigDefinition* definition = find_topic_config(key);
     CHECK(definition != nullptr, "unknown topic setting {}", key);
     const auto& values = layers.image.configs_of({ConfigResourceType::topic, std::string(topic)});
-    return describe_topic_key(*definition, BrokerLayers(layers), values).value.value_or("");
+    const ConfigEntry entry =
+        describe_key(*definition, BrokerLayers(layers), values, ConfigSource::dynamic_topic);
+    return entry.value.value_or("");
 }
 
 }  // namespace
@@ -433,6 +535,20 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
         .preallocate = equals_ignoring_case(text_of(entries, "preallocate"), "true"),
         .leader_throttled_replicas = text_of(entries, "leader.replication.throttled.replicas"),
         .follower_throttled_replicas = text_of(entries, "follower.replication.throttled.replicas")};
+}
+
+std::int64_t group_number(const ConfigLayers& layers,
+                          std::string_view group,
+                          std::string_view key) {
+    const ConfigResource resource{ConfigResourceType::group, std::string(group)};
+    return group_value(layers, layers.image.configs_of(resource), key);
+}
+
+std::int64_t broker_number(const ConfigLayers& layers, std::string_view key) {
+    const ConfigDefinition* definition = find_broker_config(key);
+    CHECK(definition != nullptr, "unknown broker setting {}", key);
+    const ConfigEntry entry = describe_broker_key(*definition, BrokerLayers(layers));
+    return parse_integer(entry.value.value_or("")).value_or(0);
 }
 
 }  // namespace glasslog::metadata

@@ -1,8 +1,8 @@
 #pragma once
 
-// Topic and broker settings: names, defaults, types and limits as in Apache Kafka 4.3, validation,
-// and the effective value, which is the first one of: topic, this broker, all brokers, the broker's
-// file, default. The tables are in config_table.cpp.
+// Settings of topics, brokers, groups and client metrics: names, defaults, types and limits as in
+// Apache Kafka 4.3, validation, and the effective value, which is the first one of: topic, this
+// broker, all brokers, the broker's file, default. The tables are in config_table.cpp.
 
 #include "core/base/expected.hpp"
 #include "core/base/time.hpp"
@@ -47,9 +47,13 @@ struct ConfigDefinition {
 // Sorted by name.
 std::span<const ConfigDefinition> topic_config_table();
 std::span<const ConfigDefinition> broker_config_table();
+std::span<const ConfigDefinition> group_config_table();
+std::span<const ConfigDefinition> client_metrics_config_table();
 
 const ConfigDefinition* find_topic_config(std::string_view name);
 const ConfigDefinition* find_broker_config(std::string_view name);
+const ConfigDefinition* find_group_config(std::string_view name);
+const ConfigDefinition* find_client_metrics_config(std::string_view name);
 
 // nullopt if `value` is valid; otherwise an error message.
 std::optional<std::string> complaint(const ConfigDefinition& definition, std::string_view value);
@@ -67,6 +71,14 @@ struct ConfigLayers {
     const StaticConfigs& file;
     NodeId broker;
 };
+
+// Like topic_config_complaint(), for a group. The limits are broker settings: those of
+// consumer.session.timeout.ms are group.consumer.min.session.timeout.ms and its max.
+std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
+                                                  const ConfigValues& values);
+
+// nullopt if `match`, the client metrics setting, is a list of SELECTOR=PATTERN.
+std::optional<std::string> client_match_complaint(std::string_view match);
 
 // A configured value and its source.
 struct ConfigSynonym {
@@ -86,10 +98,12 @@ struct ConfigEntry {
     std::vector<ConfigSynonym> synonyms;
 };
 
-// The response to DescribeConfigs, sorted by name. The topic need not exist.
+// The response to DescribeConfigs, sorted by name. The resource need not exist.
 std::vector<ConfigEntry> describe_topic(const ConfigLayers& layers, std::string_view topic);
 std::vector<ConfigEntry> describe_topic(const ConfigLayers& layers, const ConfigValues& values);
 std::vector<ConfigEntry> describe_broker(const ConfigLayers& layers);
+std::vector<ConfigEntry> describe_group(const ConfigLayers& layers, std::string_view group);
+std::vector<ConfigEntry> describe_client_metrics(const ConfigLayers& layers, std::string_view name);
 
 // The dynamic configuration of all brokers: the resource with the empty name.
 std::vector<ConfigEntry> describe_default_broker(const ConfigLayers& layers);
@@ -128,5 +142,9 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
 // The effective value of an int or boolean setting of a topic; 0 or false if it has none.
 std::int64_t topic_number(const ConfigLayers& layers, std::string_view topic, std::string_view key);
 bool topic_flag(const ConfigLayers& layers, std::string_view topic, std::string_view key);
+
+// The effective value of an int setting of a group, or of this broker; 0 if it has none.
+std::int64_t group_number(const ConfigLayers& layers, std::string_view group, std::string_view key);
+std::int64_t broker_number(const ConfigLayers& layers, std::string_view key);
 
 }  // namespace glasslog::metadata

@@ -1,4 +1,4 @@
-// IncrementalAlterConfigs for topics and brokers. Checks in the same order as Kafka.
+// IncrementalAlterConfigs and AlterConfigs. Checks in the same order as Kafka.
 
 #include "core/base/check.hpp"
 #include "core/metadata/controller/controller.hpp"
@@ -209,14 +209,29 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
     return std::nullopt;
 }
 
+std::optional<Refusal> client_metrics_refusal(const std::string& name, std::string_view value) {
+    const ConfigDefinition* definition = find_client_metrics_config(name);
+    if (definition == nullptr) {
+        return Refusal{WireError::invalid_request,
+                       fmt::format("unknown client metrics setting {}", name)};
+    }
+    const bool is_match = name == "match";
+    const auto sentence = is_match ? client_match_complaint(value) : complaint(*definition, value);
+    if (!sentence) return std::nullopt;
+    return Refusal{is_match ? WireError::invalid_config : WireError::invalid_request, *sentence};
+}
+
+// What happens to the settings that a request does not list.
+enum class Unlisted : std::uint8_t { kept, removed };
+
 // Decides the changes of one resource.
 class Alteration {
 public:
-    Alteration(const ConfigLayers& layers, const Resource& resource)
+    Alteration(const ConfigLayers& layers, const Resource& resource, Unlisted unlisted)
         : layers_(layers),
           resource_(resource),
           before_(layers.image.configs_of({resource.resource_type, resource.resource_name})),
-          after_(before_) {}
+          after_(unlisted == Unlisted::kept ? before_ : ConfigValues()) {}
 
     std::optional<Refusal> decide() {
         if (auto refusal = shape_refusal(resource_)) return refusal;
@@ -227,9 +242,11 @@ public:
                 return decide_broker();
             case ConfigResourceType::broker_logger:
                 return Refusal{WireError::invalid_config, "unknown logger"};
-            case ConfigResourceType::unknown:
             case ConfigResourceType::client_metrics:
+                return decide_client_metrics();
             case ConfigResourceType::group:
+                return decide_group();
+            case ConfigResourceType::unknown:
                 break;
         }
         return Refusal{
@@ -279,7 +296,37 @@ private:
         for (const Change& change : resource_.configs) {
             if (auto refusal = broker_key_refusal(resource_, change)) return refusal;
         }
-        return apply_changes(resource_, find_broker_config, after_);
+        if (auto refusal = apply_changes(resource_, find_broker_config, after_)) return refusal;
+        const bool drops_min_isr =
+            before_.contains("min.insync.replicas") && !after_.contains("min.insync.replicas");
+        if (drops_min_isr && resource_.resource_name.empty()) {
+            return Refusal{WireError::invalid_config,
+                           "min.insync.replicas of the cluster cannot be removed; list it too"};
+        }
+        return std::nullopt;
+    }
+
+    std::optional<Refusal> decide_group() {
+        if (resource_.resource_name.empty()) {
+            return Refusal{WireError::invalid_request, "the name of the group is missing"};
+        }
+        if (auto refusal = apply_changes(resource_, find_group_config, after_)) return refusal;
+        if (auto sentence = group_config_complaint(layers_, after_)) {
+            return Refusal{WireError::invalid_config, std::move(*sentence)};
+        }
+        return std::nullopt;
+    }
+
+    std::optional<Refusal> decide_client_metrics() {
+        if (resource_.resource_name.empty()) {
+            return Refusal{WireError::invalid_request, "the name of the subscription is missing"};
+        }
+        if (auto refusal = apply_changes(resource_, find_client_metrics_config, after_))
+            return refusal;
+        for (const auto& [name, value] : after_) {
+            if (auto refusal = client_metrics_refusal(name, value)) return refusal;
+        }
+        return std::nullopt;
     }
 
     void add(std::vector<Record>& records,
@@ -298,35 +345,55 @@ private:
     ConfigValues after_;
 };
 
-}  // namespace
-
-template <>
-Response Controller::decide(const AlterConfigs& request, const Moment& /*at*/, Records& records) {
+template <typename Answered>
+Answered alter_resources(const ConfigLayers& layers,
+                         const std::vector<Resource>& resources,
+                         Unlisted unlisted,
+                         std::vector<Record>& records) {
     std::map<std::pair<ConfigResourceType, std::string>, int> times;
-    for (const Resource& resource : request.body.resources)
+    for (const Resource& resource : resources)
         ++times[{resource.resource_type, resource.resource_name}];
 
-    protocol::IncrementalAlterConfigsResponse response;
-    const ConfigLayers all = layers();
-    for (const Resource& resource : request.body.resources) {
-        Alteration alteration(all, resource);
+    Answered response;
+    for (const Resource& resource : resources) {
+        Alteration alteration(layers, resource, unlisted);
         const int count = times[{resource.resource_type, resource.resource_name}];
         const std::optional<Refusal> refusal =
             count == 1 ? alteration.decide()
                        : Refusal{WireError::invalid_request, "duplicate resource"};
-        protocol::IncrementalAlterConfigsResponse::Resource answer;
+        auto& answer = response.responses.emplace_back();
         answer.resource_type = resource.resource_type;
         answer.resource_name = resource.resource_name;
-        answer.error_message.reset();
         if (refusal) {
             answer.error_code = refusal->error;
             answer.error_message = refusal->message;
         } else {
             alteration.add_records(records);
         }
-        response.responses.push_back(std::move(answer));
     }
     return response;
+}
+
+}  // namespace
+
+template <>
+Response Controller::decide(const AlterConfigs& request, const Moment& /*at*/, Records& records) {
+    using Answered = protocol::IncrementalAlterConfigsResponse;
+    return alter_resources<Answered>(layers(), request.body.resources, Unlisted::kept, records);
+}
+
+template <>
+Response Controller::decide(const protocol::AlterConfigsRequest& request,
+                            const Moment& /*at*/,
+                            Records& records) {
+    std::vector<Resource> resources;
+    for (const auto& whole : request.resources) {
+        resources.push_back({whole.resource_type, whole.resource_name, {}});
+        for (const auto& config : whole.configs)
+            resources.back().configs.push_back({config.name, ConfigOperation::set, config.value});
+    }
+    using Answered = protocol::AlterConfigsResponse;
+    return alter_resources<Answered>(layers(), resources, Unlisted::removed, records);
 }
 
 }  // namespace glasslog::metadata

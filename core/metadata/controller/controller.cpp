@@ -24,6 +24,7 @@ bool is_validation(const Request& request) {
     return std::visit(
         [](const auto& one) {
             if constexpr (requires { one.body.validate_only; }) return one.body.validate_only;
+            if constexpr (requires { one.validate_only; }) return one.validate_only;
             return false;
         },
         request);

@@ -5,8 +5,8 @@
 // and replies. Only replay() changes the image. Sources: KIP-500, KIP-631; docs/metadata.md.
 //
 // Each family of requests has its own file: topics, alter_configs, brokers, heartbeats, partitions,
-// elect_leaders, reassignment, update_features. They share pure functions (partition_change.hpp,
-// choose_leader.hpp, elr.hpp, placement.hpp).
+// elect_leaders, reassignment, update_features, client_quotas, scram_credentials. They share pure
+// functions (partition_change.hpp, choose_leader.hpp, elr.hpp, placement.hpp).
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"

@@ -10,22 +10,28 @@
 namespace glasslog::protocol {
 
 // The name and the version of the client must match
-// [a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?.
+// [a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?. cluster_id and node_id: what the client expects to
+// have connected to.
 struct ApiVersionsRequest {
     static constexpr std::string_view message_name = "ApiVersionsRequest";
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{18};
     static constexpr ListenerKinds listener_kinds = on_both;
     using Response = struct ApiVersionsResponse;
-    static constexpr VersionRange versions{0, 4};
+    static constexpr VersionRange versions{0, 5};
+    static constexpr VersionRange advertised{0, 4};  // version 5 is from Kafka 4.4
     static constexpr Version flexible_from{3};
 
     std::string client_software_name;
     std::string client_software_version;
+    std::optional<std::string> cluster_id = std::nullopt;
+    NodeId node_id = no_node;
 
     static void walk(auto& self, auto& w) {
         w.field("client_software_name", self.client_software_name, since(3));
         w.field("client_software_version", self.client_software_version, since(3));
+        w.field("cluster_id", self.cluster_id, since(5) | nullable(5));
+        w.field("node_id", self.node_id, since(5));
     }
 
     friend bool operator==(const ApiVersionsRequest&, const ApiVersionsRequest&) = default;
@@ -36,7 +42,7 @@ struct ApiVersionsResponse {
     static constexpr std::string_view message_name = "ApiVersionsResponse";
     static constexpr MessageKind kind = MessageKind::response;
     static constexpr ApiKey key = ApiVersionsRequest::key;
-    static constexpr VersionRange versions{0, 4};
+    static constexpr VersionRange versions{0, 5};
     static constexpr Version flexible_from{3};
 
     struct Api {

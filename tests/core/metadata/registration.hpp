@@ -23,6 +23,7 @@ inline protocol::BrokerRegistrationRequest registration_of(NodeId id,
     request.incarnation_id = {7, incarnation};
     request.listeners.push_back({"PLAINTEXT", "localhost", 9092, 0});
     request.features = {{"eligible.leader.replicas.version", 0, 1},
+                        {"group.version", 0, 1},
                         {"kraft.version", 0, 1},
                         {"metadata.version", 7, 30}};
     request.log_dirs = std::move(directories);
