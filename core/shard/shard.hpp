@@ -10,18 +10,6 @@
 // A new leader builds a new machine from the log, which can take a long time; until then, requests
 // are refused. This is similar to Kafka's CoordinatorRuntime (KIP-848), whose CoordinatorShard
 // corresponds to the machine. docs/metadata.md, "Shards".
-//
-// A Machine has:
-//   Request, Response, Batch    Batch: appended atomically; size_bytes() is its size
-//   Reply                       {token, response}
-//   Decision begin(Instant now)                             the first decision after loading
-//   Decision handle(const Request&, Token, Instant now, Offset log_end)
-//   Decision on_timer(Instant now, Offset log_end)
-//   void replay(const Batch&, const Appended&)              the only function that changes the
-//                                                           state derived from the log
-//   static Response refuse(const Request&, Refusal)
-// where Decision is shard::Decision<Machine>, and Token the type of Reply::token, an integer id.
-// The reply to a request is in its own decision or in a later one.
 
 #include "core/base/check.hpp"
 #include "core/base/ids.hpp"
@@ -30,6 +18,7 @@
 #include "core/runtime/clock.hpp"
 #include "core/runtime/executor.hpp"
 #include "core/runtime/gate.hpp"
+#include "core/shard/decision.hpp"
 #include "core/shard/leader_log.hpp"
 
 #include <algorithm>
@@ -42,16 +31,6 @@
 #include <vector>
 
 namespace glasslog::shard {
-
-// batches: appended in this order. If the log refuses a batch, the earlier ones remain in the log,
-// so a machine whose decisions have several batches must detect incomplete decisions. wake_at: the
-// time of the next on_timer; it replaces the time of earlier decisions.
-template <typename Machine>
-struct Decision {
-    std::vector<typename Machine::Batch> batches;
-    std::vector<typename Machine::Reply> replies;
-    Instant wake_at = Instant::never();
-};
 
 struct ShardOptions {
     std::size_t waiting_requests_max = 10'000;
@@ -143,6 +122,18 @@ public:
         wake_timer_.cancel();
     }
 
+    // Calls on_timer soon. For a change of the machine from outside.
+    void wake_now() { wake(clock_.now()); }
+
+    // Why ask() would refuse a request now.
+    std::optional<Refusal> refusal() const {
+        if (is_stopped_) return Refusal::stopping;
+        if (is_loading_) return Refusal::loading;
+        if (!is_active()) return Refusal::not_leader;
+        if (waiting_.size() >= options_.waiting_requests_max) return Refusal::overloaded;
+        return std::nullopt;
+    }
+
     // True if this node is the leader and has loaded the log.
     bool is_active() const { return machine_.has_value() && log_.leader_epoch() == epoch_; }
 
@@ -165,14 +156,6 @@ private:
         std::vector<Reply> replies;
     };
 
-    std::optional<Refusal> refusal() const {
-        if (is_stopped_) return Refusal::stopping;
-        if (is_loading_) return Refusal::loading;
-        if (!is_active()) return Refusal::not_leader;
-        if (waiting_.size() >= options_.waiting_requests_max) return Refusal::overloaded;
-        return std::nullopt;
-    }
-
     void refuse(Request request, Refusal why, Answer done) {
         executor_.post(gate_.wrap(
             [done = std::move(done), response = Machine::refuse(request, why)]() mutable {
@@ -181,9 +164,12 @@ private:
     }
 
     void carry_out(Decision<Machine> decision) {
-        if (const auto why = append(decision.batches)) {
+        if (const auto why =
+                decision.is_too_large ? Refusal::too_large : append(decision.batches)) {
             // Ignore wake_at of the decision, because its records were not appended.
             wake(clock_.now() + options_.retry_backoff);
+            if constexpr (requires { &Machine::roll_back; })
+                carry_out(machine_->roll_back(clock_.now()));
             return refuse_replies(std::move(decision.replies), *why);
         }
         if (!decision.replies.empty()) park(std::move(decision.replies));
