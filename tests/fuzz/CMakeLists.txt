@@ -8,7 +8,9 @@ function(glasslog_fuzz name)
 endfunction()
 
 glasslog_fuzz(fuzz_frame DEPENDS glasslog_protocol glasslog_rpc)
+glasslog_fuzz(fuzz_groups DEPENDS glasslog_coordinator)
+target_sources(fuzz_groups PRIVATE ${PROJECT_SOURCE_DIR}/tests/core/coordinator/group/group_lab.cpp)
 glasslog_fuzz(fuzz_record_batch DEPENDS glasslog_protocol)
 glasslog_fuzz(fuzz_storage DEPENDS glasslog_storage)
 
-add_custom_target(fuzzers DEPENDS fuzz_frame fuzz_record_batch fuzz_storage)
+add_custom_target(fuzzers DEPENDS fuzz_frame fuzz_groups fuzz_record_batch fuzz_storage)

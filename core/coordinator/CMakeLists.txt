@@ -1,0 +1,18 @@
+glasslog_library(glasslog_coordinator
+    SOURCES group/assignment.cpp group/classic_rebalance.cpp group/classic_requests.cpp group/consumer_group.cpp
+        group/consumer_heartbeat.cpp group/coordinator.cpp group/describe.cpp group/group.cpp group/invariants.cpp
+        group/log_format.cpp group/migration.cpp group/offsets.cpp group/stored_group.cpp group/subscriptions.cpp
+    HEADERS options.hpp requests.hpp rules.hpp group/assignment.hpp group/coordinator.hpp group/deadlines.hpp group/group.hpp
+        group/log_format.hpp group/step.hpp group/stored_group.hpp group/subscriptions.hpp
+    DEPENDS glasslog_base glasslog_protocol glasslog_metadata)
+glasslog_library(glasslog_coordinator_driver
+    SOURCES group_shard.cpp service.cpp
+    HEADERS group_shard.hpp service.hpp
+    DEPENDS glasslog_base glasslog_runtime glasslog_protocol glasslog_trace glasslog_shard glasslog_replication_driver
+        glasslog_coordinator)
+
+# g++ 12 at -O2 reports an uninitialised value in an empty std::optional that is moved: a tombstone.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    target_compile_options(glasslog_coordinator PRIVATE -Wno-maybe-uninitialized)
+    target_compile_options(glasslog_coordinator_driver PRIVATE -Wno-maybe-uninitialized)
+endif()

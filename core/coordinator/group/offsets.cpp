@@ -1,0 +1,300 @@
+// Committed offsets: commit, fetch, delete, retention (KIP-211, KIP-496); and the end of a group.
+
+#include "core/coordinator/group/log_format.hpp"
+#include "core/coordinator/group/step.hpp"
+#include "core/coordinator/group/subscriptions.hpp"
+
+#include <algorithm>
+
+namespace glasslog::coordinator {
+namespace {
+
+using Commit = protocol::OffsetCommitRequest;
+using Fetched = protocol::OffsetFetchResponse;
+using NewOffsets = std::map<TopicPartition, CommittedOffset>;
+
+// Both OffsetCommit and OffsetFetch.
+constexpr protocol::Version first_with_member_epoch{9};
+constexpr protocol::Version first_with_topic_ids{10};
+
+template <typename Topic>
+const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
+    if (step.client.version >= first_with_topic_ids)
+        return step.context.image.find_topic(topic.topic_id);
+    return step.context.image.find_topic(topic.name);
+}
+
+// False if the topic was deleted, even if a new one has its name. Old records have no topic id.
+bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
+    return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
+}
+
+// ------------------------------------------------------------------------------------------ commit
+
+WireError partition_error(const Step& step,
+                          const metadata::Topic* topic,
+                          const Commit::Partition& partition) {
+    if (topic == nullptr && step.client.version >= first_with_topic_ids)
+        return WireError::unknown_topic_id;
+    if (topic == nullptr || topic->find(partition.partition_index) == nullptr)
+        return WireError::unknown_topic_or_partition;
+    const auto& text = partition.committed_metadata;
+    if (text && std::ssize(*text) > step.options.offsets.metadata_bytes_max)
+        return WireError::offset_metadata_too_large;
+    return WireError::none;
+}
+
+// Adds the valid partitions to `valid`, and returns the errors of the others.
+protocol::OffsetCommitResponse select_offsets(const Step& step,
+                                              const Commit& request,
+                                              NewOffsets& valid) {
+    const std::int64_t now = step.context.wall.milliseconds();
+    const std::int64_t retention = std::min(request.retention_time_ms, INT64_MAX / 2);
+    protocol::OffsetCommitResponse response;
+    for (const Commit::Topic& asked : request.topics) {
+        const metadata::Topic* topic = find_requested(step, asked);
+        response.topics.push_back({asked.name, asked.topic_id});
+        for (const Commit::Partition& partition : asked.partitions) {
+            const WireError error = partition_error(step, topic, partition);
+            response.topics.back().partitions.push_back({partition.partition_index, error});
+            if (error != WireError::none) continue;
+            valid[{topic->name, partition.partition_index}] = {
+                .offset = partition.committed_offset,
+                .leader_epoch = partition.committed_leader_epoch,
+                .metadata = partition.committed_metadata.value_or(""),
+                .commit_timestamp = now,
+                .expire_timestamp = retention < 0 ? -1 : now + retention,
+                .topic_id = retention < 0 ? topic->id : Uuid()};  // a record has one or the other
+        }
+    }
+    return response;
+}
+
+// An older epoch is valid for partitions that the member has owned ever since (KIP-1251).
+bool is_valid_epoch(const CurrentAssignment& current,
+                    std::int32_t epoch,
+                    const NewOffsets& offsets) {
+    if (epoch >= current.epoch) return epoch == current.epoch;
+    return std::ranges::all_of(offsets, [&](const auto& entry) {
+        const TopicIdPartition partition{entry.second.topic_id, entry.first.index};
+        const auto& owned =
+            current.assigned.contains(partition) ? current.assigned : current.revoking;
+        return owned.contains(partition) && owned.at(partition) <= epoch;
+    });
+}
+
+// Without a generation, the sender is an admin client or a consumer that assigns its own
+// partitions.
+Status check_committer(const Step& step, const Commit& request, const NewOffsets& offsets) {
+    const Group& group = step.group;
+    const std::int32_t generation = request.generation_id_or_member_epoch;
+    const bool knows_epochs = step.client.version >= first_with_member_epoch;
+    if (step.options.rules.commit_fencing == CommitFencing::none) return {};
+    if (generation < 0 && !group.has_members()) return {};
+    if (step.is_new)
+        return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
+    TRY(check_identity(group, {request.member_id, request.group_instance_id}));
+    if (!group.is_consumer_group()) {
+        if (generation != group.classic.generation) return fail(WireError::illegal_generation);
+        if (group.classic.state != ClassicState::completing_rebalance) return {};
+        return fail(WireError::rebalance_in_progress);
+    }
+    const bool is_classic =
+        group.stored.members.at(request.member_id).classic_member_metadata.has_value();
+    if (!is_classic && !knows_epochs) return fail(WireError::unsupported_version);
+    if (is_valid_epoch(group.stored.assignment_of(request.member_id), generation, offsets))
+        return {};
+    return fail(is_classic ? WireError::illegal_generation : WireError::stale_member_epoch);
+}
+
+Status store_offsets(Step& step, const Commit& request, const NewOffsets& offsets) {
+    TRY(check_committer(step, request, offsets));
+    if (offsets.size() > batch_content_bytes_max / (step.id().size() + 1))
+        return fail(WireError::invalid_commit_offset_size);
+    const bool has_new_partition = std::ranges::any_of(offsets, [&](const auto& entry) {
+        return !step.group.stored.offsets.contains(entry.first);
+    });
+    if (has_new_partition) TRY(check_memory(step));
+    for (const auto& [partition, offset] : offsets) {
+        step.write(OffsetRecord{partition, offset});
+        step.emit(trace::kinds::OffsetCommitted{step.id(),
+                                                request.member_id,
+                                                request.generation_id_or_member_epoch,
+                                                partition.topic,
+                                                partition.index,
+                                                offset.offset});
+    }
+    if (step.group.classic.members.contains(request.member_id))
+        renew_classic_session(step, request.member_id);
+    return {};
+}
+
+// ------------------------------------------------------------------------------------------- fetch
+
+Status check_fetcher(const Group& group, const protocol::OffsetFetchRequest::Group& request) {
+    const std::string id = request.member_id.value_or("");
+    if (!group.is_consumer_group() || (id.empty() && request.member_epoch < 0)) return {};
+    TRY(check_identity(group, {id}));
+    if (request.member_epoch == group.stored.assignment_of(id).epoch) return {};
+    return fail(WireError::stale_member_epoch);
+}
+
+Fetched::GroupPartition fetch_offset(const Step& step,
+                                     const metadata::Topic* topic,
+                                     PartitionIndex index) {
+    Fetched::GroupPartition absent{index, no_offset, no_leader_epoch, ""};
+    if (topic == nullptr) {
+        if (step.client.version >= first_with_topic_ids)
+            absent.error_code = WireError::unknown_topic_id;
+        return absent;
+    }
+    const auto found = step.group.stored.offsets.find({topic->name, index});
+    if (found == step.group.stored.offsets.end() || !belongs_to(found->second, topic))
+        return absent;
+    return {index, found->second.offset, found->second.leader_epoch, found->second.metadata};
+}
+
+std::vector<Fetched::GroupTopic> fetch_all(const Step& step) {
+    std::vector<Fetched::GroupTopic> topics;
+    for (const auto& [partition, offset] : step.group.stored.offsets) {
+        const metadata::Topic* topic = step.context.image.find_topic(partition.topic);
+        if (!belongs_to(offset, topic)) continue;
+        if (topics.empty() || topics.back().name != topic->name)
+            topics.push_back({topic->name, topic->id});
+        topics.back().partitions.push_back(
+            {partition.index, offset.offset, offset.leader_epoch, offset.metadata});
+    }
+    return topics;
+}
+
+// An offset with metadata is returned once, however often it is requested.
+std::vector<Fetched::GroupTopic> fetch_some(
+    const Step& step, const std::vector<protocol::OffsetFetchRequest::GroupTopic>& requested) {
+    std::vector<Fetched::GroupTopic> topics;
+    Partitions returned;
+    for (const auto& asked : requested) {
+        const metadata::Topic* topic = find_requested(step, asked);
+        topics.push_back({asked.name, asked.topic_id});
+        for (const PartitionIndex index : asked.partition_indexes) {
+            Fetched::GroupPartition partition = fetch_offset(step, topic, index);
+            if (partition.metadata->empty() || returned.insert({topic->id, index}).second)
+                topics.back().partitions.push_back(std::move(partition));
+        }
+    }
+    return topics;
+}
+
+// ------------------------------------------------------------------------------------------ delete
+
+void delete_offset(Step& step, const TopicPartition& partition) {
+    if (!step.group.stored.offsets.contains(partition)) return;
+    step.emit(trace::kinds::OffsetCommitted{step.id(),
+                                            "",
+                                            -1,
+                                            partition.topic,
+                                            partition.index,
+                                            no_offset});
+    step.write(OffsetRecord{partition});
+}
+
+void delete_group(Step& step, std::string reason) {
+    const StoredGroup& stored = step.group.stored;
+    while (!stored.offsets.empty())
+        delete_offset(step, stored.offsets.begin()->first);
+    if (step.group.is_consumer_group()) delete_consumer_records(step);
+    if (stored.classic) step.write(ClassicRecord{});
+    step.reason = std::move(reason);
+    step.is_deleted = true;
+}
+
+// In an empty group, the time counts from when the last member left.
+bool has_expired(const Step& step, const CommittedOffset& offset) {
+    const std::int64_t now = step.context.wall.milliseconds();
+    if (offset.expire_timestamp != -1) return now >= offset.expire_timestamp;
+    const auto& target = step.group.stored.target_epoch;
+    const std::int64_t changed =
+        target ? target->assignment_timestamp : step.group.changed_at.milliseconds();
+    const std::int64_t emptied = step.group.has_members() ? 0 : changed;
+    return now - step.options.offsets.retention_minutes * 60'000 >=
+           std::max(offset.commit_timestamp, emptied);
+}
+
+}  // namespace
+
+Status handle(Step& step, const Commit& request) {
+    NewOffsets offsets;
+    protocol::OffsetCommitResponse response = select_offsets(step, request, offsets);
+    const Status stored = offsets.empty() ? Status() : store_offsets(step, request, offsets);
+    if (stored) {
+        step.reply(std::move(response));
+    } else {
+        step.emit(trace::kinds::CommitRefused{step.id(),
+                                              request.member_id,
+                                              request.generation_id_or_member_epoch,
+                                              protocol::to_wire(stored.error().error)});
+    }
+    return stored;
+}
+
+Status handle(Step& step, const protocol::OffsetFetchRequest::Group& request) {
+    TRY(check_fetcher(step.group, request));
+    step.reply(
+        Fetched::Group{step.id(),
+                       request.topics ? fetch_some(step, *request.topics) : fetch_all(step)});
+    return {};
+}
+
+Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
+    if (step.id().empty()) return fail(WireError::invalid_group_id);
+    if (step.is_new) return group_not_found(step);
+    const auto subscribed = subscribed_topics(step.group);
+    if (!subscribed) return fail(WireError::non_empty_group);
+    protocol::OffsetDeleteResponse response;
+    for (const auto& asked : request.topics) {
+        const metadata::Topic* topic = step.context.image.find_topic(asked.name);
+        const bool is_subscribed = subscribed->contains(asked.name);
+        response.topics.push_back({asked.name});
+        for (const auto& [index] : asked.partitions) {
+            WireError error =
+                is_subscribed ? WireError::group_subscribed_to_topic : WireError::none;
+            if (topic == nullptr || topic->find(index) == nullptr)
+                error = WireError::unknown_topic_or_partition;
+            if (error == WireError::none) delete_offset(step, {asked.name, index});
+            response.topics.back().partitions.push_back({index, error});
+        }
+    }
+    step.reply(std::move(response));
+    return {};
+}
+
+Status handle(Step& step, const DeleteGroup&) {
+    if (step.is_new) return group_not_found(step);
+    if (step.group.has_members()) return fail(WireError::non_empty_group);
+    delete_group(step, "it was deleted");
+    step.reply(GroupDeleted{});
+    return {};
+}
+
+// Offsets of subscribed topics never expire.
+void on_offsets_timer(Step& step, const TimerKey& timer) {
+    constexpr std::size_t tombstones_per_step_max = 900;  // fit in a batch, also with long names
+    const Group& group = step.group;
+    const bool is_retention = timer.kind == TimerKind::retention;
+    const auto subscribed = is_retention ? subscribed_topics(group) : std::nullopt;
+    std::vector<TopicPartition> obsolete;
+    for (const auto& [partition, offset] : group.stored.offsets) {
+        const bool may_expire = subscribed && !subscribed->contains(partition.topic);
+        const bool has_topic = belongs_to(offset, step.context.image.find_topic(partition.topic));
+        if (!has_topic || (may_expire && has_expired(step, offset))) obsolete.push_back(partition);
+        if (obsolete.size() < tombstones_per_step_max) continue;
+        step.set_timer(timer, Duration());
+        break;
+    }
+    for (const TopicPartition& partition : obsolete)
+        delete_offset(step, partition);
+    const bool is_unused =
+        group.stored.offsets.empty() && !group.has_members() && group.classic.pending.empty();
+    if (is_retention && is_unused) delete_group(step, "it has no members and no offsets");
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,173 @@
+#pragma once
+
+// Step: one request or timer of one group, with its results so far. The functions below are the
+// inside of Coordinator, by source file.
+
+#include "core/base/expected.hpp"
+#include "core/coordinator/group/coordinator.hpp"
+
+namespace glasslog::coordinator {
+
+struct Step {
+    const Options& options;
+    const Context& context;
+    Group& group;
+    Outcome outcome;
+    bool is_new = false;   // the group did not exist; it is dropped again if it stays blank
+    bool is_full = false;  // the coordinator has reached its memory limit
+    bool is_deleted = false;
+    Client client = {};  // of the request
+    Token token = {};
+    std::string reason = {};  // for the next change in the trace
+    std::vector<Record> undo = {};
+
+    const std::string& id() const { return outcome.group; }
+
+    // Applies the record, and adds it to the outcome.
+    void write(Record record);
+
+    void reply(Response response);
+    void reply_to(Token waiting, Response response);
+    void emit(GroupEvent event);
+    void set_timer(const TimerKey& key, Duration delay);
+
+    // Emits the summary of the group if it has changed.
+    void report_state();
+};
+
+// A function that returns a Failure has not replied to the request.
+using Status = Expected<void, Failure>;
+
+Unexpected<Failure> fail(WireError error, std::optional<std::string> message = std::nullopt);
+Unexpected<Failure> group_not_found(const Step& step);
+
+// Fails if the coordinator may not store more.
+Status check_memory(const Step& step);
+
+// Generations and epochs stay positive.
+inline std::int32_t next_epoch(std::int32_t epoch) {
+    return epoch == INT32_MAX ? 1 : epoch + 1;
+}
+
+// For a time that came from a field or setting of this type.
+inline std::int32_t int32_milliseconds(Duration time) {
+    return static_cast<std::int32_t>(time.milliseconds());
+}
+
+// How a request names a member.
+struct Identity {
+    std::string member_id;
+    std::optional<std::string> instance_id;
+};
+
+// In both kinds of groups: UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID if another member has replaced
+// this one.
+Status check_identity(const Group& group, const Identity& who);
+
+// The member id of a static member, or nullopt.
+std::optional<std::string> find_static(const Group& group,
+                                       const std::optional<std::string>& instance_id);
+
+// --- classic_requests.cpp
+
+Status handle(Step& step, const protocol::JoinGroupRequest& request);
+Status handle(Step& step, const protocol::SyncGroupRequest& request);
+Status handle(Step& step, const protocol::HeartbeatRequest& request);
+Status handle(Step& step, const protocol::LeaveGroupRequest& request);
+ClassicMember joining_member(const Step& step, const protocol::JoinGroupRequest& request);
+std::string new_member_id(const Step& step, const protocol::JoinGroupRequest& request);
+
+// True if all of `member_count` members support one of the protocols in the request.
+bool shares_protocol(const protocol::JoinGroupRequest& request,
+                     const NameCounts& supporters,
+                     std::int64_t member_count);
+
+// True if the member must first get its id, and join again with it (KIP-394).
+bool needs_member_id(const Step& step, const protocol::JoinGroupRequest& request);
+
+// --- classic_rebalance.cpp
+
+// Begins the join phase, unless the group is in it. Both end it if all members have joined.
+void rebalance(Step& step, std::string reason);
+void continue_rebalance(Step& step);
+void complete_sync(Step& step, const protocol::SyncGroupRequest& of_leader);
+protocol::JoinGroupResponse join_response(const ClassicGroup& group, const std::string& id);
+protocol::SyncGroupResponse sync_response(const ClassicGroup& group, const std::string& id);
+void renew_classic_session(Step& step, const std::string& id);
+
+// Answers the JoinGroup or SyncGroup of this member, if one waits.
+void fail_waiting(Step& step, const std::string& id, WireError error);
+void remove_classic_member(Step& step, const std::string& id, const std::string& reason);
+void on_classic_timer(Step& step, const TimerKey& timer);
+void store_generation(Step& step);
+void restore_generation(Step& step);
+void report_classic_assignment(Step& step, const std::string& id);
+
+// Answers all waiting requests, and empties Group::classic.
+void clear_classic_group(Step& step);
+
+// --- consumer_heartbeat.cpp
+
+Status handle(Step& step, const protocol::ConsumerGroupHeartbeatRequest& request);
+
+// --- consumer_group.cpp
+
+// Fails if the group has no room for a further member.
+Status check_room(const Step& step);
+
+// Stores a new or changed member.
+void update_member(Step& step, const std::string& id, ConsumerMember member);
+
+// Updates the epoch and the target of the group if necessary, and reconciles this member.
+void advance_member(Step& step, const std::string& id, const std::optional<Partitions>& reported);
+
+// Starts a new epoch if subscribed topics have changed.
+void notice_new_topics(Step& step);
+
+// A restarted static member takes the place of `old`, with its partitions.
+void replace_consumer_member(Step& step, const Identity& old, const std::string& id);
+void remove_consumer_members(Step& step,
+                             const std::set<std::string>& ids,
+                             const std::string& reason);
+void delete_consumer_records(Step& step);
+Duration session_timeout_of(const Step& step, const std::string& id);
+Duration heartbeat_interval_of(const Step& step, const std::string& id);
+std::string assignor_of(const Step& step);
+void start_rebalance_timeout(Step& step, const std::string& id);
+void resume_consumer_timers(Step& step);
+void on_consumer_timer(Step& step, const TimerKey& timer);
+void report_consumer_assignment(Step& step, const std::string& id);
+
+// --- migration.cpp
+
+Status upgrade_group(Step& step);
+
+// Converts a consumer group in which only classic members are left. Returns false if it may not.
+bool downgrade_group(Step& step);
+
+// Converts a consumer group that would have only classic members after this request.
+void downgrade_for(Step& step, const protocol::JoinGroupRequest& request);
+
+// Requests of the classic protocol in a consumer group.
+Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request);
+Status sync_consumer_group(Step& step, const protocol::SyncGroupRequest& request);
+Status heartbeat_consumer_group(Step& step, const protocol::HeartbeatRequest& request);
+
+// --- offsets.cpp
+
+Status handle(Step& step, const protocol::OffsetCommitRequest& request);
+Status handle(Step& step, const protocol::OffsetFetchRequest::Group& request);
+Status handle(Step& step, const protocol::OffsetDeleteRequest& request);
+Status handle(Step& step, const DeleteGroup& request);
+void on_offsets_timer(Step& step, const TimerKey& timer);
+
+// --- describe.cpp
+
+Status handle(Step& step, const DescribeClassicGroup& request);
+Status handle(Step& step, const DescribeConsumerGroup& request);
+protocol::ListGroupsResponse list_groups(const State& state);
+
+// Emits the whole group: members, assignments, offsets.
+void report_group(Step& step);
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,140 @@
+#include "core/coordinator/group/stored_group.hpp"
+
+#include "core/base/overloaded.hpp"
+
+#include <utility>
+
+namespace glasslog::coordinator {
+namespace {
+
+constexpr std::int64_t partition_bytes = 128;
+
+std::int64_t bytes_of(const std::optional<std::string>& text) {
+    return text ? std::ssize(*text) : 0;
+}
+
+std::int64_t bytes_of(const std::vector<std::string>& names) {
+    std::int64_t bytes = 0;
+    for (const std::string& name : names)
+        bytes += std::ssize(name) + std::int64_t{sizeof name};
+    return bytes;
+}
+
+// Adds a row to the derived values of a group (sign 1), or subtracts it (sign -1).
+struct Derive {
+    StoredGroup& group;
+    std::int32_t sign;
+
+    void add_bytes(std::int64_t bytes) const { group.memory_bytes += sign * (row_bytes + bytes); }
+
+    void operator()(const GroupEpoch&) const { add_bytes(0); }
+
+    void operator()(const TargetEpoch&) const { add_bytes(0); }
+
+    void operator()(const ClassicGeneration& generation) const {
+        add_bytes(std::ssize(generation.protocol_type));
+        for (const auto& member : generation.members)
+            add_bytes(std::ssize(member.assignment));
+    }
+
+    void operator()(const TopicPartition& partition, const CommittedOffset& offset) const {
+        add_bytes(std::ssize(partition.topic) + std::ssize(offset.metadata));
+    }
+
+    void operator()(const std::string& regex, const RegexMatches& matches) const {
+        add_bytes(std::ssize(regex) + bytes_of(matches.topics));
+    }
+
+    void operator()(const std::string& id, const Partitions& target) const {
+        add_bytes(std::ssize(id) + partition_bytes * std::ssize(target));
+    }
+
+    void operator()(const std::string& id, const CurrentAssignment& current) const {
+        for (const PartitionEpochs* owned : {&current.assigned, &current.revoking}) {
+            add_bytes(std::ssize(id) + partition_bytes * std::ssize(*owned));
+            for (const auto& [partition, epoch] : *owned)
+                add_count(group.owners, partition, sign);
+        }
+    }
+
+    void operator()(const std::string& id, const ConsumerMember& member) const {
+        add_bytes(std::ssize(id) + std::ssize(member.client_id) + bytes_of(member.instance_id) +
+                  bytes_of(member.rack_id) + bytes_of(member.subscribed_topic_regex) +
+                  bytes_of(member.subscribed_topic_names));
+        for (const std::string& name : member.subscribed_topic_names)
+            add_count(group.subscribed_names, name, sign);
+        if (bytes_of(member.subscribed_topic_regex) > 0)
+            add_count(group.subscribed_regexes, *member.subscribed_topic_regex, sign);
+        if (member.instance_id) note_instance(*member.instance_id, id);
+        if (!member.classic_member_metadata) return;
+        group.classic_member_count += sign;
+        for (const auto& supported : member.classic_member_metadata->supported_protocols) {
+            add_bytes(std::ssize(supported.name) + std::ssize(supported.metadata));
+            add_count(group.classic_protocols, supported.name, sign);
+        }
+    }
+
+    // In a compacted log, the new member of an instance can precede the tombstone of the old one.
+    void note_instance(const std::string& instance, const std::string& id) const {
+        const auto found = group.static_members.find(instance);
+        if (sign > 0) {
+            group.static_members[instance] = id;
+        } else if (found != group.static_members.end() && found->second == id) {
+            group.static_members.erase(found);
+        }
+    }
+};
+
+template <typename Key, typename Value>
+Record replace_in(StoredGroup& group, std::map<Key, Value>& table, const Row<Key, Value>& row) {
+    Row<Key, Value> before{row.key};
+    if (auto node = table.extract(row.key)) {
+        Derive{group, -1}(row.key, node.mapped());
+        before.value = std::move(node.mapped());
+    }
+    if (row.value) {
+        Derive{group, 1}(row.key, *row.value);
+        table.emplace(row.key, *row.value);
+    }
+    return before;
+}
+
+template <typename Value>
+Record replace_in(StoredGroup& group, std::optional<Value>& place, const Single<Value>& single) {
+    if (place) Derive{group, -1}(*place);
+    if (single.value) Derive{group, 1}(*single.value);
+    return Single<Value>{std::exchange(place, single.value)};
+}
+
+template <typename Value>
+const Value& row_or_empty(const std::map<std::string, Value>& table, const std::string& key) {
+    static const Value empty;
+    const auto found = table.find(key);
+    return found == table.end() ? empty : found->second;
+}
+
+}  // namespace
+
+Record StoredGroup::apply(const Record& record) {
+    return std::visit(
+        overloaded{
+            [&](const OffsetRecord& row) { return replace_in(*this, offsets, row); },
+            [&](const ClassicRecord& row) { return replace_in(*this, classic, row); },
+            [&](const GroupEpochRecord& row) { return replace_in(*this, epoch, row); },
+            [&](const TargetEpochRecord& row) { return replace_in(*this, target_epoch, row); },
+            [&](const MemberRecord& row) { return replace_in(*this, members, row); },
+            [&](const TargetRecord& row) { return replace_in(*this, targets, row); },
+            [&](const AssignmentRecord& row) { return replace_in(*this, assignments, row); },
+            [&](const RegexRecord& row) { return replace_in(*this, regexes, row); }},
+        record);
+}
+
+const Partitions& StoredGroup::target_of(const std::string& member) const {
+    return row_or_empty(targets, member);
+}
+
+const CurrentAssignment& StoredGroup::assignment_of(const std::string& member) const {
+    return row_or_empty(assignments, member);
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,117 @@
+#pragma once
+
+// StoredGroup: what __consumer_offsets contains about one group. It consists of tables, and a
+// Record sets or deletes one row. Rows are independent of each other, so a compacted log gives the
+// same result, and every record can be undone by another. docs/groups.md, "Records".
+
+#include "core/coordinator/group/assignment.hpp"
+#include "core/protocol/messages/classic_group_records.hpp"
+#include "core/protocol/messages/consumer_group_records.hpp"
+#include "core/protocol/messages/consumer_member_records.hpp"
+#include "core/protocol/messages/offset_records.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <variant>
+
+namespace glasslog::coordinator {
+
+struct TopicPartition {
+    std::string topic;
+    PartitionIndex index;
+
+    friend auto operator<=>(const TopicPartition&, const TopicPartition&) = default;
+};
+
+using CommittedOffset = protocol::OffsetCommitValue;
+using ClassicGeneration = protocol::GroupMetadataValue;
+using GroupEpoch = protocol::ConsumerGroupMetadataValue;
+using TargetEpoch = protocol::ConsumerGroupTargetAssignmentMetadataValue;
+using ConsumerMember = protocol::ConsumerGroupMemberMetadataValue;
+using RegexMatches = protocol::ConsumerGroupRegularExpressionValue;
+
+// A row of a table. Without a value, the record is a tombstone.
+template <typename Key, typename Value>
+struct Row {
+    Key key;
+    std::optional<Value> value;
+};
+
+// The same for a value that a group has once.
+template <typename Value>
+struct Single {
+    std::optional<Value> value;
+};
+
+using OffsetRecord = Row<TopicPartition, CommittedOffset>;
+using ClassicRecord = Single<ClassicGeneration>;
+using GroupEpochRecord = Single<GroupEpoch>;
+using TargetEpochRecord = Single<TargetEpoch>;
+using MemberRecord = Row<std::string, ConsumerMember>;
+using TargetRecord = Row<std::string, Partitions>;
+using AssignmentRecord = Row<std::string, CurrentAssignment>;
+using RegexRecord = Row<std::string, RegexMatches>;
+
+using Record = std::variant<OffsetRecord,
+                            ClassicRecord,
+                            GroupEpochRecord,
+                            TargetEpochRecord,
+                            MemberRecord,
+                            TargetRecord,
+                            AssignmentRecord,
+                            RegexRecord>;
+
+// How many members have each name; absent if there are none.
+using NameCounts = std::map<std::string, std::int32_t>;
+
+// Adds `change` to a count.
+template <typename Key>
+void add_count(std::map<Key, std::int32_t>& counts, const Key& key, std::int32_t change) {
+    if ((counts[key] += change) == 0) counts.erase(key);
+}
+
+// The estimate for a node of a map, with the fixed parts of its key and value.
+inline constexpr std::int64_t row_bytes = 256;
+
+struct StoredGroup {
+    std::map<TopicPartition, CommittedOffset> offsets;
+    std::optional<ClassicGeneration> classic;  // the last one that was stable or empty
+
+    // The consumer protocol. The keys are member ids, except in `regexes`.
+    std::optional<GroupEpoch> epoch;
+    std::optional<TargetEpoch> target_epoch;
+    std::map<std::string, ConsumerMember> members;
+    std::map<std::string, Partitions> targets;
+    std::map<std::string, CurrentAssignment> assignments;
+    std::map<std::string, RegexMatches> regexes;
+
+    // Derived from the tables.
+    OwnerCounts owners;
+    std::map<std::string, std::string> static_members;  // the member id of each instance id
+    NameCounts subscribed_names;
+    NameCounts subscribed_regexes;
+    NameCounts classic_protocols;
+    std::int32_t classic_member_count = 0;
+    std::int64_t memory_bytes = 0;  // an estimate
+
+    // Returns the record that undoes this one.
+    Record apply(const Record& record);
+
+    // Both are empty for a member without such a row.
+    const Partitions& target_of(const std::string& member) const;
+    const CurrentAssignment& assignment_of(const std::string& member) const;
+
+    // The epoch of a new group is 1, and its target is empty.
+    std::int32_t assignment_epoch() const {
+        return target_epoch ? target_epoch->assignment_epoch : 1;
+    }
+
+    bool is_blank() const { return memory_bytes == 0; }
+
+    friend bool operator==(const StoredGroup&, const StoredGroup&) = default;
+};
+
+using StoredGroups = std::map<std::string, StoredGroup>;
+
+}  // namespace glasslog::coordinator

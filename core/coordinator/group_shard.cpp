@@ -1,0 +1,124 @@
+#include "core/coordinator/group_shard.hpp"
+
+#include "core/coordinator/group/log_format.hpp"
+#include "core/trace/log.hpp"
+
+namespace glasslog::coordinator {
+namespace {
+
+bool may_need_member_id(const Request& request) {
+    const auto* beat = std::get_if<protocol::ConsumerGroupHeartbeatRequest>(&request.body);
+    const auto* join = std::get_if<protocol::JoinGroupRequest>(&request.body);
+    return (beat != nullptr && beat->member_id.empty()) ||
+           (join != nullptr && join->member_id.empty());
+}
+
+}  // namespace
+
+GroupShard::GroupShard(Surroundings& surroundings, StoredGroups loaded)
+    : surroundings_(surroundings), loaded_(std::move(loaded)), coordinator_(surroundings.options) {}
+
+GroupShard::Decision GroupShard::begin(Instant now) {
+    for (auto& [id, stored] : std::exchange(loaded_, {})) {
+        events_ = coordinator_.load(id, std::move(stored), context(now)).events;
+        emit_events();
+    }
+    return {.wake_at = coordinator_.wake_at()};
+}
+
+GroupShard::Decision GroupShard::handle(const Request& request, Token token, Instant now, Offset) {
+    Context input = context(now);
+    if (may_need_member_id(request)) {
+        const std::uint64_t high = surroundings_.runtime.random.draw("uuid", "member");
+        const std::uint64_t low = surroundings_.runtime.random.draw("uuid", "member");
+        input.random = Uuid::version_4(high, low);
+    }
+    return decide(coordinator_.handle(request, token, input), input);
+}
+
+GroupShard::Decision GroupShard::on_timer(Instant now, Offset) {
+    const Context input = context(now);
+    return decide(coordinator_.on_timer(input), input);
+}
+
+void GroupShard::replay(const Batch&, const shard::Appended&) {
+    emit_events();
+}
+
+GroupShard::Decision GroupShard::roll_back(Instant now) {
+    const Context input = context(now);
+    return decide(coordinator_.roll_back(input), input);
+}
+
+// Clients search for the coordinator again after NOT_COORDINATOR and COORDINATOR_NOT_AVAILABLE.
+Response GroupShard::refuse(const Request& request, shard::Refusal why) {
+    switch (why) {
+        case shard::Refusal::not_leader:
+        case shard::Refusal::stopping:
+            return Failure{WireError::not_coordinator};
+        case shard::Refusal::loading:
+        case shard::Refusal::overloaded:
+            return Failure{WireError::coordinator_load_in_progress};
+        case shard::Refusal::log_unavailable:
+        case shard::Refusal::timed_out:
+            return Failure{WireError::coordinator_not_available};
+        case shard::Refusal::too_large:
+            break;
+    }
+    if (std::holds_alternative<protocol::OffsetCommitRequest>(request.body))
+        return Failure{WireError::invalid_commit_offset_size};
+    return Failure{WireError::unknown_server_error,
+                   "The records of the group exceed max.message.bytes of __consumer_offsets."};
+}
+
+Context GroupShard::context(Instant now) {
+    return {.now = now,
+            .wall = surroundings_.wall_clock.read(now, surroundings_.runtime.clock.wall()).time,
+            .image = *surroundings_.image,
+            .topics_version = surroundings_.topics_version};
+}
+
+GroupShard::Decision GroupShard::decide(Outcome outcome, const Context& input) {
+    report_memory();
+    events_ = std::move(outcome.events);
+    Decision decision{.replies = std::move(outcome.replies), .wake_at = coordinator_.wake_at()};
+    if (outcome.records.empty()) {
+        emit_events();
+    } else if (auto batch = encode_batch(outcome.group, outcome.records, input.wall)) {
+        decision.batches.push_back({std::move(*batch)});
+    } else {
+        decision.is_too_large = true;
+    }
+    return decision;
+}
+
+void GroupShard::emit_events() {
+    runtime::Trace& sink = surroundings_.runtime.trace;
+    for (const GroupEvent& event : std::exchange(events_, {})) {
+        std::visit([&](const auto& kind) { trace::emit(sink, kind); }, event);
+        const auto* removed = std::get_if<trace::kinds::MemberRemoved>(&event);
+        if (removed == nullptr) continue;
+        trace::log(sink,
+                   trace::LogLevel::info,
+                   "coordinator",
+                   fmt::format("removed member {:?} from group {:?}: {}",
+                               removed->member,
+                               removed->group,
+                               removed->reason));
+    }
+}
+
+void GroupShard::report_memory() {
+    const std::int64_t limit = surroundings_.options.memory_bytes_max;
+    const bool is_full = coordinator_.state().memory_bytes >= limit;
+    if (std::exchange(is_full_, is_full) || !is_full) return;
+    trace::log(surroundings_.runtime.trace,
+               trace::LogLevel::warning,
+               "coordinator",
+               fmt::format("refusing new groups, members and offsets: the groups of a partition of "
+                           "__consumer_offsets use more than {} bytes; delete unused groups, or "
+                           "raise glasslog.groups.memory.bytes",
+                           limit));
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,84 @@
+#pragma once
+
+// Requests to the coordinator of a group, and their responses. Most are the messages of the wire.
+// A message that names several groups becomes one request for each group.
+
+#include "core/protocol/messages/consumer_group_describe.hpp"
+#include "core/protocol/messages/consumer_group_heartbeat.hpp"
+#include "core/protocol/messages/describe_groups.hpp"
+#include "core/protocol/messages/heartbeat.hpp"
+#include "core/protocol/messages/join_group.hpp"
+#include "core/protocol/messages/leave_group.hpp"
+#include "core/protocol/messages/list_groups.hpp"
+#include "core/protocol/messages/offset_commit.hpp"
+#include "core/protocol/messages/offset_delete.hpp"
+#include "core/protocol/messages/offset_fetch.hpp"
+#include "core/protocol/messages/sync_group.hpp"
+
+#include <optional>
+#include <string>
+#include <variant>
+
+namespace glasslog::coordinator {
+
+using protocol::WireError;
+
+struct DescribeClassicGroup {};
+
+struct DescribeConsumerGroup {};
+
+struct DeleteGroup {};
+
+// All groups of one partition of __consumer_offsets.
+struct ListGroups {};
+
+// The sender of a request. host: as Kafka shows it, "/127.0.0.1".
+struct Client {
+    std::string id;
+    std::string host;
+    protocol::Version version;  // of the request
+};
+
+struct Request {
+    using Body = std::variant<protocol::JoinGroupRequest,
+                              protocol::SyncGroupRequest,
+                              protocol::HeartbeatRequest,
+                              protocol::LeaveGroupRequest,  // with `members`, in all versions
+                              protocol::ConsumerGroupHeartbeatRequest,
+                              protocol::OffsetCommitRequest,
+                              protocol::OffsetFetchRequest::Group,
+                              protocol::OffsetDeleteRequest,
+                              DescribeClassicGroup,
+                              DescribeConsumerGroup,
+                              DeleteGroup,
+                              ListGroups>;
+
+    std::string group;
+    Client client;
+    Body body;
+};
+
+// The error of a whole request. message: for the responses that have a field for it.
+struct Failure {
+    WireError error = WireError::unknown_server_error;
+    std::optional<std::string> message;
+};
+
+struct GroupDeleted {};
+
+// A Failure, or the response to the request, in the order of Request::Body.
+using Response = std::variant<Failure,
+                              protocol::JoinGroupResponse,
+                              protocol::SyncGroupResponse,
+                              protocol::HeartbeatResponse,
+                              protocol::LeaveGroupResponse,
+                              protocol::ConsumerGroupHeartbeatResponse,
+                              protocol::OffsetCommitResponse,
+                              protocol::OffsetFetchResponse::Group,
+                              protocol::OffsetDeleteResponse,
+                              protocol::DescribeGroupsResponse::Group,
+                              protocol::ConsumerGroupDescribeResponse::Group,
+                              GroupDeleted,
+                              protocol::ListGroupsResponse>;
+
+}  // namespace glasslog::coordinator

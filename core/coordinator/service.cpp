@@ -1,0 +1,230 @@
+#include "core/coordinator/service.hpp"
+
+#include "core/coordinator/group/log_format.hpp"
+#include "core/coordinator/group_shard.hpp"
+#include "core/replication/replica_manager.hpp"
+#include "core/trace/log.hpp"
+
+#include <bit>
+
+namespace glasslog::coordinator {
+namespace {
+
+// Each read is replayed in a task of its own, which takes a few milliseconds.
+constexpr std::int32_t load_bytes = 256 << 10;
+constexpr Duration load_retry = Duration::milliseconds(20);
+
+// Removes the first character from UTF-8 text. A malformed one is U+FFFD.
+char32_t take_character(std::string_view& text) {
+    const auto first = static_cast<std::uint8_t>(text.front());
+    text.remove_prefix(1);
+    const int length = std::countl_one(first);
+    if (length == 0) return first;
+    if (length == 1 || length > 4) return 0xFFFD;
+    char32_t character = first & (0x7FU >> length);
+    for (int i = 1; i < length; ++i) {
+        if (text.empty() || (text.front() & 0xC0) != 0x80) return 0xFFFD;
+        character = character << 6 | (static_cast<std::uint8_t>(text.front()) & 0x3FU);
+        text.remove_prefix(1);
+    }
+    return character;
+}
+
+}  // namespace
+
+PartitionIndex partition_of(std::string_view group, std::size_t partition_count) {
+    std::uint32_t hash = 0;
+    while (!group.empty()) {
+        char32_t unit = take_character(group);
+        if (unit > 0xFFFF) {  // two units in UTF-16
+            hash = 31 * hash + 0xD800 + ((unit - 0x10000) >> 10);
+            unit = 0xDC00 + (unit & 0x3FF);
+        }
+        hash = 31 * hash + unit;
+    }
+    // The absolute value of the int32; that of INT32_MIN counts as 0.
+    const std::uint32_t magnitude = (hash >> 31 == 0 ? hash : 0 - hash) & 0x7FFF'FFFF;
+    return PartitionIndex(static_cast<std::int32_t>(magnitude % partition_count));
+}
+
+// One partition of __consumer_offsets, while the metadata names this broker as its leader.
+class Service::Host final : public replication::ShardLogListener {
+public:
+    Host(Surroundings& surroundings,
+         replication::ReplicaManager& replicas,
+         const replication::PartitionId& id)
+        : surroundings_(surroundings),
+          replicas_(replicas),
+          id_(id),
+          log_(replicas.shard_log(id, this)),
+          shard_(surroundings.runtime.clock,
+                 surroundings.runtime.executor,
+                 *log_,
+                 {.waiting_requests_max = 100'000,
+                  .commit_timeout = surroundings.options.offsets.commit_timeout}) {}
+
+    ~Host() override { replicas_.shard_log(id_, nullptr); }
+
+    void on_leader(LeaderEpoch epoch) override {
+        shard_.begin_load(epoch);
+        load_ = std::make_unique<Load>();
+        read();
+    }
+
+    void on_resigned(LeaderEpoch epoch) override {
+        load_.reset();
+        shard_.unload(epoch);
+    }
+
+    void on_committed(Offset end) override { shard_.commit(end); }
+
+    void on_topics_deleted() {
+        if (!shard_.is_active()) return;
+        shard_.machine()->coordinator().on_topics_deleted(surroundings_.runtime.clock.now());
+        shard_.wake_now();
+    }
+
+    const replication::PartitionId& id() const { return id_; }
+
+    shard::Shard<GroupShard>& shard() { return shard_; }
+
+private:
+    struct Load {
+        LogReplay replay;
+        Offset next{0};
+        runtime::Timer timer;
+        runtime::Gate gate;
+    };
+
+    // Reads to the log end: the leader will commit these records, or resign. Replies wait for it.
+    void read() {
+        if (log_->leader_epoch() != shard_.epoch()) return;
+        load_->next = std::max(load_->next, replicas_.find(id_)->log_start);
+        if (load_->next >= log_->end()) {
+            const std::unique_ptr<Load> loaded = std::move(load_);
+            shard_.finish_load(shard_.epoch(),
+                               GroupShard(surroundings_, loaded->replay.take_groups()));
+            return;
+        }
+        replication::FetchRequest request{.reader = {.node = NodeId(-2)}};
+        request.partitions.push_back({.partition = id_,
+                                      .offset = load_->next,
+                                      .current_leader_epoch = shard_.epoch(),
+                                      .max_bytes = load_bytes});
+        replicas_.fetch(std::move(request),
+                        load_->gate.wrap([this](std::vector<replication::ReadResult> results) {
+                            replay(results.front().records.flatten());
+                        }));
+    }
+
+    // A read returns nothing while the last records of the follower are still being written.
+    void replay(const Bytes& batches) {
+        const Offset before = load_->next;
+        ByteView rest = batches.view();
+        while (const auto batch = protocol::BatchView::read(rest)) {
+            if (const auto added = load_->replay.add(*batch); !added) report(*batch, added.error());
+            load_->next = std::max(load_->next, batch->next_offset());
+            rest = rest.subspan(batch->size());
+        }
+        const runtime::Runtime& runtime = surroundings_.runtime;
+        const Duration pause = load_->next == before ? load_retry : Duration();
+        load_->timer =
+            runtime.executor.at(runtime.clock.now() + pause, load_->gate.wrap([this] { read(); }));
+    }
+
+    void report(const protocol::BatchView& batch, const DecodeError& error) {
+        trace::log(surroundings_.runtime.trace,
+                   trace::LogLevel::error,
+                   "coordinator",
+                   fmt::format("skipping the batch at offset {} of {}-{}: {}; a group may continue "
+                               "from older offsets",
+                               batch.base_offset(),
+                               offsets_topic,
+                               id_.index,
+                               error.what));
+    }
+
+    Surroundings& surroundings_;
+    replication::ReplicaManager& replicas_;
+    replication::PartitionId id_;
+    std::unique_ptr<replication::ShardLog> log_;
+    shard::Shard<GroupShard> shard_;
+    std::unique_ptr<Load> load_;
+};
+
+Service::Service(const runtime::Runtime& runtime,
+                 NodeId node,
+                 replication::ReplicaManager& replicas,
+                 Options options)
+    : node_(node),
+      replicas_(replicas),
+      surroundings_(std::make_unique<Surroundings>(
+          Surroundings{runtime, std::move(options), std::make_shared<const metadata::Image>()})) {}
+
+Service::~Service() = default;
+
+void Service::apply(metadata::ImagePtr image) {
+    const metadata::ImagePtr before = std::exchange(surroundings_->image, image);
+    const metadata::Topic* topic = image->find_topic(offsets_topic);
+    if (topic != before->find_topic(offsets_topic) && !is_stopped_) update_hosts(topic);
+    if (hosts_.empty()) return;
+    bool has_deletions = false;
+    decltype(image->topics_by_id)::for_each_change(
+        before->topics_by_id,
+        image->topics_by_id,
+        [&](const Uuid&, const metadata::TopicPtr* was, const metadata::TopicPtr* is) {
+            has_deletions = has_deletions || is == nullptr;
+            if (was == nullptr || is == nullptr ||
+                (*was)->partitions.size() != (*is)->partitions.size())
+                ++surroundings_->topics_version;
+        });
+    if (!has_deletions) return;
+    for (const auto& [index, host] : hosts_)
+        host->on_topics_deleted();
+}
+
+void Service::update_hosts(const metadata::Topic* topic) {
+    const runtime::Runtime& runtime = surroundings_->runtime;
+    auto former = std::exchange(hosts_, {});
+    for (std::size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
+        const replication::PartitionId id{topic->id, PartitionIndex(static_cast<std::int32_t>(i))};
+        if (topic->partitions[i].leader != node_) continue;
+        if (replication::reactor_of(id, runtime.reactor_count) != runtime.reactor) continue;
+        if (former.contains(id.index) && former.at(id.index)->id() == id) {
+            hosts_.insert(former.extract(id.index));
+        } else {
+            hosts_[id.index] = std::make_unique<Host>(*surroundings_, replicas_, id);
+        }
+    }
+    for (const auto& [index, host] : former)
+        host->on_resigned(host->shard().epoch());
+}
+
+// A shard refuses in a later task, in which its host may no longer exist.
+void Service::ask(PartitionIndex partition, Request request, UniqueFunction<void(Response)> done) {
+    const auto host = hosts_.find(partition);
+    auto why = host == hosts_.end() ? shard::Refusal::not_leader : host->second->shard().refusal();
+    if (!why) return host->second->shard().ask(std::move(request), std::move(done));
+    if (host != hosts_.end() && host->second->shard().epoch() == no_leader_epoch)
+        why = shard::Refusal::loading;  // the log is being opened
+    surroundings_->runtime.executor.post(gate_.wrap(
+        [done = std::move(done), response = GroupShard::refuse(request, *why)]() mutable {
+            done(std::move(response));
+        }));
+}
+
+void Service::stop() {
+    is_stopped_ = true;
+    update_hosts(nullptr);
+}
+
+std::vector<const State*> Service::states() const {
+    std::vector<const State*> all;
+    for (const auto& [index, host] : hosts_) {
+        if (host->shard().is_active())
+            all.push_back(&host->shard().machine()->coordinator().state());
+    }
+    return all;
+}
+
+}  // namespace glasslog::coordinator

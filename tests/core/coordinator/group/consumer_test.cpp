@@ -1,0 +1,127 @@
+// Groups of the consumer protocol, and the migration between the protocols.
+
+#include "tests/core/coordinator/group/group_test.hpp"
+
+namespace glasslog::coordinator::test {
+namespace {
+
+using ConsumerGroupTest = GroupTest;
+
+Partitions assigned(const BeatResponse& response) {
+    return from_topic_list(response.assignment.value().topic_partitions);
+}
+
+TEST_F(ConsumerGroupTest, MovesPartitionsOnlyAfterTheyAreRevoked) {
+    const Partitions all = assigned(lab.beat(joining_beat("a")));
+    const BeatResponse waiting = lab.beat(joining_beat("b"));
+    EXPECT_EQ(assigned(lab.beat(owning_beat("a", 2, all))), orders({0, 1}));
+    EXPECT_TRUE(assigned(lab.beat(owning_beat("b", 3, {}))).empty());
+
+    EXPECT_EQ(lab.beat(owning_beat("a", 2, orders({0, 1}))).member_epoch, 3);
+    const BeatResponse served = lab.beat(owning_beat("b", 3, {}));
+
+    EXPECT_EQ(assigned(served), orders({2, 3}));
+    EXPECT_EQ(lab.group_state(), "Stable");
+    EXPECT_LT(waiting.heartbeat_interval_ms, served.heartbeat_interval_ms);
+}
+
+TEST_F(ConsumerGroupTest, ExpelsAMemberThatDoesNotRevoke) {
+    const Partitions all = assigned(lab.beat(joining_beat("a")));
+    lab.beat(joining_beat("b"));
+
+    for (int i = 0; i < 2; ++i) {
+        lab.beat(owning_beat("a", 2, all));
+        lab.beat(owning_beat("b", 3, {}));
+        lab.run_for(Duration::seconds(30));
+    }
+
+    EXPECT_EQ(lab.error_of(owning_beat("a", 2, all)), WireError::unknown_member_id);
+    EXPECT_EQ(assigned(lab.beat(owning_beat("b", 3, {}))), all);
+}
+
+TEST_F(ConsumerGroupTest, AcceptsAnOlderEpochOnlyForPartitionsOwnedSinceThen) {
+    lab.beat(joining_beat("a"));
+    lab.beat(joining_beat("b"));
+    lab.beat(owning_beat("a", 2, orders({0, 1})));
+    EXPECT_EQ(commit("a", 2), WireError::none);
+
+    lab.beat(owning_beat("a", -1, {}));
+    lab.beat(owning_beat("b", 3, {}));
+
+    EXPECT_EQ(commit("b", 3), WireError::stale_member_epoch);
+    EXPECT_EQ(commit("b", 4), WireError::none);
+}
+
+TEST_F(ConsumerGroupTest, KeepsThePartitionsOfARestartingStaticMember) {
+    const Partitions all = assigned(lab.beat(joining_beat("a", "host-1")));
+    EXPECT_EQ(lab.error_of(joining_beat("b", "host-1")), WireError::unreleased_instance_id);
+    Beat leave = joining_beat("a", "host-1");
+    leave.member_epoch = -2;
+    lab.beat(leave);
+
+    const BeatResponse back = lab.beat(joining_beat("b", "host-1"));
+
+    EXPECT_EQ(assigned(back), all);
+    EXPECT_EQ(back.member_epoch, 2);
+}
+
+TEST_F(ConsumerGroupTest, AssignsNewTopicsThatMatchTheRegularExpression) {
+    Beat join = joining_beat("a");
+    join.subscribed_topic_names.reset();
+    join.subscribed_topic_regex = "ord.*";
+    lab.beat(join);
+
+    lab.set_topic("ordinals", Uuid{7, 2}, 1);
+    lab.set_topic("words", Uuid{7, 3}, 1);
+
+    EXPECT_EQ(assigned(lab.beat({.member_id = "a", .member_epoch = 2})).size(), 5U);
+}
+
+TEST_F(ConsumerGroupTest, UsesTheSettingsOfTheGroup) {
+    lab.configure_group(
+        {{"consumer.session.timeout.ms", "50000"}, {"consumer.heartbeat.interval.ms", "7000"}});
+
+    EXPECT_EQ(lab.beat(joining_beat("a")).heartbeat_interval_ms, 7000);
+    lab.run_for(Duration::seconds(49));
+    EXPECT_EQ(lab.group_state(), "Stable");
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(lab.group_state(), "Empty");
+}
+
+TEST_F(ConsumerGroupTest, ComputesOneTargetForManyJoiningMembers) {
+    for (int i = 0; i < 40; ++i)
+        lab.beat(joining_beat(std::to_string(i)));
+    EXPECT_EQ(lab.group_state(), "Assigning");
+
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(lab.beat(joining_beat("39")).member_epoch, 41);
+}
+
+TEST_F(ConsumerGroupTest, ConvertsAClassicGroupAndBack) {
+    form_pair();
+
+    EXPECT_TRUE(assigned(lab.beat(joining_beat("new"))).empty());
+    EXPECT_EQ(commit(first, 1), WireError::none);
+    EXPECT_EQ(heartbeat(first, 1), WireError::rebalance_in_progress);
+    lab.rebalance({first, second});
+    EXPECT_EQ(assigned(lab.beat(owning_beat("new", 2, {}))).size(), 1U);
+    lab.beat(owning_beat("new", -1, {}));
+    lab.fail_over();
+
+    EXPECT_FALSE(lab.group().is_consumer_group());
+    EXPECT_EQ(heartbeat(first, 2), WireError::rebalance_in_progress);
+    EXPECT_EQ(lab.committed(), Offset(5));
+}
+
+TEST_F(ConsumerGroupTest, DoesNotConvertTheGroupOfAnotherApplication) {
+    protocol::JoinGroupRequest worker = join_request("", "worker-1");
+    worker.protocol_type = "connect";
+    lab.send(worker);
+
+    EXPECT_EQ(lab.error_of(joining_beat("a")), WireError::group_id_not_found);
+}
+
+}  // namespace
+}  // namespace glasslog::coordinator::test

@@ -1,0 +1,70 @@
+#include "tests/core/coordinator/group/group_test.hpp"
+
+namespace glasslog::coordinator::test {
+namespace {
+
+using GroupOffsetsTest = GroupTest;
+
+Options short_retention() {
+    Options options = lab_options();
+    options.offsets.retention_minutes = 1;
+    options.offsets.retention_check_interval = Duration::seconds(5);
+    return options;
+}
+
+TEST_F(GroupOffsetsTest, AFetchCreatesNoGroup) {
+    EXPECT_EQ(lab.committed(), no_offset);
+    EXPECT_TRUE(lab.state().groups.empty());
+}
+
+TEST_F(GroupOffsetsTest, ACommitThatTheLogRefusesIsNotVisible) {
+    commit("", -1, Offset(5));
+    lab.refuse_appends(true);
+
+    EXPECT_EQ(commit("", -1, Offset(9)), WireError::coordinator_not_available);
+    EXPECT_EQ(lab.committed(), Offset(5));
+}
+
+TEST_F(GroupOffsetsTest, RetentionBeginsWhenTheLastMemberLeaves) {
+    lab = GroupLab(short_retention());
+    lab.beat(joining_beat("a"));
+    commit("a", 2);
+    for (int i = 0; i < 4; ++i) {
+        lab.run_for(Duration::seconds(30));
+        lab.beat({.member_id = "a", .member_epoch = 2});
+    }
+
+    lab.beat(owning_beat("a", -1, {}));
+    lab.fail_over();
+    lab.run_for(Duration::seconds(55));
+    EXPECT_EQ(lab.committed(), Offset(5));
+    lab.run_for(Duration::seconds(10));
+
+    EXPECT_TRUE(lab.state().groups.empty());
+}
+
+TEST_F(GroupOffsetsTest, ANewTopicWithTheSameNameHasNoOffsets) {
+    commit("", -1);
+
+    lab.delete_topic("orders");
+    lab.set_topic("orders", Uuid{7, 9}, 1);
+
+    EXPECT_EQ(lab.committed(), no_offset);
+    lab.run_for(Duration());
+    EXPECT_TRUE(lab.group().stored.offsets.empty());
+}
+
+TEST_F(GroupOffsetsTest, DeletesOnlyAGroupWithoutMembers) {
+    form_pair();
+    commit(first, 1);
+    EXPECT_EQ(lab.error_of(DeleteGroup{}), WireError::non_empty_group);
+    lab.run_for(Duration::seconds(10));
+
+    EXPECT_EQ(lab.error_of(DeleteGroup{}), WireError::none);
+    lab.fail_over();
+
+    EXPECT_TRUE(lab.state().groups.empty());
+}
+
+}  // namespace
+}  // namespace glasslog::coordinator::test
