@@ -42,6 +42,7 @@ public:
           runtimes_(std::move(runtimes)),
           directory_(runtimes_.front(), config_.log_directory) {
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
+        config_.groups.rules = rules_.groups;
         for (const runtime::Runtime& runtime : runtimes_) {
             table_.reactors.push_back(std::make_unique<Reactor>(runtime, config_, table_));
         }

@@ -17,6 +17,7 @@ struct Call {
     Body body;
     protocol::Version version;
     std::string client_id;         // empty if null
+    std::string client_host;       // its IP address
     std::string listener;          // name of the listener that received the request
     std::uint64_t connection = 0;  // rpc::ConnectionFacts::id
     runtime::EventId event;

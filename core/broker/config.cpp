@@ -44,6 +44,7 @@ constexpr std::array numbers{
                  &Config::replica_fetch_response_bytes_max,
                  0,
                  INT32_MAX},
+    NumberOption{"glasslog.groups.memory.bytes", nullptr, 1, INT64_MAX},
     NumberOption{"glasslog.reactors", &Config::reactor_count, 1, 64},
 };
 
@@ -450,6 +451,7 @@ Expected<Config, InputError> config_from(Properties properties, const std::strin
     TRY(read_plain_options(where, config));
     TRY(read_identity(where, config));
     TRY(read_quorum(where, config));
+    TRY(read_groups(where, config));
     TRY(read_listeners(where, config));
     TRY(check_roles(where, config));
     return config;

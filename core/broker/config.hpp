@@ -9,6 +9,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "core/broker/lifecycle.hpp"
+#include "core/coordinator/options.hpp"
 #include "core/raft/options.hpp"
 #include "core/runtime/transport.hpp"
 
@@ -66,6 +67,7 @@ struct Config {
     Roles roles;
     QuorumConfig quorum;
     LifeTiming life;
+    coordinator::Options groups;
     // glasslog.fast.fence: fence a stopped broker before its session times out (broker_watch.hpp).
     bool fences_fast = true;
     std::vector<ListenerAddress> listeners;
@@ -115,6 +117,9 @@ std::vector<std::string_view> split_list(std::string_view text, char separator);
 
 // Reads process.roles and the settings of QuorumConfig. Called by config_from.
 Expected<void, InputError> read_quorum(const std::string& where, Config& config);
+
+// Reads the settings of coordinator::Options. Called by config_from, after read_quorum.
+Expected<void, InputError> read_groups(const std::string& where, Config& config);
 
 // "HOST:PORT" or "NAME://HOST:PORT", with an IPv6 address in brackets. where: the flag or setting.
 Expected<runtime::ListenerConfig, InputError> parse_listener(std::string_view text,

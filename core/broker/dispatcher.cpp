@@ -19,6 +19,8 @@ const Route* find_route(ApiKey key) {
                               fetch_routes,
                               metadata_routes,
                               offsets_routes,
+                              group_routes,
+                              find_coordinator_routes,
                               api_versions_routes,
                               topics_routes,
                               configs_routes,

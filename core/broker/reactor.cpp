@@ -4,6 +4,7 @@
 #include "core/base/clear_in_order.hpp"
 #include "core/broker/dispatcher.hpp"
 #include "core/broker/handlers/follower_fetch.hpp"
+#include "core/coordinator/service.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -49,6 +50,10 @@ Reactor::~Reactor() = default;
 
 void Reactor::open_replicas(replication::DirectoryHost& host, replication::ReplicaOptions options) {
     replicas_ = std::make_unique<replication::ReplicaManager>(runtime_, host, std::move(options));
+    groups_ = std::make_unique<coordinator::Service>(runtime_,
+                                                     config_.node_id,
+                                                     *replicas_,
+                                                     config_.groups);
 }
 
 void Reactor::attach_control(ControllerChannel* channel, ControllerApis* apis, BrokerWatch* watch) {
@@ -59,12 +64,15 @@ void Reactor::attach_control(ControllerChannel* channel, ControllerApis* apis, B
 
 void Reactor::set_image(metadata::ImagePtr image) {
     image_ = std::move(image);
-    if (is_ready_ && !is_stopping_) replicas_->apply(image_);
+    if (!is_ready_ || is_stopping_) return;
+    replicas_->apply(image_);
+    groups_->apply(image_);
 }
 
 void Reactor::become_ready() {
     is_ready_ = true;
     replicas_->apply(image_);  // changes that arrived while the logs were opened
+    groups_->apply(image_);
     while (!early_.empty()) {
         EarlyRequest early = std::move(early_.front());
         early_.pop_front();
@@ -75,6 +83,7 @@ void Reactor::become_ready() {
 void Reactor::stop(UniqueFunction<void(bool is_clean)> done) {
     is_stopping_ = true;
     clear_in_order(early_);
+    if (groups_) groups_->stop();
     if (replicas_) replicas_->end_waits();
     server_.stop(runtime_.clock.now() + stop_wait,
                  gate_.wrap([this, done = std::move(done)]() mutable {

@@ -20,6 +20,10 @@
 #include <memory>
 #include <vector>
 
+namespace glasslog::coordinator {
+class Service;
+}
+
 namespace glasslog::broker {
 
 class Reactor;
@@ -96,6 +100,8 @@ public:
     const Config& config() const { return config_; }
 
     const metadata::Image& image() const { return *image_; }
+
+    coordinator::Service& groups() { return *groups_; }
 
     replication::ReplicaManager& replicas() { return *replicas_; }
 
@@ -175,6 +181,7 @@ private:
     std::string cluster_id_;
     Uuid directory_id_;
     std::unique_ptr<replication::ReplicaManager> replicas_;
+    std::unique_ptr<coordinator::Service> groups_;
     ControllerChannel* channel_ = nullptr;
     ControllerApis* apis_ = nullptr;
     BrokerWatch* watch_ = nullptr;

@@ -4,8 +4,10 @@
 #include "core/protocol/messages/metadata.hpp"
 
 #include "core/broker/client_view.hpp"
+#include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/coordinator/service.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/messages/create_topics.hpp"
 #include "core/protocol/messages/describe_cluster.hpp"
@@ -128,7 +130,7 @@ private:
             add_error(WireError::invalid_topic_exception, name);
         } else {
             if (call_.body.allow_auto_topic_creation && reactor_.config().auto_create_topics)
-                create(name);
+                auto_create_topic(reactor_, name);
             add_error(WireError::unknown_topic_or_partition, name);
         }
     }
@@ -151,24 +153,6 @@ private:
         topic.name = name;
         topic.is_internal = metadata::is_internal_topic(name);
         response_.topics.push_back(std::move(topic));
-    }
-
-    // In the background: the client repeats its request.
-    void create(const std::string& name) {
-        protocol::CreateTopicsRequest request;
-        request.topics.push_back({.name = name, .num_partitions = -1, .replication_factor = -1});
-        const bool is_asked = reactor_.ask<bool>(
-            ReactorId(0),
-            [request = std::move(request)](Reactor& there, AnswerDone<bool> reply) mutable {
-                there.control().forward(
-                    std::move(request),
-                    protocol::Version(protocol::CreateTopicsRequest::versions.last),
-                    [reply = std::move(reply)](const protocol::CreateTopicsResponse&) mutable {
-                        reply(true);
-                    });
-            },
-            [](bool) {});
-        ignore(is_asked, "the client retries");
     }
 
     void add_cluster() {
@@ -342,7 +326,37 @@ void handle_describe_topic_partitions(Reactor& reactor,
     call.answer(response);
 }
 
+protocol::CreateTopicsRequest::Topic topic_to_create(const Config& config,
+                                                     const std::string& name) {
+    if (name != coordinator::offsets_topic)
+        return {.name = name, .num_partitions = -1, .replication_factor = -1};
+    const coordinator::OffsetOptions& options = config.groups.offsets;
+    return {.name = name,
+            .num_partitions = static_cast<std::int32_t>(options.partition_count),
+            .replication_factor = static_cast<std::int16_t>(options.replication_factor),
+            .configs = {{"cleanup.policy", "compact"},
+                        {"compression.type", "producer"},
+                        {"segment.bytes", std::to_string(options.segment_bytes)}}};
+}
+
 }  // namespace
+
+void auto_create_topic(Reactor& reactor, const std::string& name) {
+    protocol::CreateTopicsRequest request;
+    request.topics.push_back(topic_to_create(reactor.config(), name));
+    const bool is_asked = reactor.ask<bool>(
+        ReactorId(0),
+        [request = std::move(request)](Reactor& there, AnswerDone<bool> reply) mutable {
+            there.control().forward(
+                std::move(request),
+                protocol::Version(protocol::CreateTopicsRequest::versions.last),
+                [reply = std::move(reply)](const protocol::CreateTopicsResponse&) mutable {
+                    reply(true);
+                });
+        },
+        [](bool) {});
+    ignore(is_asked, "the client retries");
+}
 
 Routes metadata_routes() {
     return routes_to<handle_metadata, handle_describe_cluster, handle_describe_topic_partitions>;

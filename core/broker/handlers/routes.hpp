@@ -25,6 +25,8 @@ Routes produce_routes();
 Routes fetch_routes();
 Routes metadata_routes();
 Routes offsets_routes();
+Routes group_routes();
+Routes find_coordinator_routes();
 Routes api_versions_routes();
 Routes topics_routes();
 Routes configs_routes();
@@ -49,6 +51,7 @@ void decode_and_call(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Re
             Call<Body>{.body = std::move(*body),
                        .version = version,
                        .client_id = request.header.client_id.value_or(""),
+                       .client_host = from.peer.host,
                        .listener = from.listener,
                        .connection = from.id,
                        .event = request.event,
