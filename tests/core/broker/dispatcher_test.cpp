@@ -52,7 +52,7 @@ TEST(DispatcherTest, AdvertisesTheApisThatABrokerServes) {
 TEST(DispatcherTest, HasAHandlerForEachApiThatABrokerServes) {
     BrokerLab lab;
     for (const protocol::Api& api : served_apis())
-        lab.closes_after(initial_request(api.key, Version(api.versions.last)));
+        lab.closes_after(initial_request(api.key, Version(api.advertised.last)));
 
     EXPECT_FALSE(lab.closes_after(initial_request(protocol::MetadataRequest::key, Version(12))));
 }

@@ -40,6 +40,7 @@ TEST(ServiceTest, BeginsAnEmptyLogLikeKafka) {
     EXPECT_EQ(first->leader_epoch(), LeaderEpoch(1));
     EXPECT_EQ(lab.image().features,
               (std::map<std::string, std::int16_t>{{"eligible.leader.replicas.version", 1},
+                                                   {"group.version", 1},
                                                    {"kraft.version", 1},
                                                    {"metadata.version", 30}}));
     EXPECT_EQ(lab.image().configs_of({ConfigResourceType::broker, ""}).at("min.insync.replicas"),
@@ -92,9 +93,8 @@ TEST(ServiceTest, WritesTheFeatureLevelsBeforeTheFirstRegistration) {
 
     lab.lab().run_until([&] { return epoch.has_value(); }, Duration::seconds(10));
 
-    // 0 to 2: control records. 3 to 5: metadata.version, eligible.leader.replicas.version and its
-    // min.insync.replicas.
-    EXPECT_EQ(epoch, BrokerEpoch(6));
+    // 0 to 2: control records. 3 to 5: feature levels. 6: min.insync.replicas for the ELR.
+    EXPECT_EQ(epoch, BrokerEpoch(7));
 }
 
 // Upgrades of kraft.version from 0 to 1, with other updates in the same request.

@@ -38,6 +38,7 @@ std::string advertised_line(const Api& api) {
 void expect_kafkas_versions(ListenerKind kind, const std::string& golden_file) {
     const std::vector<std::string> known = golden_lines(golden_file);
     for (const Api& api : apis()) {
+        if (api.served_on == ListenerKinds{}) continue;
         const bool is_advertised = std::ranges::find(known, advertised_line(api)) != known.end();
         EXPECT_EQ(is_advertised, api.listener_kinds.contains(kind)) << advertised_line(api);
     }
@@ -51,6 +52,19 @@ TEST(ApiTest, AdvertisesTheVersionsOfAKafkaController) {
     expect_kafkas_versions(ListenerKind::controller, "wire/advertised_by_controllers.txt");
 }
 
+TEST(ApiTest, ServesAllApisOfAKafkaBrokerExceptThoseOfMissingFeatures) {
+    for (const std::string& line : golden_lines("wire/advertised_by_brokers.txt")) {
+        bool is_missing = false;
+        for (const char* word : {"Txn", "Transactions", "Producers", "Token", "Share", "Streams"})
+            is_missing = is_missing || line.find(word) != std::string::npos;
+
+        const Api* api = find_api(ApiKey{static_cast<std::int16_t>(std::stoi(line))});
+
+        ASSERT_NE(api, nullptr) << line;
+        EXPECT_EQ(api->served_on.broker, !is_missing) << line;
+    }
+}
+
 TEST(ApiTest, HeaderVersionsFollowTheFlexibleOnes) {
     EXPECT_EQ(request_header_version(FetchRequest::key, Version{11}), Version{1});
     EXPECT_EQ(request_header_version(FetchRequest::key, Version{12}), Version{2});
@@ -58,7 +72,7 @@ TEST(ApiTest, HeaderVersionsFollowTheFlexibleOnes) {
     EXPECT_EQ(response_header_version(FetchRequest::key, Version{12}), Version{1});
     EXPECT_EQ(request_header_version(ApiVersionsRequest::key, Version{99}), Version{2});
     EXPECT_EQ(response_header_version(ApiVersionsRequest::key, Version{4}), Version{0});
-    EXPECT_EQ(request_header_version(ApiKey{11}, Version{0}), std::nullopt);
+    EXPECT_EQ(request_header_version(ApiKey{4}, Version{0}), std::nullopt);
 }
 
 TEST(ApiTest, DescribesInitialMessagesOfAllApis) {
@@ -122,10 +136,9 @@ TEST(FrameTest, RoundTripsAHeaderWithAnUnsupportedVersion) {
 }
 
 TEST(FrameTest, RejectsAnUnsupportedApi) {
-    const std::vector<std::uint8_t> join_group{0, 11, 0, 5, 0, 0, 0, 1, 0xFF, 0xFF};
+    const std::vector<std::uint8_t> retired{0, 4, 0, 5, 0, 0, 0, 1, 0xFF, 0xFF};
 
-    EXPECT_EQ(decode_request_frame(Bytes::from(join_group)).error().what,
-              "API 11 is not supported");
+    EXPECT_EQ(decode_request_frame(Bytes::from(retired)).error().what, "API 4 is not supported");
     EXPECT_FALSE(decode_request_frame(Bytes()).has_value());
 }
 

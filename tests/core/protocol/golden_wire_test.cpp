@@ -1,13 +1,18 @@
 // Messages captured from Apache Kafka 4.3.1 and its clients are decoded completely and encoded to
 // the same bytes. tests/golden/wire has a selection; with GLASSLOG_FACTS all captures are tested.
 
+#include "core/base/check.hpp"
 #include "core/protocol/batch_validation.hpp"
 #include "core/protocol/codec.hpp"
 #include "core/protocol/frame.hpp"
+#include "core/protocol/message.hpp"
+#include "core/protocol/messages/envelope.hpp"
+#include "core/protocol/messages/fetch.hpp"
+#include "core/protocol/messages/fetch_snapshot.hpp"
 #include "core/protocol/messages/principal.hpp"
+#include "core/protocol/messages/produce.hpp"
 #include "tests/support/facts.hpp"
 #include "tests/support/golden.hpp"
-#include "tests/support/messages.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -73,7 +78,6 @@ std::vector<Captured> everything(const std::string& facts) {
         for (std::string line; std::getline(lines, line);) {
             const auto json = nlohmann::json::parse(line);
             const ApiKey key{json["api_key"].get<std::int16_t>()};
-            if (find_api(key) == nullptr) continue;
             Captured captured{.key = key,
                               .version = Version{json["version"].get<std::int16_t>()},
                               .client = json["client"],
@@ -109,8 +113,6 @@ void expect_sound_batches(ByteView records, const std::string& where) {
         records = records.subspan(batch->size());
     }
 }
-
-void expect_sound_records(const auto& /*message*/, const std::string& /*where*/) {}
 
 void expect_sound_records(const ProduceRequest& request, const std::string& where) {
     for (const auto& topic : request.topic_data) {
@@ -165,29 +167,55 @@ int batches_rebuilt(const ProduceRequest& request, std::string_view client) {
     return count;
 }
 
+const MessageFacts& facts_of(ApiKey key, MessageKind kind) {
+    for (const MessageFacts* facts : all_messages()) {
+        if (facts->head.kind == kind && facts->head.key == to_wire(key)) return *facts;
+    }
+    UNREACHABLE("{} is not declared", api_name(key));
+}
+
+// For the messages with records. Produce and Fetch also have codecs that do not use the table.
 template <typename Message>
-void expect_same_bytes(const Bytes& body,
+void check_typed(const MessageFacts& facts,
+                 const Bytes& body,
+                 Version version,
+                 const std::string& where) {
+    if (facts.head.name != Message::message_name) return;
+    const auto decoded = decode<Message>(body, version);
+    ASSERT_TRUE(decoded.has_value()) << where << ": " << decoded.error().text();
+    EXPECT_EQ(encode(*decoded, version).flatten(), body) << where;
+    if constexpr (requires { expect_sound_records(*decoded, where); })
+        expect_sound_records(*decoded, where);
+}
+
+void expect_same_bytes(const MessageFacts& facts,
+                       const Bytes& body,
                        Version version,
                        std::size_t trailing,
                        const std::string& where) {
-    const auto decoded = decode_prefix<Message>(body, version);
-    ASSERT_TRUE(decoded.has_value()) << where << ": " << decoded.error().text();
-    EXPECT_EQ(decoded->size + trailing, body.size()) << where;
-    const Payload again = encode(decoded->message, version);
-    EXPECT_EQ(to_hex(again.flatten().view()), to_hex(body.view().first(decoded->size))) << where;
-    expect_sound_records(decoded->message, where);
+    const AnyMessage message = facts.make();
+    std::size_t size = 0;
+    const auto error = decode_message(facts, body, version, message.get(), size);
+    ASSERT_FALSE(error.has_value()) << where << ": " << error->text();
+    EXPECT_EQ(size + trailing, body.size()) << where;
+    const Bytes again = encode_message(facts, message.get(), version).flatten();
+    EXPECT_EQ(to_hex(again.view()), to_hex(body.view().first(size))) << where;
+    check_typed<ProduceRequest>(facts, again, version, where);
+    check_typed<ProduceResponse>(facts, again, version, where);
+    check_typed<FetchRequest>(facts, again, version, where);
+    check_typed<FetchResponse>(facts, again, version, where);
+    check_typed<FetchSnapshotResponse>(facts, again, version, where);
 }
 
-template <typename Request>
 void check_exchange(const Captured& captured) {
-    using Response = typename Request::Response;
     const auto request = decode_request_frame(captured.request);
     ASSERT_TRUE(request.has_value()) << captured.text();
     EXPECT_EQ(request->header.request_api_version, captured.version);
-    expect_same_bytes<Request>(request->body,
-                               captured.version,
-                               captured.trailing,
-                               captured.text() + ", request");
+    expect_same_bytes(facts_of(captured.key, MessageKind::request),
+                      request->body,
+                      captured.version,
+                      captured.trailing,
+                      captured.text() + ", request");
     const Payload framed = encode_request_frame(request->header, Payload(request->body));
     EXPECT_EQ(framed.flatten().slice(length_prefix_size, framed.size() - length_prefix_size),
               captured.request)
@@ -197,9 +225,14 @@ void check_exchange(const Captured& captured) {
     ASSERT_TRUE(response.has_value()) << captured.text();
     EXPECT_EQ(response->correlation_id, request->header.correlation_id) << captured.text();
     // Kafka responds in version 0 to an unsupported version of ApiVersions.
-    const Version answered =
-        Response::versions.contains(captured.version) ? captured.version : Version{0};
-    expect_same_bytes<Response>(response->body, answered, 0, captured.text() + ", response");
+    const Version answered = find_api(captured.key)->advertised.contains(captured.version)
+                                 ? captured.version
+                                 : Version{0};
+    expect_same_bytes(facts_of(captured.key, MessageKind::response),
+                      response->body,
+                      answered,
+                      0,
+                      captured.text() + ", response");
 }
 
 // Returns the pairs of API key and version that were checked.
@@ -207,22 +240,20 @@ std::set<std::pair<ApiKey, Version>> check_all(const std::vector<Captured>& all)
     std::set<std::pair<ApiKey, Version>> seen;
     for (const Captured& captured : all) {
         seen.emplace(captured.key, captured.version);
-        support::for_each_request([&]<typename Request>() {
-            if (Request::key == captured.key) check_exchange<Request>(captured);
-        });
+        check_exchange(captured);
     }
     return seen;
 }
 
 TEST(GoldenWireTest, ReencodesCapturedMessagesToTheSameBytes) {
-    EXPECT_EQ(check_all(selection()).size(), 138U);
+    EXPECT_EQ(check_all(selection()).size(), 300U);
 }
 
 TEST(GoldenWireTest, ReencodesAllCapturedMessagesToTheSameBytes) {
     const auto facts = support::facts_folder();
     if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
 
-    EXPECT_EQ(check_all(everything(*facts)).size(), 140U);
+    EXPECT_EQ(check_all(everything(*facts)).size(), 302U);
 }
 
 EnvelopeRequest envelope_of(const Captured& captured) {
@@ -256,7 +287,6 @@ TEST(GoldenWireTest, DecodesRequestsInsideCapturedEnvelopes) {
         ASSERT_TRUE(who.has_value()) << captured.text();
         EXPECT_EQ(who->type, "User");
         const Captured inner = forwarded(captured);
-        if (find_api(inner.key) == nullptr) continue;
         seen.insert(inner.key);
         check_all({inner});
     }

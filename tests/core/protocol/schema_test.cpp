@@ -40,12 +40,38 @@ TEST(SchemaTest, AgreesWithKafkasDefinitions) {
     EXPECT_EQ(std::system(command.c_str()), 0);
 }
 
+// The definitions of Kafka 4.3, then those that Kafka 4.4 changes or adds.
+std::vector<nlohmann::json> kafka_definitions(const std::string& facts) {
+    std::vector<nlohmann::json> all;
+    for (const char* file : {"/reference/messages.json", "/reference/changes-4.4.json"}) {
+        std::ifstream in(facts + file);
+        for (const auto& message : nlohmann::json::parse(in))
+            all.push_back(message);
+    }
+    return all;
+}
+
+TEST(SchemaTest, HasAllMessagesOfKafkaInAllVersions) {
+    const auto facts = support::facts_folder();
+    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+    std::map<std::string, std::string> expected;
+    for (const auto& message : kafka_definitions(*facts)) {
+        const auto versions = message["validVersions"].get<std::string>();
+        if (versions != "none") expected[message["name"].get<std::string>()] = versions;
+    }
+
+    for (const MessageFacts* message : all_messages()) {
+        const std::string name(message->head.name);
+        EXPECT_EQ(schema_versions(message->head.versions), expected[name]) << name;
+    }
+    EXPECT_EQ(all_messages().size(), expected.size());
+}
+
 TEST(SchemaTest, ApisHaveTheListenersOfKafka) {
     const auto facts = support::facts_folder();
     if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
-    std::ifstream in(*facts + "/reference/messages.json");
     std::map<std::int16_t, ListenerKinds> known;
-    for (const auto& message : nlohmann::json::parse(in)) {
+    for (const auto& message : kafka_definitions(*facts)) {
         if (message["type"] != "request") continue;
         ListenerKinds& kinds = known[message["apiKey"].get<std::int16_t>()];
         for (const auto& listener : message.value("listeners", nlohmann::json::array())) {

@@ -8,8 +8,7 @@ from suite.outcome import say
 
 ROUNDS = 4
 # Kafka's controller rejects a broker that lacks a finalized feature.
-WITHOUT_COORDINATORS = ["group.version=0", "share.version=0", "streams.version=0",
-                        "transaction.version=0"]
+WITHOUT_COORDINATORS = ["share.version=0", "streams.version=0", "transaction.version=0"]
 
 
 def run(session):
