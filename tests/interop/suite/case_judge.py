@@ -1,5 +1,6 @@
 """Edge cases recorded from Apache Kafka, which the tool kafka-behaviour repeats with the broker."""
 import json
+import re
 import subprocess
 import sys
 
@@ -7,10 +8,12 @@ from suite import place
 from suite.outcome import Failure, check, say
 
 AREAS = ("produce", "idempotence", "fetch", "list-offsets", "metadata", "topics", "delete-records",
-         "wire", "controller")
-# Areas of which only some cases are compared: those at a controller's listener.
-SINGLE = {("admin", 641)}
-# The cases that need that listener; each must be in the report.
+         "wire", "controller", "configs", "admin", "fetch-session", "find-coordinator",
+         "groups-classic", "groups-consumer", "offsets")
+# Steps of set-ups that prepare a transaction. The cases that they block are in EXCEPTIONS.
+TRANSACTION_STEPS = {"find-coordinator": r"coordinator of t0-",
+                     "offsets": r"coordinator of tx-|producer id:"}
+# The cases that need a controller's listener; each must be in the report.
 AT_CONTROLLER = {("admin", 641), ("wire", 707), ("wire", 708)}
 EXCEPTIONS = place.HERE / "judge_exceptions.txt"
 SECONDS = 170
@@ -19,11 +22,11 @@ SECONDS = 170
 def run(session):
     tool = place.facts() / "tools" / "kafka-behaviour"
     allowed = read_exceptions(EXCEPTIONS)
-    own = session.broker()
+    own = session.broker({"group.initial.rebalance.delay.ms": 0})
     if not session.options.bootstrap:
         own.add_controller_listener()
     with own as broker:
-        report = only_judged(ask(tool, broker.address, broker.controller))
+        report = ask(tool, broker.address, broker.controller)
         broker.check_alive()
     if broker.controller:
         missing = AT_CONTROLLER - {(c["area"], c["n"]) for c in report["cases"]
@@ -39,16 +42,9 @@ def run(session):
     check(report["summary"].get("equal", 0) > 0, "the judge compared nothing")
 
 
-def only_judged(report):
-    """The report without the cases and steps of areas that are asked for single cases only, and
-    with a summary of what is left."""
-    cases = [c for c in report["cases"]
-             if c["area"] in AREAS or (c["area"], c["n"]) in SINGLE]
-    counts = {}
-    for case in cases:
-        counts[case["status"]] = counts.get(case["status"], 0) + 1
-    failures = [f for f in report["setupFailures"] if f["area"] in AREAS]
-    return {"cases": cases, "setupFailures": failures, "summary": counts}
+def prepares_transaction(failure):
+    pattern = TRANSACTION_STEPS.get(failure["area"])
+    return bool(pattern and re.match(pattern, failure["step"]))
 
 
 def problems_of(report, allowed):
@@ -60,7 +56,7 @@ def problems_of(report, allowed):
                                   else f"expected {c['expected']}; got {c['got']}")
                 for key, c in judged.items() if key not in allowed]
     problems += [f"{f['area']}, set-up: {f['step']}: expected to work; got {f['got']}"
-                 for f in report["setupFailures"]]
+                 for f in report["setupFailures"] if not prepares_transaction(f)]
     problems += [f"{area} {n} is listed in {EXCEPTIONS.name} and does not differ: remove the line"
                  for area, n in sorted(set(allowed) - set(judged))]
     return problems
@@ -88,8 +84,7 @@ def read_exceptions(path):
 
 
 def ask(tool, address, controller):
-    areas = [*AREAS, *sorted({area for area, _ in SINGLE} if controller else ())]
-    command = [sys.executable, "-B", str(tool), address, "--only", ",".join(areas), "--json"]
+    command = [sys.executable, "-B", str(tool), address, "--only", ",".join(AREAS), "--json"]
     if controller:
         command += ["--controller", controller]
     try:
