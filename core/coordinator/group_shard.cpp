@@ -26,14 +26,17 @@ GroupShard::Decision GroupShard::begin(Instant now) {
     return {.wake_at = coordinator_.wake_at()};
 }
 
-GroupShard::Decision GroupShard::handle(const Request& request, Token token, Instant now, Offset) {
+GroupShard::Decision GroupShard::handle(Request& request, Token token, Instant now, Offset) {
     Context input = context(now);
     if (may_need_member_id(request)) {
         const std::uint64_t high = surroundings_.runtime.random.draw("uuid", "member");
         const std::uint64_t low = surroundings_.runtime.random.draw("uuid", "member");
         input.random = Uuid::version_4(high, low);
     }
-    return decide(coordinator_.handle(request, token, input), input);
+    Outcome outcome = coordinator_.handle(request, token, input);
+    if (auto* join = std::get_if<protocol::JoinGroupRequest>(&request.body)) *join = {};
+    if (auto* sync = std::get_if<protocol::SyncGroupRequest>(&request.body)) *sync = {};
+    return decide(std::move(outcome), input);
 }
 
 GroupShard::Decision GroupShard::on_timer(Instant now, Offset) {

@@ -31,7 +31,9 @@ public:
     GroupShard(Surroundings& surroundings, StoredGroups loaded);
 
     Decision begin(Instant now);
-    Decision handle(const Request& request, Token token, Instant now, Offset log_end);
+
+    // Empties a JoinGroup or SyncGroup, because the shard keeps the request while it waits.
+    Decision handle(Request& request, Token token, Instant now, Offset log_end);
     Decision on_timer(Instant now, Offset log_end);
     void replay(const Batch& batch, const shard::Appended& appended);
     Decision roll_back(Instant now);

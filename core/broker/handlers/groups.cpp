@@ -22,6 +22,9 @@ using GroupResponses = std::vector<GroupResponse>;
 // READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS, because there is no authorizer.
 constexpr std::int32_t group_operations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 
+// They are handled in one task.
+constexpr std::size_t groups_per_request_max = 50'000;
+
 struct GroupPart {
     PartitionIndex partition;
     coordinator::Request request;
@@ -117,11 +120,21 @@ void respond(Call<protocol::OffsetCommitRequest>& call, GroupResponse& response)
     call.answer(failed);
 }
 
+// What respond() needs of a request. A JoinGroup or SyncGroup must not keep its frame in memory
+// while it waits.
+template <typename Body>
+Body kept_of(const Body& body) {
+    if constexpr (std::is_same_v<Body, protocol::OffsetCommitRequest>) return body;
+    if constexpr (std::is_same_v<Body, protocol::JoinGroupRequest>)
+        return {.member_id = body.member_id};
+    return {};
+}
+
 template <typename Body>
 void handle_in_group(Reactor& reactor, Call<Body> call) {
     coordinator::Request request{call.body.group_id,
                                  {call.client_id, "/" + call.client_host, call.version},
-                                 call.body};
+                                 std::exchange(call.body, kept_of(call.body))};
     ask_group(
         reactor,
         std::move(request),
@@ -274,6 +287,7 @@ void respond_all(Call<protocol::ListGroupsRequest>& call, GroupResponses& result
 
 template <typename Body>
 void ask_groups(Reactor& reactor, Call<Body>& call, std::vector<Owned<GroupPart>> parts) {
+    if (parts.size() > groups_per_request_max) return call.responder.close_connection();
     scatter<GroupPart, GroupResponse>(
         reactor,
         std::move(parts),

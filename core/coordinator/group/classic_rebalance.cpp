@@ -236,6 +236,19 @@ void restore_generation(Step& step) {
     }
 }
 
+// A static member may have a new id since then.
+void restore_assignments(Group& group) {
+    auto& members = group.classic.members;
+    for (auto& [id, member] : members)
+        member.assignment = {};
+    if (!group.stored.classic) return;
+    for (const auto& stored : group.stored.classic->members) {
+        const auto member =
+            members.find(find_static(group, stored.group_instance_id).value_or(stored.member_id));
+        if (member != members.end()) member->second.assignment = stored.assignment;
+    }
+}
+
 void report_classic_assignment(Step& step, const std::string& id) {
     const ClassicGroup& group = step.group.classic;
     if (group.protocol_type != consumer_protocol_type) return;

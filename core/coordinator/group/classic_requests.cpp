@@ -1,6 +1,7 @@
 // JoinGroup, SyncGroup, Heartbeat and LeaveGroup.
 
 #include "core/coordinator/group/step.hpp"
+#include "core/coordinator/group/subscriptions.hpp"
 
 #include <algorithm>
 
@@ -8,6 +9,17 @@ namespace glasslog::coordinator {
 namespace {
 
 using protocol::JoinGroupRequest;
+
+// Of the member that the request replaces or updates, in either kind of group.
+std::size_t previous_bytes(const Group& group, const JoinGroupRequest& request) {
+    const std::string id =
+        find_static(group, request.group_instance_id).value_or(request.member_id);
+    if (group.classic.members.contains(id))
+        return protocol_bytes(group.classic.members.at(id).protocols);
+    if (!group.stored.members.contains(id)) return 0;
+    const auto& classic = group.stored.members.at(id).classic_member_metadata;
+    return classic ? protocol_bytes(classic->supported_protocols) : 0;
+}
 
 Status check_join_request(const Step& step, const JoinGroupRequest& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
@@ -18,7 +30,8 @@ Status check_join_request(const Step& step, const JoinGroupRequest& request) {
     if (step.is_new && !request.member_id.empty()) return fail(WireError::unknown_member_id);
     if (request.protocol_type.empty() || request.protocols.empty())
         return fail(WireError::inconsistent_group_protocol);
-    return {};
+    return check_growth(step,
+                        {previous_bytes(step.group, request), protocol_bytes(request.protocols)});
 }
 
 // During a rebalance only those count that have joined, so that a group that is too large shrinks.
@@ -28,13 +41,6 @@ bool has_place(const Step& step, const std::string& id) {
     if (group.state == ClassicState::preparing_rebalance)
         return group.joining.contains(id) || std::ssize(group.joining) < limit;
     return group.members.contains(id) || std::ssize(group.members) < limit;
-}
-
-std::size_t protocol_bytes(const auto& protocols) {
-    std::size_t bytes = 0;
-    for (const auto& supported : protocols)
-        bytes += sizeof supported + supported.name.size() + supported.metadata.size();
-    return bytes;
 }
 
 Status check_admission(Step& step, const JoinGroupRequest& request) {
@@ -53,12 +59,7 @@ Status check_admission(Step& step, const JoinGroupRequest& request) {
         shares_protocol(request, group.supporters, std::ssize(group.members));
     if (!group.members.empty() && !is_compatible)
         return fail(WireError::inconsistent_group_protocol);
-    // The metadata of a member grows a little with the partitions that it owns.
-    constexpr std::size_t usual_bytes_max = 4096;
-    const bool needs_memory =
-        !is_member || protocol_bytes(request.protocols) >
-                          std::max(protocol_bytes(group.members.at(id).protocols), usual_bytes_max);
-    return needs_memory ? check_memory(step) : Status();
+    return is_member ? Status() : check_memory(step);
 }
 
 // Lets the request wait for the end of the join phase.
@@ -96,11 +97,21 @@ void resume_generation(Step& step, const std::string& id, const std::string& pre
     step.reply(std::move(response));
 }
 
+// Empty if the members are not consumers.
+std::set<std::string> topics_of(const ClassicGroup& group, const std::string& id) {
+    if (group.protocol_type != consumer_protocol_type) return {};
+    const auto subscription =
+        decode_subscription(group.members.at(id).metadata_for(group.protocol_name));
+    if (!subscription) return {};
+    return {subscription->topics.begin(), subscription->topics.end()};
+}
+
 // A static member has restarted. Its new id fences the old process, if that still runs.
 void replace_member(Step& step, const std::string& old_id, const JoinGroupRequest& request) {
     ClassicGroup& group = step.group.classic;
     const std::string id = new_member_id(step, request);
     const std::string previous_leader = group.leader;
+    const std::set<std::string> previous_topics = topics_of(group, old_id);
     ClassicMember member = joining_member(step, request);
     member.assignment = group.members.at(old_id).assignment;
     fail_waiting(step, old_id, WireError::fenced_instance_id);
@@ -108,8 +119,9 @@ void replace_member(Step& step, const std::string& old_id, const JoinGroupReques
     group.insert(id, std::move(member));
     if (previous_leader == old_id) group.leader = id;
     step.emit(trace::kinds::MemberJoined{step.id(), id, step.client.id});
-    const bool is_assignment_valid =
-        group.state == ClassicState::stable && group.elect_protocol() == group.protocol_name;
+    const bool is_assignment_valid = group.state == ClassicState::stable &&
+                                     group.elect_protocol() == group.protocol_name &&
+                                     topics_of(group, id) == previous_topics;
     if (is_assignment_valid) return resume_generation(step, id, previous_leader);
     await_generation(step, id, "a static member has joined again");
 }
@@ -241,6 +253,10 @@ Status handle(Step& step, const protocol::SyncGroupRequest& request) {
         return fail(WireError::inconsistent_group_protocol);
     if (group.state == ClassicState::preparing_rebalance)
         return fail(WireError::rebalance_in_progress);
+    std::size_t bytes = 0;
+    for (const auto& entry : request.assignments)
+        bytes += entry.assignment.size();
+    TRY(check_growth(step, {.after = bytes / group.members.size()}));
     group.unsynced.erase(id);
     renew_classic_session(step, id);
     if (group.state == ClassicState::stable) {

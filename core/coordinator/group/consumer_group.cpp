@@ -48,22 +48,6 @@ void resolve_regexes(Step& step) {
     }
 }
 
-// Changes when a subscribed topic is created, deleted or extended. Kafka uses another function, so
-// a group that moves between the two brokers gets one additional epoch.
-std::int64_t metadata_hash(const Step& step) {
-    std::uint64_t hash = 0;
-    const auto names = subscribed_topics(step.group);
-    for (const std::string& name : *names) {
-        if (const metadata::Topic* topic = step.context.image.find_topic(name))
-            hash += StableHash()
-                        .add(topic->id.high)
-                        .add(topic->id.low)
-                        .add(topic->partitions.size())
-                        .value();
-    }
-    return static_cast<std::int64_t>(hash);
-}
-
 void begin_epoch(Step& step, std::string reason) {
     step.reason = std::move(reason);
     resolve_regexes(step);
@@ -132,6 +116,20 @@ void delete_member_records(Step& step, const std::string& id) {
 }
 
 }  // namespace
+
+std::int64_t metadata_hash(const Step& step) {
+    std::uint64_t hash = 0;
+    const auto names = subscribed_topics(step.group);
+    for (const std::string& name : *names) {
+        if (const metadata::Topic* topic = step.context.image.find_topic(name))
+            hash += StableHash()
+                        .add(topic->id.high)
+                        .add(topic->id.low)
+                        .add(topic->partitions.size())
+                        .value();
+    }
+    return static_cast<std::int64_t>(hash);
+}
 
 Status check_room(const Step& step) {
     const std::int64_t limit = step.options.consumer.member_count_max;

@@ -40,6 +40,22 @@ const char* beat_complaint(const Step& step, const Beat& beat) {
     return nullptr;
 }
 
+std::size_t name_bytes(const std::vector<std::string>& names) {
+    std::size_t bytes = 0;
+    for (const std::string& name : names)
+        bytes += 32 + name.size();
+    return bytes;
+}
+
+Status check_names(const Step& step, const Beat& beat) {
+    if (!beat.subscribed_topic_names) return {};
+    Growth bytes{.after = name_bytes(*beat.subscribed_topic_names)};
+    if (step.group.stored.members.contains(beat.member_id))
+        bytes.before =
+            name_bytes(step.group.stored.members.at(beat.member_id).subscribed_topic_names);
+    return check_growth(step, bytes);
+}
+
 Status check_beat(const Step& step, const Beat& beat) {
     if (const char* complaint = beat_complaint(step, beat))
         return fail(WireError::invalid_request, complaint);
@@ -49,8 +65,14 @@ Status check_beat(const Step& step, const Beat& beat) {
                     fmt::format("The assignor {} is not in group.consumer.assignors.",
                                 *beat.server_assignor));
     }
+    TRY(check_names(step, beat));
     const std::string regex = beat.subscribed_topic_regex.value_or("");
     if (regex.empty() || step.group.stored.subscribed_regexes.contains(regex)) return {};
+    constexpr std::size_t regex_count_max = 100;  // all are resolved in one step
+    if (step.group.stored.subscribed_regexes.size() >= regex_count_max)
+        return fail(WireError::invalid_regular_expression,
+                    "The group has too many different regular expressions.");
+    TRY(check_memory(step));
     if (const auto pattern = Pattern::compile(regex); !pattern) {
         return fail(WireError::invalid_regular_expression,
                     fmt::format("The regular expression is invalid: {}.", pattern.error()));

@@ -30,6 +30,8 @@ void resume(Step& step) {
         resume_consumer_timers(step);
     } else if (group.classic.members.empty() && group.classic.generation == 0) {
         restore_generation(step);
+    } else {
+        restore_assignments(group);
     }
     report_group(step);
 }
@@ -83,6 +85,14 @@ Status check_memory(const Step& step) {
     if (!step.is_full) return {};
     return fail(WireError::coordinator_not_available,
                 "The coordinator has reached glasslog.groups.memory.bytes.");
+}
+
+Status check_growth(const Step& step, Growth bytes) {
+    constexpr std::size_t subscription_bytes_max = 2 << 20;
+    constexpr std::size_t usual_bytes_max = 4096;  // it varies with the partitions of the member
+    if (bytes.after > subscription_bytes_max)
+        return fail(WireError::invalid_request, "The subscription is larger than 2 MiB.");
+    return bytes.after > std::max(bytes.before, usual_bytes_max) ? check_memory(step) : Status();
 }
 
 std::optional<std::string> find_static(const Group& group,

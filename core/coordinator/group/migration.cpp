@@ -69,11 +69,41 @@ void write_converted(Step& step,
     }
 }
 
+// False if the leader has not noticed new partitions yet.
+bool is_all_assigned(const Step& step) {
+    std::size_t subscribed = 0;
+    for (const auto& [name, count] : step.group.stored.subscribed_names) {
+        if (const metadata::Topic* topic = step.context.image.find_topic(name))
+            subscribed += topic->partitions.size();
+    }
+    std::size_t assigned = 0;
+    for (const auto& [id, target] : step.group.stored.targets)
+        assigned += target.size();
+    return assigned == subscribed;
+}
+
 Bytes classic_assignment(const Step& step, const std::string& id) {
     const StoredGroup& stored = step.group.stored;
     return encode_assignment(partitions_of(stored.assignment_of(id).assigned),
                              stored.members.at(id).classic_member_metadata->supported_protocols,
                              step.context.image);
+}
+
+bool fits_in(const StoredGroup& stored, const protocol::JoinGroupRequest& request) {
+    return request.protocol_type == consumer_protocol_type &&
+           shares_protocol(request, stored.classic_protocols, stored.classic_member_count);
+}
+
+// The conversion is in one batch with the removal of a member, which must not be refused. A larger
+// group stays a consumer group.
+bool fits_in_batch(const ClassicGroup& group) {
+    constexpr std::size_t record_bytes_max = 768 << 10;
+    std::size_t bytes = 0;
+    for (const auto& [id, member] : group.members) {
+        bytes += 2 * id.size() + member.client_id.size() + member.instance_id.value_or("").size() +
+                 member.metadata_for(group.protocol_name).size() + member.assignment.size();
+    }
+    return bytes <= record_bytes_max;
 }
 
 bool must_rejoin(const StoredGroup& stored, const std::string& id) {
@@ -108,9 +138,13 @@ Status upgrade_group(Step& step) {
         members.emplace(id, std::move(*converted));
     }
     const std::int32_t epoch = std::max(group.generation, 1);
+    const bool was_stable = group.state == ClassicState::stable;
     clear_classic_group(step);
     if (step.group.stored.classic) step.write(ClassicRecord{});
     if (!members.empty()) write_converted(step, members, epoch);
+    // Otherwise the hash differs, and the next heartbeat begins a new epoch.
+    if (was_stable && is_all_assigned(step))
+        step.write(GroupEpochRecord{GroupEpoch{epoch, metadata_hash(step)}});
     step.group.topics_version.reset();
     return {};
 }
@@ -136,7 +170,7 @@ bool downgrade_group(Step& step) {
                       .assignment = classic_assignment(step, id)});
     }
     group.protocol_name = group.elect_protocol();
-    if (!group.protocol_name) return false;
+    if (!group.protocol_name || !fits_in_batch(group)) return false;
     delete_consumer_records(step);
     step.group.classic = std::move(group);
     // Stored without a leader, because the assignment is incomplete: if the coordinator changes
@@ -151,11 +185,14 @@ bool downgrade_group(Step& step) {
 void downgrade_for(Step& step, const protocol::JoinGroupRequest& request) {
     const StoredGroup& stored = step.group.stored;
     const std::optional<std::string> old_id = find_static(step.group, request.group_instance_id);
-    const bool replaces_last = request.member_id.empty() && old_id &&
+    const bool replaces_last = request.member_id.empty() && old_id && fits_in(stored, request) &&
                                !stored.members.at(*old_id).classic_member_metadata &&
                                std::ssize(stored.members) == stored.classic_member_count + 1;
     if (replaces_last) remove_consumer_members(step, {*old_id}, "its instance has joined again");
-    if (step.group.is_consumer_group() && stored.members.empty()) delete_consumer_records(step);
+    if (!step.group.is_consumer_group() || !stored.members.empty()) return;
+    delete_consumer_records(step);
+    step.group.changed_at = step.context.wall;  // for the retention of offsets
+    store_generation(step);
 }
 
 Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request) {
@@ -163,8 +200,7 @@ Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request
     auto converted = convert(joining_member(step, request), step.context.image);
     const bool may_mix = step.options.consumer.may_upgrade || step.options.consumer.may_downgrade ||
                          stored.classic_member_count > 0;
-    if (!may_mix || request.protocol_type != consumer_protocol_type || !converted ||
-        !shares_protocol(request, stored.classic_protocols, stored.classic_member_count))
+    if (!may_mix || !converted || !fits_in(stored, request))
         return fail(WireError::inconsistent_group_protocol);
     const bool has_id = !request.member_id.empty();
     const std::string id = has_id ? request.member_id : new_member_id(step, request);

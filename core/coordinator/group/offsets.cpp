@@ -71,12 +71,13 @@ protocol::OffsetCommitResponse select_offsets(const Step& step,
 }
 
 // An older epoch is valid for partitions that the member has owned ever since (KIP-1251).
-bool is_valid_epoch(const CurrentAssignment& current,
-                    std::int32_t epoch,
-                    const NewOffsets& offsets) {
+bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& offsets) {
+    const CurrentAssignment& current = step.group.stored.assignment_of(request.member_id);
+    const std::int32_t epoch = request.generation_id_or_member_epoch;
     if (epoch >= current.epoch) return epoch == current.epoch;
     return std::ranges::all_of(offsets, [&](const auto& entry) {
-        const TopicIdPartition partition{entry.second.topic_id, entry.first.index};
+        const TopicIdPartition partition{step.context.image.find_topic(entry.first.topic)->id,
+                                         entry.first.index};
         const auto& owned =
             current.assigned.contains(partition) ? current.assigned : current.revoking;
         return owned.contains(partition) && owned.at(partition) <= epoch;
@@ -102,19 +103,23 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
     const bool is_classic =
         group.stored.members.at(request.member_id).classic_member_metadata.has_value();
     if (!is_classic && !knows_epochs) return fail(WireError::unsupported_version);
-    if (is_valid_epoch(group.stored.assignment_of(request.member_id), generation, offsets))
-        return {};
+    if (is_valid_epoch(step, request, offsets)) return {};
     return fail(is_classic ? WireError::illegal_generation : WireError::stale_member_epoch);
 }
 
 Status store_offsets(Step& step, const Commit& request, const NewOffsets& offsets) {
     TRY(check_committer(step, request, offsets));
-    if (offsets.size() > batch_content_bytes_max / (step.id().size() + 1))
+    const auto& stored = step.group.stored.offsets;
+    const auto added =
+        static_cast<std::size_t>(std::ranges::count_if(offsets, [&](const auto& entry) {
+            return !stored.contains(entry.first);
+        }));
+    // The tombstones of all offsets must fit in one batch: about 100,000.
+    constexpr std::size_t tombstone_bytes_max = 300;  // without the group id
+    if (added > 0 && stored.size() + added + 8 >
+                         batch_content_bytes_max / (step.id().size() + tombstone_bytes_max))
         return fail(WireError::invalid_commit_offset_size);
-    const bool has_new_partition = std::ranges::any_of(offsets, [&](const auto& entry) {
-        return !step.group.stored.offsets.contains(entry.first);
-    });
-    if (has_new_partition) TRY(check_memory(step));
+    if (added > 0) TRY(check_memory(step));
     for (const auto& [partition, offset] : offsets) {
         step.write(OffsetRecord{partition, offset});
         step.emit(trace::kinds::OffsetCommitted{step.id(),
@@ -275,12 +280,14 @@ Status handle(Step& step, const DeleteGroup&) {
     return {};
 }
 
-// Offsets of subscribed topics never expire.
+// Offsets of subscribed topics never expire. During a rebalance, their members may be missing.
 void on_offsets_timer(Step& step, const TimerKey& timer) {
     constexpr std::size_t tombstones_per_step_max = 900;  // fit in a batch, also with long names
     const Group& group = step.group;
     const bool is_retention = timer.kind == TimerKind::retention;
-    const auto subscribed = is_retention ? subscribed_topics(group) : std::nullopt;
+    const bool is_settled =
+        group.classic.state == ClassicState::empty || group.classic.state == ClassicState::stable;
+    const auto subscribed = is_retention && is_settled ? subscribed_topics(group) : std::nullopt;
     std::vector<TopicPartition> obsolete;
     for (const auto& [partition, offset] : group.stored.offsets) {
         const bool may_expire = subscribed && !subscribed->contains(partition.topic);

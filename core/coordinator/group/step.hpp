@@ -44,6 +44,21 @@ Unexpected<Failure> group_not_found(const Step& step);
 // Fails if the coordinator may not store more.
 Status check_memory(const Step& step);
 
+// The same for the subscription of a member, which has its own limit. `before` is 0 for a new one.
+struct Growth {
+    std::size_t before = 0;
+    std::size_t after = 0;
+};
+
+Status check_growth(const Step& step, Growth bytes);
+
+std::size_t protocol_bytes(const auto& protocols) {
+    std::size_t bytes = 0;
+    for (const auto& supported : protocols)
+        bytes += 64 + supported.name.size() + supported.metadata.size();
+    return bytes;
+}
+
 // Generations and epochs stay positive.
 inline std::int32_t next_epoch(std::int32_t epoch) {
     return epoch == INT32_MAX ? 1 : epoch + 1;
@@ -101,6 +116,7 @@ void remove_classic_member(Step& step, const std::string& id, const std::string&
 void on_classic_timer(Step& step, const TimerKey& timer);
 void store_generation(Step& step);
 void restore_generation(Step& step);
+void restore_assignments(Group& group);
 void report_classic_assignment(Step& step, const std::string& id);
 
 // Answers all waiting requests, and empties Group::classic.
@@ -120,6 +136,10 @@ void update_member(Step& step, const std::string& id, ConsumerMember member);
 
 // Updates the epoch and the target of the group if necessary, and reconciles this member.
 void advance_member(Step& step, const std::string& id, const std::optional<Partitions>& reported);
+
+// Changes when a subscribed topic is created, deleted or extended. Kafka uses another function, so
+// a group that moves between the two brokers gets one additional epoch.
+std::int64_t metadata_hash(const Step& step);
 
 // Starts a new epoch if subscribed topics have changed.
 void notice_new_topics(Step& step);

@@ -517,6 +517,8 @@ std::optional<Refusal> growth_refusal(const Topic* topic, std::int32_t count) {
     if (topic == nullptr || topic->partitions.empty()) {
         return Refusal{WireError::unknown_topic_or_partition, "unknown topic"};
     }
+    if (is_internal_topic(topic->name))
+        return Refusal{WireError::invalid_partitions, "coordinators would not find their records"};
     const std::size_t present = topic->partitions.size();
     if (count > static_cast<std::int64_t>(present)) return std::nullopt;
     return Refusal{

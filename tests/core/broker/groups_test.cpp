@@ -1,4 +1,5 @@
 #include "core/coordinator/service.hpp"
+#include "core/protocol/messages/create_partitions.hpp"
 #include "core/protocol/messages/delete_topics.hpp"
 #include "core/protocol/messages/find_coordinator.hpp"
 #include "tests/core/broker/broker_lab.hpp"
@@ -89,6 +90,12 @@ TEST_F(BrokerGroupsTest, StartsAgainIfTheOffsetsTopicIsDeleted) {
 
     EXPECT_EQ(join->response.value().error_code, WireError::not_coordinator);
     EXPECT_EQ(commit("g"), WireError::none);
+}
+
+TEST_F(BrokerGroupsTest, RefusesMorePartitionsForTheOffsetsTopic) {
+    const auto response = ask(protocol::CreatePartitionsRequest{{{"__consumer_offsets", 8}}, 1000});
+
+    EXPECT_EQ(response.results.at(0).error_code, WireError::invalid_partitions);
 }
 
 }  // namespace

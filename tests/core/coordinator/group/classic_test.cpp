@@ -110,6 +110,7 @@ TEST_F(ClassicGroupTest, RebalancesIfTheAssignmentCannotBeStored) {
 
     EXPECT_EQ(lab.error_of(lab.sync_request(join)), WireError::coordinator_not_available);
     EXPECT_EQ(lab.error_of(lab.sync_request(join)), WireError::rebalance_in_progress);
+    EXPECT_TRUE(lab.group().classic.members.at(join.member_id).assignment.empty());
 }
 
 TEST_F(ClassicGroupTest, ServesOnlyItsMembersAtTheMemoryLimit) {
@@ -125,6 +126,17 @@ TEST_F(ClassicGroupTest, ServesOnlyItsMembersAtTheMemoryLimit) {
     EXPECT_LT(lab.state().memory_bytes, 11'000);
     EXPECT_EQ(lab.error_of(join_request("")), WireError::coordinator_not_available);
     EXPECT_EQ(commit(first, 1), WireError::none);
+}
+
+// KAFKA-12759.
+TEST_F(ClassicGroupTest, RebalancesIfAStaticMemberReturnsWithOtherTopics) {
+    lab.send(lab.sync_request(joined(lab.send(join_without_topics("host-1")))));
+
+    EXPECT_EQ(joined(lab.send(join_request("", "host-1"))).generation_id, 2);
+}
+
+TEST_F(ClassicGroupTest, RefusesEnormousMetadata) {
+    EXPECT_EQ(lab.error_of(join_without_topics("host-1", 3 << 20)), WireError::invalid_request);
 }
 
 }  // namespace

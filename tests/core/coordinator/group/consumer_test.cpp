@@ -123,5 +123,48 @@ TEST_F(ConsumerGroupTest, DoesNotConvertTheGroupOfAnotherApplication) {
     EXPECT_EQ(lab.error_of(joining_beat("a")), WireError::group_id_not_found);
 }
 
+TEST_F(ConsumerGroupTest, AStaticMemberChangesItsProtocolWithoutANewEpoch) {
+    lab.send(lab.sync_request(joined(lab.send(join_request("", "host-1")))));
+
+    const BeatResponse response = lab.beat(joining_beat("a", "host-1"));
+
+    EXPECT_EQ(response.member_epoch, 1);
+    EXPECT_EQ(assigned(response).size(), 4U);
+}
+
+TEST_F(ConsumerGroupTest, ARefusedJoinReplacesNoMember) {
+    lab.beat(joining_beat("a", "host-1"));
+    protocol::JoinGroupRequest worker = join_request("", "host-1");
+    worker.protocol_type = "connect";
+
+    EXPECT_EQ(lab.error_of(worker), WireError::inconsistent_group_protocol);
+    EXPECT_EQ(commit("a", 2), WireError::none);
+}
+
+TEST_F(ConsumerGroupTest, StaysAConsumerGroupIfTheClassicRecordWouldBeTooLarge) {
+    lab.beat(joining_beat("a"));
+    lab.send(join_without_topics("host-1", 1 << 20));
+
+    lab.beat(owning_beat("a", -1, {}));
+
+    EXPECT_EQ(lab.group().stored.members.size(), 1U);
+}
+
+TEST_F(ConsumerGroupTest, RefusesExpensiveRegularExpressions) {
+    Beat join = joining_beat("a");
+    for (const char* regex : {"\\pL", "(.?a?){999}(.?b?){999}"}) {
+        join.subscribed_topic_regex = regex;
+        EXPECT_EQ(lab.error_of(join), WireError::invalid_regular_expression) << regex;
+    }
+}
+
+TEST_F(ConsumerGroupTest, ASubscriptionCannotGrowAtTheMemoryLimit) {
+    lab = GroupLab({.memory_bytes_max = 1});
+    Beat larger = owning_beat("a", lab.beat(joining_beat("a")).member_epoch, {});
+    larger.subscribed_topic_names->emplace_back(10'000, 't');
+
+    EXPECT_EQ(lab.error_of(larger), WireError::coordinator_not_available);
+}
+
 }  // namespace
 }  // namespace glasslog::coordinator::test

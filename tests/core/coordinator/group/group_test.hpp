@@ -26,6 +26,13 @@ protected:
         return lab.result<protocol::JoinGroupResponse>(token);
     }
 
+    static protocol::JoinGroupRequest join_without_topics(const std::string& instance,
+                                                          std::size_t bytes = 10) {
+        protocol::JoinGroupRequest join = join_request("", instance);
+        join.protocols[0].metadata = Bytes::from(std::vector<std::uint8_t>(bytes));
+        return join;
+    }
+
     // A stable classic group in generation 1, whose leader is `first`.
     void form_pair() {
         first = lab.new_member();

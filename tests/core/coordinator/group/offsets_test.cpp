@@ -66,5 +66,30 @@ TEST_F(GroupOffsetsTest, DeletesOnlyAGroupWithoutMembers) {
     EXPECT_TRUE(lab.state().groups.empty());
 }
 
+TEST_F(GroupOffsetsTest, AJoinDoesNotShortenTheRetentionInAnEmptyConsumerGroup) {
+    lab = GroupLab(short_retention());
+    lab.beat(joining_beat("a"));
+    commit("a", 2);
+    lab.run_for(Duration::seconds(70));  // the session ends after 45 s
+
+    lab.new_member();
+    lab.fail_over();
+    lab.run_for(Duration::seconds(10));
+
+    EXPECT_EQ(lab.committed(), Offset(5));
+}
+
+// KAFKA-13636.
+TEST_F(GroupOffsetsTest, NothingExpiresDuringARebalance) {
+    lab = GroupLab(short_retention());
+    commit("", -1);
+    lab.run_for(Duration::seconds(57));
+
+    lab.send(join_without_topics("host-1"));
+    lab.run_for(Duration::seconds(9));
+
+    EXPECT_EQ(lab.committed(), Offset(5));
+}
+
 }  // namespace
 }  // namespace glasslog::coordinator::test
