@@ -27,6 +27,7 @@ Responder& Responder::operator=(Responder&& other) noexcept {
     if (this == &other) return *this;
     if (is_open()) give(Close{});
     deliver_ = std::move(other.deliver_);
+    throttle_time_ = other.throttle_time_;
     return *this;
 }
 
@@ -46,10 +47,14 @@ void Responder::close_connection() {
     give(Close{});
 }
 
+void Responder::throttle(Duration time) {
+    throttle_time_ = std::max(throttle_time_, time);
+}
+
 void Responder::give(Answer answer) {
     CHECK(is_open());
-    UniqueFunction<void(Answer)> deliver = std::move(deliver_);
-    deliver(std::move(answer));
+    Deliver deliver = std::move(deliver_);
+    deliver(std::move(answer), throttle_time_);
 }
 
 class Server::Reactor final : public ServerContext {
@@ -161,9 +166,13 @@ void Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
                 connections_.size()));
         return;
     }
-    ++counters.accepted_count;
     const std::uint64_t number = ++last_number_;
     auto taken = std::make_unique<ServerConnection>(*this, number, std::move(connection));
+    if (!handler.admit(taken->facts())) {
+        ++counters.rejected_count;
+        return;
+    }
+    ++counters.accepted_count;
     ServerConnection& added = *taken;
     connections_.emplace(number, std::move(taken));
     added.resume();
@@ -186,10 +195,14 @@ void Server::Reactor::gone(std::uint64_t number) {
 Responder Server::Reactor::make_responder(std::uint64_t number,
                                           std::uint64_t sequence,
                                           std::uint32_t request_bytes) {
-    auto deliver = [this, number, sequence, request_bytes](Responder::Answer answer) {
+    auto deliver = [this, number, sequence, request_bytes](Responder::Answer answer,
+                                                           Duration throttle_time) {
         budget.release(request_bytes);
         const auto found = connections_.find(number);
-        if (found != connections_.end()) found->second->answer(sequence, std::move(answer));
+        if (found != connections_.end()) {
+            if (throttle_time > Duration()) found->second->mute(throttle_time);
+            found->second->answer(sequence, std::move(answer));
+        }
         memory_released();
     };
     return Responder(gate_.wrap(std::move(deliver)));

@@ -11,9 +11,11 @@
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/protocol/frame.hpp"
+#include "core/rpc/request_times.hpp"
 #include "core/runtime/runtime.hpp"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <variant>
@@ -55,10 +57,10 @@ struct ServerLimits {
     Duration idle_max = Duration::seconds(600);
 };
 
-// Totals since the start, for tests and the window.
+// Totals since the start, for metrics, tests and the window.
 struct ServerCounters {
     std::uint64_t accepted_count = 0;
-    std::uint64_t rejected_count = 0;     // closed because of connection_count_max
+    std::uint64_t rejected_count = 0;  // closed because of connection_count_max, or by the handler
     std::uint64_t idle_closed_count = 0;  // connections.max.idle.ms
     std::uint64_t stall_closed_count = 0;
     std::uint64_t garbage_closed_count = 0;  // invalid frame length or header
@@ -67,6 +69,7 @@ struct ServerCounters {
     std::uint64_t received_bytes = 0;
     std::uint64_t sent_bytes = 0;
     std::uint64_t memory_bytes_peak = 0;  // maximum of memory_bytes()
+    std::map<protocol::ApiKey, RequestTimes> request_times;
 };
 
 // The connection of a request. Valid only during Handler::handle.
@@ -94,9 +97,11 @@ public:
 
     using Answer = std::variant<Body, NoAnswer, Close>;
 
+    using Deliver = UniqueFunction<void(Answer, Duration throttle_time)>;
+
     Responder() = default;
 
-    explicit Responder(UniqueFunction<void(Answer)> deliver) : deliver_(std::move(deliver)) {}
+    explicit Responder(Deliver deliver) : deliver_(std::move(deliver)) {}
 
     Responder(Responder&&) noexcept = default;
     Responder& operator=(Responder&& other) noexcept;
@@ -112,13 +117,20 @@ public:
     // Closes the connection after the responses to earlier requests.
     void close_connection();
 
+    // After this response, no request of the connection is handled for `time` (KIP-219). Of several
+    // calls, the longest time counts.
+    void throttle(Duration time);
+
+    Duration throttle_time() const { return throttle_time_; }
+
     // False after a response was given.
     bool is_open() const { return static_cast<bool>(deliver_); }
 
 private:
     void give(Answer answer);
 
-    UniqueFunction<void(Answer)> deliver_;
+    Deliver deliver_;
+    Duration throttle_time_;
 };
 
 // A received request. `body` shares the memory of the frame, which counts as used until the
@@ -136,6 +148,9 @@ struct Request {
 class Handler {
 public:
     virtual ~Handler() = default;
+
+    // Called for each new connection within ServerLimits. False closes it.
+    virtual bool admit(const ConnectionFacts& /*from*/) { return true; }
 
     virtual void handle(const ConnectionFacts& from, Request request) = 0;
 

@@ -46,6 +46,15 @@ void ServerConnection::resume() {
     pump();
 }
 
+void ServerConnection::mute(Duration time) {
+    if (is_over_) return;
+    muted_until_ = std::max(muted_until_, context_.runtime.clock.now() + time);
+    mute_ = context_.runtime.executor.at(muted_until_, gate_.wrap([this] {
+        mute_.cancel();
+        pump();
+    }));
+}
+
 std::size_t ServerConnection::held_bytes() const {
     return buffer_bytes_ + waiting_bytes_ + unsent_bytes_;
 }
@@ -116,7 +125,7 @@ bool ServerConnection::awaits_fetch() const {
 void ServerConnection::pump() {
     if (is_pumping_) return;
     is_pumping_ = true;
-    while (!is_finishing_ && !is_over_ && !is_full()) {
+    while (!is_finishing_ && !is_over_ && !mute_.is_armed() && !is_full()) {
         if (context_.budget.is_used_up() && held_bytes() + in_work_bytes_ > free_bytes) {
             context_.wait_for_memory(number_);
             break;
@@ -162,6 +171,7 @@ void ServerConnection::accept_frame(const Bytes& frame) {
     slot.header = std::move(opened->header);
     trace_client_id(slot.header);
     slot.frame_bytes = frame.size();
+    slot.received_at = context_.runtime.clock.now();
     slot.event = trace::emit(context_.runtime.trace,
                              trace::kinds::RequestReceived{
                                  .connection = static_cast<std::int64_t>(facts_.id),
@@ -177,7 +187,7 @@ void ServerConnection::accept_frame(const Bytes& frame) {
     Request request{
         .header = slot.header,
         .body = std::move(opened->body),
-        .received_at = context_.runtime.clock.now(),
+        .received_at = slot.received_at,
         .event = slot.event,
         .responder =
             context_.make_responder(number_, sequence, static_cast<std::uint32_t>(frame.size()))};
@@ -226,6 +236,8 @@ void ServerConnection::answer(std::uint64_t sequence, Responder::Answer answer) 
     if (index >= slots_.size()) return;  // after a request that closed the connection
     Slot& slot = slots_[index];
     CHECK(!slot.answer.has_value());
+    const Duration taken = context_.runtime.clock.now() - slot.received_at;
+    context_.counters.request_times[slot.header.request_api_key].add(taken);
     in_work_bytes_ -= slot.frame_bytes;
     waiting_bytes_ += size_of(answer);
     context_.hold_answer(size_of(answer));

@@ -78,6 +78,9 @@ public:
     // Called by the responder. The caller releases the bytes of the request.
     void answer(std::uint64_t sequence, Responder::Answer answer);
 
+    // Reads and handles no request for this time.
+    void mute(Duration time);
+
     // Accepts no further requests, and closes the connection after the pending responses.
     void finish(CloseReason reason);
 
@@ -106,6 +109,7 @@ private:
     struct Slot {
         protocol::RequestHeader header;
         std::size_t frame_bytes = 0;
+        Instant received_at;
         runtime::EventId event;
         std::optional<Responder::Answer> answer;
     };
@@ -153,6 +157,8 @@ private:
 
     std::size_t last_queue_bytes_ = 0;
     Instant last_moved_at_;
+    Instant muted_until_;
+    runtime::Timer mute_;  // armed while the connection is muted
     runtime::Timer linger_;
     runtime::Gate gate_;
 };
