@@ -23,8 +23,16 @@ struct Call {
     runtime::EventId event;
     rpc::Responder responder;
 
+    // Adds the throttle time of the responder, if the response has a field for it.
     template <typename Response>
     void answer(const Response& response) {
+        if constexpr (requires { response.throttle_time_ms; }) {
+            if (const std::int64_t ms = responder.throttle_time().milliseconds(); ms > 0) {
+                Response throttled = response;
+                throttled.throttle_time_ms = static_cast<std::int32_t>(ms);
+                return responder.respond(protocol::encode(throttled, version));
+            }
+        }
         responder.respond(protocol::encode(response, version));
     }
 };

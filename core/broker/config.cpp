@@ -32,7 +32,13 @@ constexpr std::array numbers{
     NumberOption{"socket.request.max.bytes", &Config::request_bytes_max, 1, INT32_MAX},
     NumberOption{"max.connections", &Config::connection_count_max, 0, INT32_MAX},
     NumberOption{"queued.max.request.bytes", &Config::queued_request_bytes_max, -1, INT64_MAX},
-    NumberOption{"num.partitions", nullptr, 1, INT32_MAX},
+    NumberOption{"quota.window.num", &Config::quota_window_count, 1, 10'000},
+    NumberOption{"quota.window.size.seconds", &Config::quota_window_seconds, 1, 86'400},
+    NumberOption{"max.incremental.fetch.session.cache.slots",
+                 &Config::fetch_session_count_max,
+                 0,
+                 INT32_MAX},
+    NumberOption{"num.partitions", &Config::default_partition_count, 1, INT32_MAX},
     NumberOption{"default.replication.factor", nullptr, 1, INT16_MAX},
     NumberOption{"fetch.max.bytes", &Config::fetch_bytes_max, 1024, INT32_MAX},
     NumberOption{
@@ -107,7 +113,10 @@ constexpr std::array flags{
     FlagOption{"auto.create.topics.enable", &Config::auto_create_topics},
     FlagOption{"delete.topic.enable", &Config::delete_topics},
     FlagOption{"glasslog.fast.fence", &Config::fences_fast},
+    FlagOption{"glasslog.log.json", &Config::logs_json},
 };
+
+constexpr const char* metrics_listener_key = "glasslog.metrics.listener";
 
 // The maximum of an int32 of milliseconds, as in Kafka.
 constexpr std::int64_t interval_ms_max = INT32_MAX;
@@ -313,6 +322,10 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
                                      "NAME://HOST:PORT",
                                      "for example listeners=PLAINTEXT://127.0.0.1:9092"}};
     }
+    if (const std::string* metrics = find(config.properties, metrics_listener_key)) {
+        const auto bind = TRY(parse_listener(*metrics, where + ": " + metrics_listener_key));
+        config.metrics_endpoint = bind.endpoint;
+    }
     TRY(choose_replication_listener(where, config));
     TRY(read_selector(where, config));
     return check_security(where, config);
@@ -439,7 +452,7 @@ std::vector<std::string> unknown_keys(const Config& config) {
     for (const auto& [key, value] : config.properties) {
         const bool is_known = metadata::find_broker_config(key) != nullptr || is_of(key, numbers) ||
                               is_of(key, durations) || is_of(key, flags) ||
-                              key.starts_with("listener.name.");
+                              key == metrics_listener_key || key.starts_with("listener.name.");
         if (!is_known) unknown.push_back(key);
     }
     return unknown;

@@ -15,6 +15,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -79,8 +80,16 @@ struct Config {
     std::int64_t queued_request_bytes_max = 268'435'456;  // queued.max.request.bytes, per broker
     Duration connection_idle_max = Duration::milliseconds(600'000);  // connections.max.idle.ms
 
+    std::optional<runtime::Endpoint> metrics_endpoint;  // glasslog.metrics.listener
+    bool logs_json = false;                             // glasslog.log.json
+
+    std::int64_t quota_window_count = 11;          // quota.window.num
+    std::int64_t quota_window_seconds = 1;         // quota.window.size.seconds
+    std::int64_t fetch_session_count_max = 1'000;  // max.incremental.fetch.session.cache.slots
+
     std::int64_t fetch_bytes_max = 57'671'680;     // fetch.max.bytes
     std::int64_t describe_partitions_max = 2'000;  // max.request.partition.size.limit
+    std::int64_t default_partition_count = 1;      // num.partitions
     std::int64_t producer_id_expiration_ms = 86'400'000;
     bool auto_create_topics = true;  // auto.create.topics.enable
     bool delete_topics = true;       // delete.topic.enable

@@ -2,9 +2,11 @@
 
 #include "core/broker/handlers/api_versions.hpp"
 #include "core/broker/handlers/routes.hpp"
+#include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/trace/log.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::broker {
@@ -42,6 +44,26 @@ bool is_served(ApiKey key, protocol::Version version) {
            api->advertised.contains(version);
 }
 
+// Charges the time in which a request is decoded and its handler runs to request_percentage. The
+// handler may respond at once, so this time delays the client after its next request. Replication
+// is exempt.
+void call_metered(const Route& to,
+                  Reactor& reactor,
+                  const rpc::ConnectionFacts& from,
+                  rpc::Request request) {
+    constexpr QuotaKind kind = QuotaKind::request_microseconds;
+    if (!reactor.quotas().has(kind) || reactor.follower_sessions().find(from.id) != nullptr)
+        return to.call(reactor, from, std::move(request));
+    const std::string client = request.header.client_id.value_or("");
+    // At most one window, as in Kafka: a pause of the broker must not expel members of groups.
+    const Duration window = Duration::seconds(reactor.config().quota_window_seconds);
+    request.responder.throttle(std::min(reactor.quotas().delay(kind, client), window));
+    const Instant start = reactor.runtime().clock.now();
+    to.call(reactor, from, std::move(request));
+    const Duration taken = reactor.runtime().clock.now() - start;
+    reactor.quotas().charge(kind, client, taken.nanoseconds() / 1'000);
+}
+
 }  // namespace
 
 void reject(Reactor& reactor,
@@ -70,7 +92,7 @@ void dispatch(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request r
     }
     const Route* route = find_route(key);
     CHECK(route != nullptr, "{} has no handler", protocol::api_name(key));
-    route->call(reactor, from, std::move(request));
+    call_metered(*route, reactor, from, std::move(request));
 }
 
 }  // namespace glasslog::broker

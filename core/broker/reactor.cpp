@@ -2,12 +2,16 @@
 
 #include "core/base/check.hpp"
 #include "core/base/clear_in_order.hpp"
+#include "core/broker/consumer_sessions.hpp"
 #include "core/broker/dispatcher.hpp"
 #include "core/broker/handlers/follower_fetch.hpp"
+#include "core/broker/metrics/activity.hpp"
+#include "core/broker/quotas/client_quotas.hpp"
 #include "core/coordinator/service.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 namespace glasslog::broker {
@@ -33,6 +37,30 @@ rpc::ServerLimits limits_of(const Config& config) {
     return limits;
 }
 
+// Rounds up, so that only a limit of 0 leaves a reactor with nothing.
+std::size_t share_of_reactor(const Config& config, std::int64_t whole) {
+    return static_cast<std::size_t>((whole + config.reactor_count - 1) / config.reactor_count);
+}
+
+SessionLimits session_limits_of(const Config& config) {
+    SessionLimits limits;
+    limits.session_count_max = share_of_reactor(config, config.fetch_session_count_max);
+    limits.memory_bytes_max /= static_cast<std::size_t>(config.reactor_count);
+    return limits;
+}
+
+// The dynamic max.connections of this broker, or of all brokers. The server applies the static one.
+std::int32_t dynamic_connection_limit(const metadata::Image& image, NodeId node) {
+    std::int32_t limit = INT32_MAX;
+    for (const std::string& name : {std::string(), std::to_string(node.value())}) {
+        const auto& values = image.configs_of({metadata::ConfigResourceType::broker, name});
+        const auto found = values.find("max.connections");
+        if (found == values.end()) continue;
+        std::from_chars(found->second.data(), found->second.data() + found->second.size(), limit);
+    }
+    return std::max(limit, 1);  // one connection is needed to change it again
+}
+
 // How long a stop waits for pending responses.
 constexpr Duration stop_wait = Duration::seconds(5);
 constexpr Duration outbox_retry = Duration::milliseconds(1);
@@ -43,6 +71,10 @@ Reactor::Reactor(const runtime::Runtime& runtime, const Config& config, ReactorT
     : runtime_(runtime),
       config_(config),
       table_(table),
+      consumer_sessions_(std::make_unique<ConsumerSessions>(session_limits_of(config))),
+      quotas_(std::make_unique<ClientQuotas>(*this)),
+      activity_(
+          std::make_unique<Activity>(runtime.reactor == ReactorId(0) ? config.node_id : no_node)),
       image_(std::make_shared<const metadata::Image>()),
       server_(runtime, limits_of(config), *this) {}
 
@@ -64,6 +96,8 @@ void Reactor::attach_control(ControllerChannel* channel, ControllerApis* apis, B
 
 void Reactor::set_image(metadata::ImagePtr image) {
     image_ = std::move(image);
+    quotas_->apply(image_->security);
+    activity_->apply(*image_);
     if (!is_ready_ || is_stopping_) return;
     replicas_->apply(image_);
     groups_->apply(image_);
@@ -129,6 +163,23 @@ void Reactor::handle_as_controller(const rpc::ConnectionFacts& from, rpc::Reques
     responder->close_connection();
 }
 
+bool Reactor::admit(const rpc::ConnectionFacts& from) {
+    if (is_controllers(from.listener)) return true;
+    const std::int32_t limit = dynamic_connection_limit(*image_, config_.node_id);
+    const bool is_full = server_.connection_count() >= share_of_reactor(config_, limit);
+    if (!is_full && quotas_->delay(QuotaKind::connections, from.peer.host) == Duration()) {
+        quotas_->charge(QuotaKind::connections, from.peer.host, 1);
+        return true;
+    }
+    trace::log(runtime_.trace,
+               trace::LogLevel::warning,
+               "broker",
+               fmt::format("rejecting the connection from {}: it exceeds {}",
+                           from.peer.text(),
+                           is_full ? "max.connections" : "its quota connection_creation_rate"));
+    return false;
+}
+
 void Reactor::handle(const rpc::ConnectionFacts& from, rpc::Request request) {
     if (is_controllers(from.listener)) return handle_as_controller(from, std::move(request));
     if (is_ready_) return dispatch(*this, from, std::move(request));
@@ -146,6 +197,7 @@ void Reactor::closed(const rpc::ConnectionFacts& from) {
         close_feeds(*this, *session);
         follower_sessions_.end(from.id);
     }
+    consumer_sessions_->end(from.id);
     if (watch_ != nullptr) watch_->closed(from.id);
 }
 

@@ -26,6 +26,9 @@ class Service;
 
 namespace glasslog::broker {
 
+class Activity;
+class ClientQuotas;
+class ConsumerSessions;
 class Reactor;
 
 // All reactors of a broker. Written before the reactors run.
@@ -58,6 +61,7 @@ public:
 
     // --- rpc::Handler
 
+    bool admit(const rpc::ConnectionFacts& from) override;
     void handle(const rpc::ConnectionFacts& from, rpc::Request request) override;
     void interrupt(const rpc::ConnectionFacts& from) override;
     void closed(const rpc::ConnectionFacts& from) override;
@@ -106,6 +110,12 @@ public:
     replication::ReplicaManager& replicas() { return *replicas_; }
 
     rpc::Server& server() { return server_; }
+
+    ConsumerSessions& consumer_sessions() { return *consumer_sessions_; }
+
+    ClientQuotas& quotas() { return *quotas_; }
+
+    Activity& activity() { return *activity_; }
 
     Parked& parked() { return parked_; }
 
@@ -175,6 +185,9 @@ private:
     std::size_t fetch_bytes_reserved_ = 0;
     std::size_t ask_count_ = 0;  // in parked_
     std::uint64_t last_wait_ = 0;
+    std::unique_ptr<ConsumerSessions> consumer_sessions_;
+    std::unique_ptr<ClientQuotas> quotas_;
+    std::unique_ptr<Activity> activity_;
     Parked parked_;
     FollowerSessions follower_sessions_;
     metadata::ImagePtr image_;

@@ -1,6 +1,7 @@
 #include "core/broker/handlers/follower_fetch.hpp"
 
 #include "core/broker/handlers/leader_hints.hpp"
+#include "core/broker/metrics/activity.hpp"
 #include "core/broker/reactor.hpp"
 
 #include <algorithm>
@@ -95,8 +96,11 @@ public:
         response.session_id = session_.id;
         LeaderHints<FetchResponse> hints(reactor_.image(), call_.listener, response);
         for (auto& [topic, partitions] : results_) {
-            for (FetchResponse::Partition& partition : partitions)
+            for (FetchResponse::Partition& partition : partitions) {
                 hints.add(topic, partition.partition_index, partition);
+                const std::size_t bytes = partition.records ? partition.records->size() : 0;
+                reactor_.activity().count_replicated(static_cast<std::int64_t>(bytes));
+            }
             response.responses.push_back(
                 {.topic = {}, .topic_id = topic, .partitions = std::move(partitions)});
         }

@@ -5,8 +5,11 @@
 #include "core/broker/handlers/duplicate_partitions.hpp"
 #include "core/broker/handlers/leader_hints.hpp"
 #include "core/broker/handlers/routes.hpp"
+#include "core/broker/metrics/activity.hpp"
+#include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/scatter.hpp"
 #include "core/protocol/messages/init_producer_id.hpp"
+#include "core/protocol/record_batch.hpp"
 
 #include <algorithm>
 
@@ -39,12 +42,32 @@ bool is_transactional(const std::optional<Payload>& records) {
            (first.data()[attributes_low] & 0x10) != 0;
 }
 
+// Where the result of a part belongs, and what the part adds to the metrics if it succeeds.
+struct ProducedPart {
+    Place place;
+    Uuid topic;
+    std::int64_t record_count = 0;
+    std::int64_t size_bytes = 0;
+
+    TopicTraffic traffic(WireError result) const {
+        if (result != WireError::none) return {.produce_count = 1, .failed_produce_count = 1};
+        return {.produce_count = 1, .produced_records = record_count, .produced_bytes = size_bytes};
+    }
+};
+
+// As the header of the batch states it. The replica rejects a wrong count.
+std::int64_t stated_record_count(const Payload& records) {
+    if (records.empty()) return 0;
+    const auto batch = protocol::BatchView::read(records.parts().front().view());
+    return batch ? batch->record_count() : 0;
+}
+
 // The response with all errors that are known before the logs are accessed, and the parts to
 // append.
 struct ProducePlan {
     ProduceResponse response;
     std::vector<Owned<AppendRequest>> parts;
-    std::vector<Place> places;
+    std::vector<ProducedPart> produced;  // by part
 };
 
 class ProducePlanner {
@@ -118,9 +141,13 @@ private:
         part.version = call_.version;
         const ReactorId owner =
             replication::reactor_of(part.partition, reactor_.runtime().reactor_count);
+        const Place place{plan_.response.responses.size() - 1,
+                          plan_.response.responses.back().partition_responses.size() - 1};
+        plan_.produced.push_back({.place = place,
+                                  .topic = topic.id,
+                                  .record_count = stated_record_count(part.records),
+                                  .size_bytes = static_cast<std::int64_t>(part.records.size())});
         plan_.parts.push_back({owner, std::move(part)});
-        plan_.places.push_back({plan_.response.responses.size() - 1,
-                                plan_.response.responses.back().partition_responses.size() - 1});
     }
 
     Reactor& reactor_;
@@ -198,7 +225,21 @@ void finish(Call<ProduceRequest>& call, const ProduceResponse& response) {
     call.responder.no_answer();
 }
 
+// A request over the quota is still appended; the following ones wait.
+void charge_producer(Reactor& reactor, Call<ProduceRequest>& call) {
+    constexpr QuotaKind kind = QuotaKind::produced_bytes;
+    if (!reactor.quotas().has(kind)) return;
+    std::int64_t bytes = 0;
+    for (const ProduceRequest::Topic& topic : call.body.topic_data) {
+        for (const ProduceRequest::Partition& partition : topic.partition_data) {
+            if (partition.records) bytes += static_cast<std::int64_t>(partition.records->size());
+        }
+    }
+    call.responder.throttle(reactor.quotas().charge(kind, call.client_id, bytes));
+}
+
 void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {
+    charge_producer(reactor, call);
     if (lacks_transactional_id(call.body)) {
         const auto error = WireError::transactional_id_authorization_failed;
         return finish(call, refuse_all(call.body, error));
@@ -211,10 +252,12 @@ void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {
         [&reactor,
          call = std::move(call),
          response = std::move(plan.response),
-         places = std::move(plan.places)](std::vector<AppendResult> results) mutable {
+         produced = std::move(plan.produced)](std::vector<AppendResult> results) mutable {
             for (std::size_t i = 0; i < results.size(); ++i) {
-                auto& topic = response.responses[places[i].topic];
-                fill(topic.partition_responses[places[i].partition], std::move(results[i]));
+                const ProducedPart& part = produced[i];
+                reactor.activity().count(part.topic, part.traffic(results[i].error));
+                auto& topic = response.responses[part.place.topic];
+                fill(topic.partition_responses[part.place.partition], std::move(results[i]));
             }
             if (call.version >= leader_hints_from) add_leader_hints(reactor, call, response);
             finish(call, response);

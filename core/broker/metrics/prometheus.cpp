@@ -1,0 +1,276 @@
+#include "core/broker/metrics/prometheus.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+
+namespace glasslog::broker {
+namespace {
+
+// Writes metrics whose names have one prefix. Labels are names of topics, APIs and states, which
+// have no characters that must be escaped.
+class MetricWriter {
+public:
+    MetricWriter(std::string& text, std::string_view prefix) : text_(text), prefix_(prefix) {}
+
+    // Begins a metric. It is a counter if its name ends in "_total", a histogram if it ends in
+    // "_seconds", and otherwise a gauge.
+    MetricWriter& metric(std::string_view name, std::string_view help) {
+        name_ = fmt::format("{}{}", prefix_, name);
+        const char* type = name.ends_with("_total") ? "counter" : "gauge";
+        if (name.ends_with("_seconds")) type = "histogram";
+        text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, help, type);
+        return *this;
+    }
+
+    // labels: all that stands between the name and the number.
+    template <typename Number>
+    void value(const Number& number, std::string_view labels = "") {
+        fmt::format_to(std::back_inserter(text_), "{}{} {}\n", name_, labels, number);
+    }
+
+private:
+    std::string& text_;
+    std::string prefix_;
+    std::string name_;
+};
+
+std::string one_label(std::string_view key, std::string_view value) {
+    return fmt::format("{{{}=\"{}\"}}", key, value);
+}
+
+// "0.0025", "10"
+std::string decimal_seconds(std::int64_t microseconds) {
+    std::string text = fmt::format("{}.{:06}", microseconds / 1'000'000, microseconds % 1'000'000);
+    text.erase(text.find_last_not_of('0') + 1);
+    if (text.ends_with('.')) text.pop_back();
+    return text;
+}
+
+void write_topic_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "kafka_server_brokertopicmetrics_");
+    const auto write = [&](const char* name, std::int64_t TopicTraffic::*member, const char* help) {
+        out.metric(name, help).value(sample.activity.all_topics.*member);
+        for (const auto& [id, traffic] : sample.activity.topics) {
+            const metadata::Topic* const topic = sample.image->find_topic(id);
+            if (topic != nullptr) out.value(traffic.*member, one_label("topic", topic->name));
+        }
+    };
+    write("messagesin_total", &TopicTraffic::produced_records, "Records accepted from producers");
+    write("bytesin_total", &TopicTraffic::produced_bytes, "Bytes accepted from producers");
+    write("bytesout_total", &TopicTraffic::fetched_bytes, "Bytes sent to consumers");
+    write("totalproducerequests_total", &TopicTraffic::produce_count, "Batches to append");
+    write("failedproducerequests_total",
+          &TopicTraffic::failed_produce_count,
+          "Batches that failed");
+    out.metric("replicationbytesout_total", "Bytes sent to followers")
+        .value(sample.activity.replicated_bytes);
+}
+
+void write_replica_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "kafka_server_replicamanager_");
+    const auto count = [&](bool (*is_counted)(const ReplicaSample&)) {
+        return std::ranges::count_if(sample.replicas, is_counted);
+    };
+    out.metric("partitioncount", "Open replicas on this broker").value(sample.replicas.size());
+    out.metric("leadercount", "Partitions that this broker leads").value(count([](auto& one) {
+        return one.is_leader;
+    }));
+    out.metric("offlinereplicacount", "Open replicas whose log has failed")
+        .value(count([](auto& one) { return one.is_offline; }));
+    out.metric("underreplicatedpartitions", "Led partitions with a replica outside the ISR")
+        .value(count([](auto& one) { return one.isr_count < one.replica_count; }));
+    out.metric("underminisrpartitioncount", "Led partitions below min.insync.replicas")
+        .value(count([](auto& one) { return one.isr_count < one.isr_count_min; }));
+    out.metric("atminisrpartitioncount", "Led partitions at min.insync.replicas")
+        .value(
+            count([](auto& one) { return one.is_leader && one.isr_count == one.isr_count_min; }));
+    out.metric("isrshrinks_total", "Times that the ISR of a led partition shrank")
+        .value(sample.activity.isr_shrink_count);
+    out.metric("isrexpands_total", "Times that the ISR of a led partition grew")
+        .value(sample.activity.isr_expand_count);
+}
+
+void write_partition_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "kafka_");
+    const auto write =
+        [&](const char* name, std::int64_t ReplicaSample::*member, const char* help) {
+            out.metric(name, help);
+            for (const ReplicaSample& one : sample.replicas) {
+                out.value(one.*member,
+                          fmt::format("{{topic=\"{}\",partition=\"{}\"}}", one.topic, one.index));
+            }
+        };
+    write("log_log_size", &ReplicaSample::size_bytes, "Bytes of the log");
+    write("log_log_logstartoffset", &ReplicaSample::log_start, "First offset of the log");
+    write("log_log_logendoffset", &ReplicaSample::log_end, "Offset of the next record");
+    write("cluster_partition_replicascount",
+          &ReplicaSample::replica_count,
+          "Replicas; 0 on a follower");
+    write("cluster_partition_insyncreplicascount",
+          &ReplicaSample::isr_count,
+          "Size of the ISR; 0 on a follower");
+}
+
+void write_fetch_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "kafka_server_");
+    std::int64_t lag = 0;
+    for (const ReplicaSample& replica : sample.replicas)
+        lag = std::max(lag, replica.follower_lag);
+    out.metric("replicafetchermanager_maxlag", "Largest lag of a follower here, in records")
+        .value(lag, one_label("clientId", "Replica"));
+    out.metric("delayedoperationpurgatory_purgatorysize", "Parts of requests that wait");
+    out.value(sample.waiting_produce_count, one_label("delayedOperation", "Produce"));
+    out.value(sample.waiting_fetch_count, one_label("delayedOperation", "Fetch"));
+
+    MetricWriter cache(text, "kafka_server_fetchsessioncache_");
+    cache.metric("numincrementalfetchsessions", "Fetch sessions of consumers")
+        .value(sample.session_count);
+    cache.metric("numincrementalfetchpartitionscached", "Partitions in these sessions")
+        .value(sample.session_partition_count);
+    cache.metric("incrementalfetchsessionevictions_total", "Sessions evicted for others")
+        .value(sample.session_eviction_count);
+}
+
+// With an empty state, all groups.
+std::int64_t groups_in(const GroupCounts& counts, std::string_view state = "") {
+    std::int64_t sum = 0;
+    for (const auto& [name, count] : counts) {
+        if (state.empty() || name == state) sum += count;
+    }
+    return sum;
+}
+
+void write_group_metrics(const NodeSample& sample, std::string& text) {
+    const GroupCounts& classic = sample.classic_groups;
+    MetricWriter old(text, "kafka_coordinator_group_groupmetadatamanager_");
+    old.metric("numgroups", "Classic groups").value(groups_in(classic));
+    old.metric("numgroupsempty", "Classic groups without members")
+        .value(groups_in(classic, "Empty"));
+    old.metric("numgroupspreparingrebalance", "Classic groups that wait for members to join")
+        .value(groups_in(classic, "PreparingRebalance"));
+    old.metric("numgroupscompletingrebalance", "Classic groups that wait for their assignment")
+        .value(groups_in(classic, "CompletingRebalance"));
+    old.metric("numgroupsstable", "Stable classic groups").value(groups_in(classic, "Stable"));
+
+    const GroupCounts& consumer = sample.consumer_groups;
+    MetricWriter out(text, "kafka_server_group_coordinator_metrics_");
+    out.metric("group_count", "Groups that this broker coordinates");
+    out.value(groups_in(classic), one_label("protocol", "classic"));
+    out.value(groups_in(consumer), one_label("protocol", "consumer"));
+    out.metric("consumer_group_count", "Groups of the consumer protocol");
+    for (const char* state : {"Empty", "Assigning", "Reconciling", "Stable"})
+        out.value(groups_in(consumer, state), one_label("state", state));
+}
+
+void write_controller_metrics(const NodeSample& sample, std::string& text) {
+    const metadata::Image& image = *sample.image;
+    std::size_t fenced = 0;
+    image.brokers.for_each([&](NodeId, const metadata::BrokerPtr& one) {
+        if (one->is_fenced) ++fenced;
+    });
+    std::size_t partitions = 0;
+    std::size_t offline = 0;
+    std::size_t imbalanced = 0;
+    image.topics.for_each([&](const std::string&, const metadata::TopicPtr& topic) {
+        partitions += topic->partitions.size();
+        for (const metadata::PartitionState& one : topic->partitions) {
+            if (one.leader == no_node) ++offline;
+            if (!one.replicas.empty() && one.leader != one.replicas.front()) ++imbalanced;
+        }
+    });
+    MetricWriter out(text, "kafka_controller_kafkacontroller_");
+    out.metric("activecontrollercount", "1 on the active controller")
+        .value(sample.quorum.is_active_controller ? 1 : 0);
+    out.metric("activebrokercount", "Unfenced brokers").value(image.brokers.size() - fenced);
+    out.metric("fencedbrokercount", "Fenced brokers").value(fenced);
+    out.metric("globaltopiccount", "Topics of the cluster").value(image.topics.size());
+    out.metric("globalpartitioncount", "Partitions of the cluster").value(partitions);
+    out.metric("offlinepartitionscount", "Partitions without a leader").value(offline);
+    out.metric("preferredreplicaimbalancecount", "Partitions not led by their preferred replica")
+        .value(imbalanced);
+}
+
+void write_quorum_metrics(const QuorumSample& quorum, std::string& text) {
+    MetricWriter out(text, "kafka_server_raftmetrics_");
+    out.metric("current_state", "Role in the metadata quorum")
+        .value(1, one_label("current_state", quorum.role));
+    out.metric("current_leader", "Leader of the quorum; -1 if unknown").value(quorum.leader);
+    out.metric("current_epoch", "Epoch of the quorum").value(quorum.epoch);
+    out.metric("high_watermark", "High watermark of the metadata log").value(quorum.high_watermark);
+    out.metric("log_end_offset", "End of the metadata log").value(quorum.log_end);
+}
+
+void write_request_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "");
+    out.metric("kafka_network_requestmetrics_requests_total", "Completed requests");
+    for (const auto& [key, times] : sample.requests)
+        out.value(times.count, one_label("request", protocol::api_name(key)));
+
+    out.metric("glasslog_request_duration_seconds", "Time from a request to its response");
+    for (const auto& [key, times] : sample.requests) {
+        const std::string api = protocol::api_name(key);
+        const auto bucket = [&api](std::string_view bound) {
+            return fmt::format("_bucket{{request=\"{}\",le=\"{}\"}}", api, bound);
+        };
+        std::uint64_t within = 0;
+        for (std::size_t i = 0; i < times.buckets.size(); ++i) {
+            within += times.buckets[i];
+            out.value(within, bucket(decimal_seconds(rpc::RequestTimes::bounds_microseconds[i])));
+        }
+        out.value(times.count, bucket("+Inf"));
+        out.value(decimal_seconds(times.sum_microseconds),
+                  fmt::format("_sum{}", one_label("request", api)));
+        out.value(times.count, fmt::format("_count{}", one_label("request", api)));
+    }
+}
+
+void write_socket_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "kafka_server_socket_server_metrics_");
+    out.metric("connection_count", "Open connections").value(sample.connection_count);
+    out.metric("connection_creation_total", "Accepted connections").value(sample.accepted_count);
+    out.metric("incoming_byte_total", "Bytes received on listeners").value(sample.received_bytes);
+    out.metric("outgoing_byte_total", "Bytes sent on listeners").value(sample.sent_bytes);
+}
+
+void write_process_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "process_");
+    out.metric("cpu_seconds_total", "CPU time of all threads")
+        .value(decimal_seconds(sample.cpu_time.nanoseconds() / 1'000));
+    out.metric("resident_memory_bytes", "Resident memory").value(sample.resident_bytes);
+}
+
+void write_own_metrics(const NodeSample& sample, std::string& text) {
+    MetricWriter out(text, "glasslog_");
+    out.metric("ready", "1 if /health reports ready").value(sample.is_ready ? 1 : 0);
+    out.metric("request_memory_bytes", "Unanswered requests and unsent responses")
+        .value(sample.request_memory_bytes);
+    out.metric("rejected_connections_total", "Connections over max.connections or a quota")
+        .value(sample.rejected_count);
+    out.metric("quota_violations_total", "Times that a client exceeded its quota");
+    for (const auto& [quota, count] : sample.quota_violation_counts)
+        out.value(count, one_label("quota", quota));
+}
+
+}  // namespace
+
+std::string prometheus_text(const NodeSample& sample) {
+    std::string text;
+    if (sample.is_broker) {
+        write_topic_metrics(sample, text);
+        write_replica_metrics(sample, text);
+        write_partition_metrics(sample, text);
+        write_fetch_metrics(sample, text);
+        write_group_metrics(sample, text);
+    }
+    if (sample.is_controller) write_controller_metrics(sample, text);
+    write_quorum_metrics(sample.quorum, text);
+    write_socket_metrics(sample, text);
+    write_request_metrics(sample, text);
+    write_process_metrics(sample, text);
+    write_own_metrics(sample, text);
+    return text;
+}
+
+}  // namespace glasslog::broker

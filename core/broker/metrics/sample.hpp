@@ -1,0 +1,91 @@
+#pragma once
+
+// NodeSample: the numbers behind the metrics of a node. One reactor after the other adds its part.
+// The text is formatted afterwards (prometheus.hpp), which takes no time of a reactor.
+
+#include "core/broker/metrics/activity.hpp"
+#include "core/protocol/api.hpp"
+#include "core/rpc/request_times.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace glasslog::broker {
+
+class Broker;
+
+// A replica on this broker.
+struct ReplicaSample {
+    std::string topic;
+    PartitionIndex index;
+    std::int64_t size_bytes = 0;
+    std::int64_t log_start = 0;
+    std::int64_t log_end = 0;
+    std::int64_t follower_lag = 0;  // committed records that a follower does not have
+    bool is_offline = false;
+    bool is_leader = false;
+    // Of a leader, otherwise 0.
+    std::int64_t replica_count = 0;
+    std::int64_t isr_count = 0;
+    std::int64_t isr_count_min = 0;
+};
+
+// The metadata quorum, as this node has it.
+struct QuorumSample {
+    std::string role = "unattached";
+    NodeId leader = no_node;
+    LeaderEpoch epoch{0};
+    Offset high_watermark = no_offset;
+    Offset log_end{0};
+    bool is_active_controller = false;
+};
+
+// Numbers of groups by their state, as ListGroups names it.
+using GroupCounts = std::map<std::string, std::int64_t>;
+
+struct NodeSample {
+    bool is_broker = false;
+    bool is_controller = false;
+    bool is_ready = false;
+    metadata::ImagePtr image;
+    QuorumSample quorum;
+    std::vector<ReplicaSample> replicas;
+    ActivityCounters activity;
+    GroupCounts classic_groups;
+    GroupCounts consumer_groups;
+    std::map<protocol::ApiKey, rpc::RequestTimes> requests;
+    std::map<std::string, std::int64_t> quota_violation_counts;  // by the name of the quota
+
+    std::uint64_t connection_count = 0;
+    std::uint64_t accepted_count = 0;
+    std::uint64_t rejected_count = 0;
+    std::uint64_t received_bytes = 0;
+    std::uint64_t sent_bytes = 0;
+    std::uint64_t request_memory_bytes = 0;
+    std::uint64_t waiting_produce_count = 0;
+    std::uint64_t waiting_fetch_count = 0;
+    std::uint64_t session_count = 0;
+    std::uint64_t session_partition_count = 0;
+    std::int64_t session_eviction_count = 0;
+
+    // Of the process. Not set by add_sample().
+    Duration cpu_time;
+    std::int64_t resident_bytes = 0;
+};
+
+// Adds the part of one reactor. Called on that reactor, at any time in the life of the node.
+void add_sample(Broker& node, ReactorId reactor, NodeSample& sample);
+
+// A broker is ready while it serves clients, which it also does without a quorum. A node that is
+// only a controller is ready while the quorum has a leader.
+enum class Health : std::uint8_t { starting, ready, fenced, no_quorum, stopping };
+
+// Called on reactor 0.
+Health health_of(Broker& node);
+
+std::string_view health_name(Health health);
+
+}  // namespace glasslog::broker
