@@ -10,3 +10,11 @@ glasslog_library(glasslog_os
         os_transport.hpp process.hpp termination_handler.hpp timer_queue.hpp trace_feed.hpp trace_files.hpp worker_pool.hpp write_queue.hpp
     DEPENDS glasslog_base glasslog_runtime glasslog_protocol glasslog_trace
     EXTERNAL Boost::boost Threads::Threads)
+
+# What only the `glasslog` command needs. A library of its own, so that nothing else links HTTP.
+find_library(MICROHTTPD microhttpd REQUIRED)
+glasslog_library(glasslog_os_operations
+    SOURCES http_server.cpp machine.cpp reactor_caller.cpp
+    HEADERS http_server.hpp machine.hpp reactor_caller.hpp
+    DEPENDS glasslog_os
+    EXTERNAL ${MICROHTTPD})

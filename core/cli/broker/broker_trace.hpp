@@ -3,6 +3,7 @@
 // The Trace of one reactor of a real broker: prints log lines and important events to standard
 // error, and writes all events to the trace file and to watching programs, if there are any.
 
+#include "core/cli/broker/log_line.hpp"
 #include "core/cli/broker/log_rate_limit.hpp"
 #include "core/os/trace_feed.hpp"
 #include "core/runtime/clock.hpp"
@@ -14,7 +15,8 @@ class BrokerTrace final : public runtime::Trace {
 public:
     BrokerTrace(const runtime::Clock& clock,
                 os::TraceFeed& feed,
-                trace::ReactorTrace::Options options);
+                trace::ReactorTrace::Options options,
+                LogFormat format);
 
     bool wants(runtime::TraceLevel level) const override;
 
@@ -34,10 +36,13 @@ public:
 private:
     void log(std::uint16_t kind, ByteView bytes);
     void log_write_error();
+    void print(const LogEntry& entry) const;
 
     const runtime::Clock& clock_;
     const os::TraceFeed& feed_;
     trace::ReactorTrace events_;
+    NodeId node_;
+    LogFormat format_;
     bool is_write_error_logged_ = false;
     // Two, so that the events of a start with many partitions do not suppress other lines, such as
     // "listening on".

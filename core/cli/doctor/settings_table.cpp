@@ -1,0 +1,216 @@
+#include "core/cli/doctor/settings_table.hpp"
+
+#include "core/metadata/configs/configs.hpp"
+
+#include <algorithm>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr DescribedSetting node_setting_rows[] = {
+    {"node.id", "The id of this node in its cluster.", "1"},
+    {"broker.id", "The older name of node.id.", "none"},
+    {"process.roles", "broker, controller, or both. Without it the node is a cluster by itself."},
+    {"broker.rack", "The replicas of a partition are placed on different racks."},
+    {"log.dirs", "The data directory; only one is supported."},
+    {"log.dir", "The data directory, if log.dirs is not set.", "none"},
+    {"metadata.log.dir", "If set, it must be the data directory."},
+};
+
+constexpr DescribedSetting network_setting_rows[] = {
+    {"listeners", "Addresses to listen on, each NAME://HOST:PORT.", "PLAINTEXT://127.0.0.1:9092"},
+    {"advertised.listeners",
+     "The addresses that clients and other nodes get; by default those of listeners."},
+    {"listener.security.protocol.map",
+     "The protocol of each listener; only PLAINTEXT is supported.",
+     "none"},
+    {"max.connections",
+     "Further connections are closed. A dynamic value can only lower it.",
+     "10000"},
+    {"connections.max.idle.ms",
+     "Closes a connection without traffic. Also the longest wait of a Fetch."},
+    {"socket.request.max.bytes", "A larger request closes its connection."},
+    {"queued.max.request.bytes",
+     "Memory for unanswered requests and unsent responses.",
+     "268435456"},
+    {"fetch.max.bytes", "The limit for the records in a response to Fetch."},
+    {"max.incremental.fetch.session.cache.slots", "Fetch sessions of consumers; 0 disables them."},
+    {"max.request.partition.size.limit", "Partitions in a response to DescribeTopicPartitions."},
+    {"quota.window.num",
+     "An idle client may use the quota of this many windows, less one, at once."},
+    {"quota.window.size.seconds", "The length of such a window."},
+};
+
+constexpr DescribedSetting log_setting_rows[] = {
+    {"auto.create.topics.enable", "Creates a topic when a client requests its metadata."},
+    {"delete.topic.enable", "Allows clients to delete topics."},
+    {"num.partitions", "Partitions of a new topic, unless the request has a number."},
+    {"default.replication.factor", "Replicas of a new partition, unless the request has a number."},
+    {"producer.id.expiration.ms",
+     "How long a partition keeps the sequence numbers of an idle producer."},
+    {"log.retention.check.interval.ms", "How often old segments are deleted."},
+    {"log.flush.offset.checkpoint.interval.ms", "How often recovery points are saved."},
+    {"log.flush.start.offset.checkpoint.interval.ms", "How often log start offsets are saved."},
+};
+
+constexpr DescribedSetting replication_setting_rows[] = {
+    {"inter.broker.listener.name", "The listener that followers use; by default the first one."},
+    {"replica.lag.time.max.ms", "A follower that has not caught up for this time leaves the ISR."},
+    {"replica.fetch.min.bytes", "The bytes for which the Fetch of a follower asks to wait."},
+    {"replica.fetch.wait.max.ms", "The longest wait of such a Fetch."},
+    {"replica.fetch.max.bytes", "Its limit for each partition."},
+    {"replica.fetch.response.max.bytes", "Its limit for all partitions."},
+    {"replica.fetch.backoff.ms", "The longest pause of a follower after an error."},
+    {"replica.socket.timeout.ms",
+     "How long a follower waits for a response, after the wait of its Fetch."},
+    {"replica.high.watermark.checkpoint.interval.ms", "How often high watermarks are saved."},
+    {"replica.selector.class",
+     "With Kafka's RackAwareReplicaSelector, consumers read from their own rack."},
+    {"auto.leader.rebalance.enable", "Moves leadership back to preferred replicas."},
+    {"leader.imbalance.check.interval.seconds", "How often the controller does that."},
+};
+
+constexpr DescribedSetting group_setting_rows[] = {
+    {"group.coordinator.rebalance.protocols",
+     "Without consumer in this list, only classic groups are supported."},
+    {"group.min.session.timeout.ms",
+     "The shortest session timeout of a member of a classic group."},
+    {"group.max.session.timeout.ms", "The longest one."},
+    {"group.initial.rebalance.delay.ms",
+     "How long an empty classic group waits for further members."},
+    {"group.max.size", "Members of a classic group."},
+    {"group.consumer.max.size", "Members of a group of the consumer protocol."},
+    {"group.consumer.session.timeout.ms",
+     "Removes such a member after this time without a heartbeat."},
+    {"group.consumer.heartbeat.interval.ms", "How often it sends a heartbeat."},
+    {"group.consumer.assignment.interval.ms",
+     "The time between two target assignments of a large group."},
+    {"group.consumer.min.session.timeout.ms",
+     "The lowest consumer.session.timeout.ms that a group can set."},
+    {"group.consumer.max.session.timeout.ms",
+     "The highest consumer.session.timeout.ms that a group can set."},
+    {"group.consumer.min.heartbeat.interval.ms",
+     "The lowest consumer.heartbeat.interval.ms that a group can set."},
+    {"group.consumer.max.heartbeat.interval.ms",
+     "The highest consumer.heartbeat.interval.ms that a group can set."},
+    {"group.consumer.min.assignment.interval.ms",
+     "The lowest consumer.assignment.interval.ms that a group can set."},
+    {"group.consumer.max.assignment.interval.ms",
+     "The highest consumer.assignment.interval.ms that a group can set."},
+    {"group.consumer.assignors", "uniform, range or both; the first is the default."},
+    {"group.consumer.migration.policy",
+     "In which directions a group with members can change its protocol."},
+    {"offsets.topic.num.partitions", "Partitions of __consumer_offsets, when it is created."},
+    {"offsets.topic.replication.factor", "Its replicas.", "3; for a single node 1"},
+    {"offsets.topic.segment.bytes", "Its segment.bytes."},
+    {"offsets.commit.timeout.ms", "How long a write to it may wait for the replicas."},
+    {"offset.metadata.max.bytes", "Rejects a commit with longer metadata."},
+    {"offsets.retention.minutes", "How long offsets that no member uses are kept."},
+    {"offsets.retention.check.interval.ms", "How often they are deleted."},
+};
+
+constexpr DescribedSetting quorum_setting_rows[] = {
+    {"controller.listener.names", "The listeners of controllers."},
+    {"controller.quorum.bootstrap.servers", "Controllers to find the quorum at, each HOST:PORT."},
+    {"controller.quorum.voters", "All voters of a static quorum, each ID@HOST:PORT."},
+    {"controller.quorum.auto.join.enable", "A new controller adds itself to the voters."},
+    {"controller.quorum.fetch.timeout.ms",
+     "A voter without a response from the leader starts an election after this time."},
+    {"controller.quorum.election.timeout.ms",
+     "An election without a winner ends after at least this time."},
+    {"controller.quorum.election.backoff.max.ms", "The longest pause after a lost election."},
+    {"controller.quorum.request.timeout.ms", "The time limit for requests within the quorum."},
+    {"controller.quorum.retry.backoff.ms", "The pause after such a request has failed."},
+    {"controller.quorum.fetch.max.bytes", "Bytes of the metadata log in one response.", "8388608"},
+    {"controller.quorum.fetch.snapshot.max.bytes",
+     "Bytes of a snapshot in one response.",
+     "8388608"},
+    {"metadata.log.max.record.bytes.between.snapshots",
+     "Writes a snapshot after this many bytes of metadata."},
+    {"metadata.log.max.snapshot.interval.ms",
+     "Writes one after this time, if there are new records; 0: never."},
+    {"metadata.max.idle.interval.ms",
+     "How often an idle controller appends a NoOpRecord; 0: never."},
+    {"broker.heartbeat.interval.ms", "How often a broker sends a heartbeat to the controller."},
+    {"broker.session.timeout.ms", "The controller fences a broker after this time without one."},
+    {"initial.broker.registration.timeout.ms",
+     "A broker that cannot register within this time stops."},
+};
+
+constexpr DescribedSetting glasslog_setting_rows[] = {
+    {"glasslog.reactors", "Threads that serve requests, from 1 to 64.", "1"},
+    {"glasslog.metrics.listener", "HOST:PORT for /metrics and /health over HTTP.", "none"},
+    {"glasslog.log.json", "Prints each log line as a JSON object.", "false"},
+    {"glasslog.groups.memory.bytes",
+     "Memory for the groups of one partition of __consumer_offsets.",
+     "134217728"},
+    {"glasslog.fast.fence",
+     "Fences a broker whose process has ended before its session times out.",
+     "true"},
+    {"glasslog.quorum.fast.election.ms",
+     "The longest delay of an election when the leader refuses connections; 0: waits for the fetch "
+     "timeout.",
+     "50"},
+};
+
+constexpr DescribedSetting topic_setting_rows[] = {
+    {"cleanup.policy",
+     "delete: retention applies. compact: records need keys; logs are not compacted yet."},
+    {"retention.ms", "Deletes segments whose records are older; -1: never."},
+    {"retention.bytes", "Deletes the oldest segments of a larger partition; -1: never."},
+    {"segment.bytes", "Begins a new segment at this size."},
+    {"segment.ms", "Begins a new segment after this time."},
+    {"segment.jitter.ms", "Shortens that time by a random part of this one."},
+    {"segment.index.bytes", "Begins a new segment when an index has this size."},
+    {"index.interval.bytes", "Bytes of the log between two entries of its index."},
+    {"file.delete.delay.ms", "How long the files of a deleted segment stay on the disk."},
+    {"flush.messages", "Syncs the log after this many records."},
+    {"flush.ms", "Syncs the log when a record is unsynced for this time."},
+    {"max.message.bytes", "Rejects a larger batch."},
+    {"compression.type", "The codec of stored batches; producer: as they arrive."},
+    {"message.timestamp.type", "Whether the producer or the broker sets timestamps."},
+    {"message.timestamp.before.max.ms", "Rejects a timestamp that is further in the past."},
+    {"message.timestamp.after.max.ms", "Rejects a timestamp that is further in the future."},
+    {"min.insync.replicas", "With a smaller ISR, a Produce with acks=all fails."},
+    {"unclean.leader.election.enable",
+     "Lets a replica outside the ISR lead, which can lose records."},
+    {"leader.replication.throttled.replicas",
+     "Replicas to which leader.replication.throttled.rate applies."},
+    {"follower.replication.throttled.replicas",
+     "Replicas to which follower.replication.throttled.rate applies."},
+};
+
+constexpr SettingSection setting_sections[] = {
+    {"Node", node_setting_rows},
+    {"Connections and requests", network_setting_rows},
+    {"Topics and logs", log_setting_rows},
+    {"Replication", replication_setting_rows},
+    {"Groups and their offsets", group_setting_rows},
+    {"Controllers", quorum_setting_rows},
+    {"Settings that Kafka does not have", glasslog_setting_rows},
+};
+
+}  // namespace
+
+std::span<const SettingSection> broker_setting_sections() {
+    return setting_sections;
+}
+
+SettingSection own_settings() {
+    return broker_setting_sections().back();
+}
+
+std::span<const DescribedSetting> described_topic_settings() {
+    return topic_setting_rows;
+}
+
+bool has_effect(std::string_view key) {
+    for (const SettingSection& section : setting_sections) {
+        if (std::ranges::count(section.settings, key, &DescribedSetting::key) > 0) return true;
+    }
+    return std::ranges::any_of(topic_setting_rows, [key](const DescribedSetting& setting) {
+        return std::ranges::count(metadata::find_topic_config(setting.key)->synonyms, key) > 0;
+    });
+}
+
+}  // namespace glasslog::cli

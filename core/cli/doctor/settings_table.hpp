@@ -1,0 +1,34 @@
+#pragma once
+
+// The settings that have an effect, with their meaning. `glasslog doctor` reports all others, and
+// docs/config.md is generated from this table and core/metadata/configs/config_table.cpp.
+
+#include <span>
+#include <string_view>
+
+namespace glasslog::cli {
+
+struct DescribedSetting {
+    std::string_view key;
+    std::string_view meaning;
+    std::string_view own_default = {};  // empty: that of Kafka
+};
+
+struct SettingSection {
+    std::string_view title;
+    std::span<const DescribedSetting> settings;
+};
+
+// The settings of server.properties, without the defaults of topics.
+std::span<const SettingSection> broker_setting_sections();
+
+// The section with the settings that Kafka does not have.
+SettingSection own_settings();
+
+std::span<const DescribedSetting> described_topic_settings();
+
+// True for a key of server.properties that is described, or is the default of a described topic
+// setting.
+bool has_effect(std::string_view key);
+
+}  // namespace glasslog::cli

@@ -1,0 +1,44 @@
+#pragma once
+
+// HttpServer: answers GET and HEAD requests, one at a time, in a thread of its own. It has a few
+// connections, each with limited memory and idle time. HTTP itself is that of libmicrohttpd.
+
+#include "core/base/unique_function.hpp"
+#include "core/runtime/transport.hpp"
+
+#include <string>
+#include <string_view>
+
+struct MHD_Daemon;
+
+namespace glasslog::os {
+
+struct HttpResponse {
+    unsigned status = 200;
+    std::string body;
+    std::string content_type = "text/plain; charset=utf-8";
+};
+
+// path: without the query.
+using HttpHandler = UniqueFunction<HttpResponse(std::string_view path)>;
+
+class HttpServer {
+public:
+    explicit HttpServer(HttpHandler handler) : handler_(std::move(handler)) {}
+
+    // Waits until a running handler has returned.
+    ~HttpServer();
+
+    HttpServer(const HttpServer&) = delete;
+    HttpServer& operator=(const HttpServer&) = delete;
+
+    // Starts the thread, which inherits the blocked signals of the caller, and returns the bound
+    // endpoint. Called once.
+    Expected<runtime::Endpoint, IoError> listen(const runtime::Endpoint& endpoint);
+
+private:
+    HttpHandler handler_;
+    MHD_Daemon* daemon_ = nullptr;
+};
+
+}  // namespace glasslog::os

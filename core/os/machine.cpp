@@ -1,0 +1,88 @@
+#include "core/os/machine.hpp"
+
+#include "core/os/directory_work.hpp"
+#include "core/os/io_error.hpp"
+#include "core/os/os_clock.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <ctime>
+#include <fstream>
+#include <linux/magic.h>
+#include <sched.h>
+#include <sys/timex.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+namespace glasslog::os {
+namespace {
+
+std::string nearest_existing(std::string path) {
+    while (!path_exists(path)) {
+        const std::size_t slash = path.rfind('/');
+        if (slash == std::string::npos) return ".";
+        if (slash == 0) return "/";
+        path.resize(slash);
+    }
+    return path;
+}
+
+Expected<Duration, IoError> measure_sync(const std::string& directory) {
+    std::string path = directory + "/.glasslog-doctor-XXXXXX";
+    const Descriptor file(::mkstemp(path.data()));
+    if (!file) return Unexpected{io_error(errno, directory, "create a file")};
+    ::unlink(path.c_str());
+    const OsClock steady;
+    const std::array<std::uint8_t, 4096> block{};
+    std::array<Duration, 5> times;
+    for (Duration& taken : times) {
+        const Instant start = steady.now();
+        TRY(write_all(file.get(), block));
+        if (::fdatasync(file.get()) != 0) return Unexpected{sync_error(errno, directory)};
+        taken = steady.now() - start;
+    }
+    std::ranges::sort(times);
+    return times[times.size() / 2];
+}
+
+}  // namespace
+
+Expected<DiskFacts, IoError> measure_disk(const std::string& directory) {
+    DiskFacts facts{.path = nearest_existing(directory)};
+    facts.space = TRY(free_space(facts.path));
+    facts.sync_time = TRY(measure_sync(facts.path));
+    struct statfs status = {};
+    if (::statfs(facts.path.c_str(), &status) != 0)
+        return Unexpected{io_error(errno, facts.path, "read the type of the file system")};
+    const auto type = static_cast<std::uint32_t>(status.f_type);
+    facts.is_in_memory = type == TMPFS_MAGIC || type == RAMFS_MAGIC;
+    facts.is_remote = type == NFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC || type == V9FS_MAGIC;
+    return facts;
+}
+
+std::optional<bool> is_clock_synchronized() {
+    timex query{};  // without modes, the call changes nothing
+    const int state = ::adjtimex(&query);
+    if (state < 0) return std::nullopt;
+    return state != TIME_ERROR;
+}
+
+std::int64_t processor_count() {
+    cpu_set_t allowed;
+    if (::sched_getaffinity(0, sizeof allowed, &allowed) == 0) return CPU_COUNT(&allowed);
+    return ::sysconf(_SC_NPROCESSORS_ONLN);
+}
+
+ProcessUsage process_usage() {
+    timespec used{};
+    ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
+    std::int64_t all_pages = 0;
+    std::int64_t resident_pages = 0;
+    std::ifstream("/proc/self/statm") >> all_pages >> resident_pages;
+    return {.cpu_time = Duration::seconds(used.tv_sec) + Duration::nanoseconds(used.tv_nsec),
+            .resident_bytes = resident_pages * ::sysconf(_SC_PAGESIZE)};
+}
+
+}  // namespace glasslog::os

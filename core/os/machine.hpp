@@ -1,0 +1,40 @@
+#pragma once
+
+// Measurements of this machine and this process, for `glasslog doctor` and the metrics. They may
+// block: none may be called on a reactor.
+
+#include "core/base/time.hpp"
+#include "core/runtime/disk.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace glasslog::os {
+
+struct DiskFacts {
+    std::string path;  // the directory that was measured
+    runtime::Disk::Space space;
+    bool is_in_memory = false;
+    bool is_remote = false;
+    Duration sync_time;  // the median for a write of 4 KiB and its sync
+};
+
+// Measures the directory, or its nearest parent that exists, with a temporary file. Fails if it
+// cannot be written.
+Expected<DiskFacts, IoError> measure_disk(const std::string& directory);
+
+// True if a service such as NTP keeps the clock right. Empty if the kernel does not report it.
+std::optional<bool> is_clock_synchronized();
+
+// The processors on which this process may run.
+std::int64_t processor_count();
+
+struct ProcessUsage {
+    Duration cpu_time;
+    std::int64_t resident_bytes = 0;
+};
+
+ProcessUsage process_usage();
+
+}  // namespace glasslog::os
