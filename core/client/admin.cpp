@@ -314,17 +314,18 @@ void Admin::delete_at_leader(const TopicPartition& partition,
 
 // --- configurations -----------------------------------------------------------------------------
 
-void Admin::describe_topic_configs(const std::string& topic,
-                                   ClientDone<std::vector<ConfigEntry>> done) {
+void Admin::describe_configs(const ConfigResource& subject,
+                             ClientDone<std::vector<ConfigEntry>> done) {
     protocol::DescribeConfigsRequest request;
-    request.resources.push_back({.resource_type = protocol::ConfigResourceType::topic,
-                                 .resource_name = topic,
+    request.resources.push_back({.resource_type = subject.type,
+                                 .resource_name = subject.name,
                                  .configuration_keys = std::nullopt});
     retries_.ask<protocol::DescribeConfigsResponse, std::vector<ConfigEntry>>(
+        subject.broker,
         request,
-        [topic](const protocol::DescribeConfigsResponse& response)
+        [subject](const protocol::DescribeConfigsResponse& response)
             -> Expected<std::vector<ConfigEntry>, ClientError> {
-            const auto* const result = TRY(only(response.results, topic));
+            const auto* const result = TRY(only(response.results, subject.name));
             std::vector<ConfigEntry> entries;
             for (const auto& config : result->configs) {
                 entries.push_back({.name = config.name,
@@ -338,13 +339,13 @@ void Admin::describe_topic_configs(const std::string& topic,
         std::move(done));
 }
 
-void Admin::alter_topic_configs(const std::string& topic,
-                                const std::map<std::string, std::optional<std::string>>& changes,
-                                ClientDone<void> done) {
+void Admin::alter_configs(const ConfigResource& subject,
+                          const std::map<std::string, std::optional<std::string>>& changes,
+                          ClientDone<void> done) {
     protocol::IncrementalAlterConfigsRequest request;
     protocol::IncrementalAlterConfigsRequest::Resource resource;
-    resource.resource_type = protocol::ConfigResourceType::topic;
-    resource.resource_name = topic;
+    resource.resource_type = subject.type;
+    resource.resource_name = subject.name;
     for (const auto& [name, value] : changes) {
         resource.configs.push_back({.name = name,
                                     .config_operation = value.has_value()
@@ -354,9 +355,10 @@ void Admin::alter_topic_configs(const std::string& topic,
     }
     request.resources.push_back(std::move(resource));
     retries_.ask<protocol::IncrementalAlterConfigsResponse, void>(
+        subject.broker,
         request,
-        [topic](const protocol::IncrementalAlterConfigsResponse& response) {
-            return only_success(response.responses, topic);
+        [subject](const protocol::IncrementalAlterConfigsResponse& response) {
+            return only_success(response.responses, subject.name);
         },
         std::move(done));
 }

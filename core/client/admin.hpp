@@ -47,6 +47,14 @@ struct ListedOffset {
     LeaderEpoch leader_epoch = no_leader_epoch;
 };
 
+// What has settings: by default a topic. A broker's name is its id, or empty for the defaults of
+// all brokers.
+struct ConfigResource {
+    std::string name;
+    protocol::ConfigResourceType type = protocol::ConfigResourceType::topic;
+    NodeId broker = no_node;  // that must receive the request; it must be in the cluster's view
+};
+
 struct ConfigEntry {
     std::string name;
     std::optional<std::string> value;
@@ -81,13 +89,12 @@ public:
     // before: -1 for the high watermark. Returns the new log start offset.
     void delete_records(const TopicPartition& partition, Offset before, ClientDone<Offset> done);
 
-    void describe_topic_configs(const std::string& topic,
-                                ClientDone<std::vector<ConfigEntry>> done);
+    void describe_configs(const ConfigResource& subject, ClientDone<std::vector<ConfigEntry>> done);
 
     // A setting without a value is reset to its default.
-    void alter_topic_configs(const std::string& topic,
-                             const std::map<std::string, std::optional<std::string>>& changes,
-                             ClientDone<void> done);
+    void alter_configs(const ConfigResource& subject,
+                       const std::map<std::string, std::optional<std::string>>& changes,
+                       ClientDone<void> done);
 
     // Finalizes these feature levels, all or none. invalid_update_version: a node does not support
     // one of them. Source: KIP-584.

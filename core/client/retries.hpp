@@ -37,10 +37,20 @@ public:
     void ask(const Request& request,
              UniqueFunction<Expected<Out, ClientError>(const Response&)> read,
              ClientDone<Out> done) {
+        ask<Response, Out>(no_node, request, std::move(read), std::move(done));
+    }
+
+    // The same for a broker in the view of the cluster.
+    template <typename Response, typename Out, typename Request>
+    void ask(NodeId broker,
+             const Request& request,
+             UniqueFunction<Expected<Out, ClientError>(const Response&)> read,
+             ClientDone<Out> done) {
         run<Out>(
-            [this, request, read = std::move(read)](ClientDone<Out> answered) mutable {
+            [this, broker, request, read = std::move(read)](ClientDone<Out> answered) mutable {
                 using Answer = Expected<rpc::Answered<Response>, rpc::RpcError>;
-                cluster_.send_any<Response>(
+                cluster_.send<Response>(
+                    broker,
                     request,
                     rpc::SendOptions{.timeout = cluster_.config().request_timeout},
                     gate_.wrap(

@@ -401,7 +401,7 @@ Reassigner::Result<void> Reassigner::unthrottle_all() {
     std::vector<std::string> throttled;
     for (const TopicView& topic : situation->topics) {
         const auto configs = session_.wait<std::vector<client::ConfigEntry>>(
-            [&](auto done) { admin_.describe_topic_configs(topic.name, std::move(done)); });
+            [&](auto done) { admin_.describe_configs({.name = topic.name}, std::move(done)); });
         if (configs && is_throttled(*configs)) throttled.push_back(topic.name);
     }
     if (throttled.empty()) return {};

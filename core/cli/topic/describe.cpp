@@ -56,8 +56,9 @@ public:
         std::vector<TopicFacts> all;
         for (const TopicView& topic : topics) {
             TopicFacts facts{.topic = topic, .configs = {}, .partitions = {}};
-            facts.configs = TRY(session_.wait<std::vector<client::ConfigEntry>>(
-                [&](auto done) { admin_.describe_topic_configs(topic.name, std::move(done)); }));
+            facts.configs = TRY(session_.wait<std::vector<client::ConfigEntry>>([&](auto done) {
+                admin_.describe_configs({.name = topic.name}, std::move(done));
+            }));
             all.push_back(std::move(facts));
         }
         add_partitions(all);

@@ -86,6 +86,28 @@ TEST_F(ConsumerTest, ReadsEveryCodecFromTheBeginning) {
     EXPECT_EQ(consumer_->high_watermark(partition_), Offset{50});
 }
 
+TEST_F(ConsumerTest, DiscardsTheFetchedRecordsOfARemovedPartition) {
+    broker_.append(0, batch_of(0, 10));
+    make({});
+    consumer_->add({partition_, Earliest{}});
+    ASSERT_EQ(poll(3)->size(), 3U);
+
+    consumer_->remove(partition_);
+
+    EXPECT_TRUE(poll()->empty());
+}
+
+TEST_F(ConsumerTest, KeepsItsPositionIfAnOutdatedLeaderLacksIt) {
+    broker_.append(0, batch_of(0, 10));
+    make({});
+
+    consumer_->add({partition_, Offset{20}, LeaderEpoch{1}});
+
+    EXPECT_TRUE(poll(1000, Duration::milliseconds(500))->empty());
+    EXPECT_FALSE(broker_.fetched.empty());
+    EXPECT_EQ(consumer_->position(partition_), Offset{20});
+}
+
 TEST_F(ConsumerTest, StartsInTheMiddleOfABatch) {
     broker_.append(0, batch_of(0, 10));
     make({});
