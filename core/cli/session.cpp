@@ -4,10 +4,34 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <string_view>
 
 namespace glasslog::cli {
 namespace {
+
+std::string group_advice(protocol::WireError code) {
+    using protocol::WireError;
+    static const std::map<WireError, std::string_view> hints{
+        {WireError::group_id_not_found, "see all groups with: glasslog group list"},
+        {WireError::non_empty_group,
+         "stop its members first; see them with: glasslog group describe NAME"},
+        {WireError::group_subscribed_to_topic, "stop the members that read this topic first"},
+        {WireError::coordinator_not_available,
+         "start the missing brokers; see: glasslog topic describe __consumer_offsets"},
+        {WireError::inconsistent_group_protocol,
+         "use the --assignor of the other members; see it with: glasslog group describe NAME"},
+        {WireError::invalid_session_timeout,
+         "use a --session-timeout between group.min.session.timeout.ms and "
+         "group.max.session.timeout.ms of the brokers"},
+        {WireError::fenced_instance_id, "give each process its own --instance-id"},
+        {WireError::unreleased_instance_id,
+         "give each process its own --instance-id; after a crash, wait for the session timeout"},
+        {WireError::group_max_size_reached,
+         "stop a member, or raise group.max.size or group.consumer.max.size of the brokers"}};
+    const auto found = hints.find(code);
+    return found == hints.end() ? std::string() : std::string(found->second);
+}
 
 std::string advice(const std::string& verb,
                    const client::ClientError& error,
@@ -42,7 +66,7 @@ std::string advice(const std::string& verb,
         return "the controllers have no leader: is a majority of them running? see: glasslog "
                "quorum describe";
     }
-    return {};
+    return group_advice(error.code);
 }
 
 }  // namespace

@@ -2,12 +2,12 @@
 
 #include "core/broker/config.hpp"
 #include "core/cli/json.hpp"
+#include "core/cli/key_values.hpp"
 #include "core/cli/replicas/selection.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/topic/describe.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/client/admin.hpp"
-#include "core/protocol/limits.hpp"
 
 #include <fmt/format.h>
 
@@ -45,32 +45,6 @@ ExitCode with_admin(const std::string& verb, const TopicFlags& flags, Work work)
     return work(session, admin);
 }
 
-Expected<std::map<std::string, std::string>, InputError> parse_configs(
-    const std::vector<std::string>& texts) {
-    std::map<std::string, std::string> configs;
-    for (const std::string& text : texts) {
-        const std::size_t equals = text.find('=');
-        if (equals == std::string::npos || equals == 0) {
-            return Unexpected{InputError{"--config",
-                                         fmt::format("'{}' is not a setting", text),
-                                         "key=value, for example retention.ms=60000",
-                                         {}}};
-        }
-        std::string value = text.substr(equals + 1);
-        if (value.size() > protocol::string_bytes_max) {
-            return Unexpected{
-                InputError{"--config",
-                           fmt::format("the value of {} is {} bytes long",
-                                       text.substr(0, equals),
-                                       value.size()),
-                           fmt::format("at most {} bytes", protocol::string_bytes_max),
-                           {}}};
-        }
-        configs[text.substr(0, equals)] = std::move(value);
-    }
-    return configs;
-}
-
 // "1:2,2:3": the replicas of partition 0, then those of partition 1, as kafka-topics.
 Expected<std::vector<std::vector<NodeId>>, InputError> parse_assignment(const std::string& text) {
     std::vector<std::vector<NodeId>> partitions;
@@ -102,7 +76,7 @@ ExitCode fail_change(const std::string& verb,
 }
 
 ExitCode create(const TopicFlags& flags) {
-    const auto configs = parse_configs(flags.configs);
+    const auto configs = parse_key_values(flags.configs, "--config");
     if (!configs) return complain("topic create", configs.error());
     const auto assignment = parse_assignment(flags.assignment);
     if (!assignment) return complain("topic create", assignment.error());

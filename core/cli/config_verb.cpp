@@ -1,0 +1,258 @@
+// glasslog config describe|set|unset: settings of topics, brokers and groups, and client quotas.
+
+#include "core/cli/group/report.hpp"
+#include "core/cli/key_values.hpp"
+#include "core/cli/session.hpp"
+#include "core/cli/verbs.hpp"
+#include "core/client/admin.hpp"
+#include "core/client/quotas.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <cstdlib>
+#include <map>
+#include <memory>
+#include <utility>
+
+namespace glasslog::cli {
+namespace {
+
+using client::ClientError;
+using protocol::ConfigResourceType;
+using protocol::ConfigSource;
+
+struct SettingsFlags {
+    ClientFlags client;
+    std::optional<std::string> topic;
+    std::optional<std::int32_t> broker;
+    bool is_for_all_brokers = false;
+    std::optional<std::string> group;
+    std::optional<std::string> client_id;
+    bool is_for_all_clients = false;
+    std::vector<std::string> settings;  // KEY, or KEY=VALUE
+    bool shows_defaults = false;
+    bool is_json = false;
+};
+
+struct ShownSetting {
+    std::optional<std::string> value;
+    std::string source;
+};
+
+using ShownSettings = std::map<std::string, ShownSetting>;
+using SettingChanges = std::map<std::string, std::optional<std::string>>;
+
+const char* source_name(ConfigSource source) {
+    switch (source) {
+        case ConfigSource::dynamic_topic:
+            return "topic";
+        case ConfigSource::dynamic_broker:
+            return "broker";
+        case ConfigSource::dynamic_default_broker:
+            return "all-brokers";
+        case ConfigSource::dynamic_group:
+            return "group";
+        case ConfigSource::static_broker:
+            return "start-up";
+        case ConfigSource::default_value:
+            return "default";
+        case ConfigSource::absent:
+        case ConfigSource::unknown:
+        case ConfigSource::dynamic_broker_logger:
+        case ConfigSource::dynamic_client_metrics:
+            break;
+    }
+    return "unknown";
+}
+
+std::optional<protocol::Float64> parse_quota(const std::string& text) {
+    char* end = nullptr;
+    const double number = std::strtod(text.c_str(), &end);
+    if (*end != '\0' || !std::isfinite(number) || number <= 0) return std::nullopt;
+    return protocol::Float64(std::bit_cast<std::uint64_t>(number));
+}
+
+class SettingsCommand {
+public:
+    SettingsCommand(std::string verb, const SettingsFlags& flags, client::ClusterConfig config)
+        : verb_(std::move(verb)),
+          flags_(flags),
+          session_(std::move(config)),
+          admin_(session_.runtime(), session_.config()),
+          retries_(admin_.cluster()) {}
+
+    ExitCode describe() {
+        const auto settings = is_quota() ? read_quotas() : read_configs();
+        if (!settings) return fail(verb_, settings.error(), flags_.client);
+        Json json = Json::array();
+        TextRows rows{{"KEY", "SOURCE", "VALUE"}};
+        for (const auto& [key, shown] : *settings) {
+            if (shown.source == "default" && !flags_.shows_defaults) continue;
+            rows.push_back({key, shown.source, shown.value.value_or("")});
+            json.push_back({{"key", key},
+                            {"source", shown.source},
+                            {"value", shown.value ? Json(*shown.value) : Json()}});
+        }
+        fmt::print("{}", flags_.is_json ? to_text(json) + '\n' : aligned_text(rows));
+        return ExitCode::done;
+    }
+
+    ExitCode set() {
+        const auto values = parse_key_values(flags_.settings, "settings");
+        if (!values) return complain(verb_, values.error());
+        for (const auto& [key, value] : *values) {
+            if (!is_quota() || parse_quota(value)) continue;
+            return complain(verb_,
+                            InputError{key,
+                                       fmt::format("'{}' is not a quota", value),
+                                       "a positive number",
+                                       {}});
+        }
+        return apply(SettingChanges(values->begin(), values->end()));
+    }
+
+    ExitCode unset() {
+        SettingChanges changes;
+        for (const std::string& key : flags_.settings)
+            changes.try_emplace(key);
+        return apply(changes);
+    }
+
+private:
+    bool is_quota() const { return flags_.client_id || flags_.is_for_all_clients; }
+
+    client::QuotaEntity entity() const { return {{"client-id", flags_.client_id}}; }
+
+    Expected<client::ConfigResource, ClientError> resource() {
+        using client::ConfigResource;
+        if (flags_.topic) return ConfigResource{*flags_.topic, ConfigResourceType::topic};
+        if (flags_.group) return ConfigResource{*flags_.group, ConfigResourceType::group};
+        if (!flags_.broker) return ConfigResource{"", ConfigResourceType::broker};
+        TRY(session_.wait<void>([this](auto done) { admin_.cluster().refresh(std::move(done)); }));
+        const NodeId node(*flags_.broker);
+        if (admin_.cluster().view().find_broker(node) != nullptr)
+            return ConfigResource{std::to_string(node.value()), ConfigResourceType::broker, node};
+        return Unexpected{client::refused(
+            protocol::WireError::broker_not_available,
+            fmt::format("node {} is not a running broker; see: glasslog quorum describe", node))};
+    }
+
+    Expected<ShownSettings, ClientError> read_configs() {
+        const auto subject = TRY(resource());
+        const auto entries = TRY(session_.wait<std::vector<client::ConfigEntry>>(
+            [&](auto done) { admin_.describe_configs(subject, std::move(done)); }));
+        ShownSettings settings;
+        for (const client::ConfigEntry& entry : entries)
+            settings[entry.name] = {entry.value, source_name(entry.source)};
+        return settings;
+    }
+
+    Expected<ShownSettings, ClientError> read_quotas() {
+        const auto quotas = TRY(session_.wait<client::Quotas>(
+            [this](auto done) { client::describe_quotas(retries_, entity(), std::move(done)); }));
+        ShownSettings settings;
+        for (const auto& [key, bits] : quotas) {
+            settings[key] = {fmt::format("{}", std::bit_cast<double>(bits.value())),
+                             flags_.client_id ? "client" : "all-clients"};
+        }
+        return settings;
+    }
+
+    Expected<void, ClientError> write_configs(const SettingChanges& changes) {
+        const auto subject = TRY(resource());
+        return session_.wait<void>(
+            [&](auto done) { admin_.alter_configs(subject, changes, std::move(done)); });
+    }
+
+    Expected<void, ClientError> write_quotas(const SettingChanges& changes) {
+        std::map<std::string, std::optional<protocol::Float64>> numbers;
+        for (const auto& [key, value] : changes)
+            numbers[key] = value ? parse_quota(*value) : std::nullopt;
+        return session_.wait<void>(
+            [&](auto done) { client::alter_quotas(retries_, entity(), numbers, std::move(done)); });
+    }
+
+    ExitCode apply(const SettingChanges& changes) {
+        const auto written = is_quota() ? write_quotas(changes) : write_configs(changes);
+        if (!written) {
+            const ExitCode code = fail(verb_, written.error(), flags_.client);
+            if (written.error().code == protocol::WireError::invalid_config)
+                fmt::print(stderr, "  see all keys and their values with: describe --all\n");
+            return code;
+        }
+        for (const auto& [key, value] : changes)
+            fmt::print("{} {}\n", value ? "set" : "unset", key);
+        return ExitCode::done;
+    }
+
+    std::string verb_;
+    const SettingsFlags& flags_;
+    Session session_;
+    client::Admin admin_;
+    client::Retries retries_;
+};
+
+// Adds the common options, and connects the verb to its function.
+void finish_config_verb(CLI::App& verb,
+                        const std::shared_ptr<SettingsFlags>& flags,
+                        ExitCode (SettingsCommand::*work)(),
+                        Action& action) {
+    CLI::App* subject = verb.add_option_group("Subject")->require_option(1, 1);
+    subject->add_option("--topic NAME", flags->topic, "A topic");
+    subject->add_option("--broker ID", flags->broker, "A broker")->check(CLI::NonNegativeNumber);
+    subject->add_flag("--all-brokers", flags->is_for_all_brokers, "The defaults for all brokers");
+    subject->add_option("--group NAME", flags->group, "A consumer group");
+    subject->add_option(
+        "--client ID",
+        flags->client_id,
+        "The quotas of a client id, such as producer_byte_rate and consumer_byte_rate");
+    subject->add_flag("--all-clients",
+                      flags->is_for_all_clients,
+                      "The default quotas of each client id");
+    add_client_flags(verb, flags->client);
+    const Action chosen = [flags, work, path = fmt::format("config {}", verb.get_name())] {
+        auto config = cluster_config(flags->client);
+        if (!config) return complain(path, config.error());
+        SettingsCommand command(path, *flags, std::move(*config));
+        return (command.*work)();
+    };
+    verb.callback([chosen, &action] { action = chosen; });
+}
+
+}  // namespace
+
+void add_config_verb(CLI::App& app, Action& action) {
+    CLI::App* config = app.add_subcommand("config", "Show and change settings and client quotas");
+    config->require_subcommand(1);
+    config->footer(
+        "Examples:\n"
+        "  glasslog config describe --topic orders --all\n"
+        "  glasslog config set --topic orders retention.ms=60000\n"
+        "  glasslog config unset --topic orders retention.ms");
+    auto flags = std::make_shared<SettingsFlags>();
+
+    CLI::App* verb = config->add_subcommand("describe", "Show settings, and where they were set");
+    verb->add_flag("--all", flags->shows_defaults, "Include settings that have their default");
+    verb->add_flag("--json", flags->is_json, "Print a JSON array");
+    finish_config_verb(*verb, flags, &SettingsCommand::describe, action);
+    verb->footer("Examples:\n  glasslog config describe --broker 1 --all");
+
+    verb = config->add_subcommand("set", "Change settings while the cluster runs");
+    verb->add_option("settings", flags->settings, "KEY=VALUE; all are set, or none")->required();
+    finish_config_verb(*verb, flags, &SettingsCommand::set, action);
+    verb->footer(
+        "Examples:\n"
+        "  glasslog config set --all-brokers log.retention.ms=86400000\n"
+        "  glasslog config set --group billing consumer.session.timeout.ms=50000\n"
+        "  glasslog config set --client importer producer_byte_rate=1048576");
+
+    verb = config->add_subcommand("unset", "Return settings to their defaults");
+    verb->add_option("keys", flags->settings, "Names of the settings")->required();
+    finish_config_verb(*verb, flags, &SettingsCommand::unset, action);
+    verb->footer("Examples:\n  glasslog config unset --client importer producer_byte_rate");
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,322 @@
+#include "core/cli/consume/reading.hpp"
+
+#include "core/cli/group/report.hpp"
+#include "core/client/admin.hpp"
+#include "core/client/group/assignors.hpp"
+#include "core/client/group/group_consumer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr std::size_t poll_records_max = 10'000;
+constexpr Duration poll_wait = Duration::milliseconds(200);
+
+Expected<client::StartAt, InputError> start_of(const ReadFlags& flags) {
+    if (flags.from_time_ms.has_value())
+        return client::StartAt(WallTime::from_milliseconds(*flags.from_time_ms));
+    if (flags.is_from_beginning || flags.offset == "earliest")
+        return client::StartAt(client::Earliest{});
+    if (flags.offset.empty() || flags.offset == "latest") return client::StartAt(client::Latest{});
+    std::int64_t number = 0;
+    const char* const end = flags.offset.data() + flags.offset.size();
+    const auto [rest, error] = std::from_chars(flags.offset.data(), end, number);
+    if (error == std::errc{} && rest == end && number >= 0) return client::StartAt(Offset{number});
+    return Unexpected{InputError{"--offset",
+                                 fmt::format("'{}' is not an offset", flags.offset),
+                                 "a number from 0 on, earliest or latest",
+                                 {}}};
+}
+
+Expected<void, InputError> check_member_flags(const ReadFlags& flags) {
+    const MemberFlags& member = flags.member;
+    const auto reject = [](const char* flag, const char* what, const char* hint) {
+        return Unexpected{InputError{flag, what, {}, hint}};
+    };
+    if (!member.group.has_value()) {
+        if (member == MemberFlags{}) return {};
+        return reject("--group", "missing, but another option needs it", "add --group NAME");
+    }
+    if (member.group->empty()) return reject("--group", "empty", "give the group a name");
+    if (!flags.partitions.empty() || !flags.offset.empty() || flags.from_time_ms.has_value()) {
+        return reject("--group",
+                      "cannot be used with --partition, --offset or --from-time",
+                      "move the offsets of a group with: glasslog group reset");
+    }
+    if (member.is_regex && flags.stops_at_end)
+        return reject("--regex", "a pattern has no last record", "use --max-messages or --timeout");
+    if (member.protocol == "consumer" && member.session_timeout_ms.has_value()) {
+        return reject("--session-timeout",
+                      "the coordinator sets it in the consumer protocol",
+                      "use: glasslog config set --group NAME consumer.session.timeout.ms=MS");
+    }
+    return {};
+}
+
+Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags) {
+    TRY(check_member_flags(flags));
+    const MemberFlags& member = flags.member;
+    client::GroupConfig config{.group_id = member.group.value_or(""),
+                               .instance_id = member.instance_id};
+    if (!flags.is_from_beginning) config.fetching.out_of_range = client::OutOfRange::latest;
+    if (member.skips_commits) config.auto_commit_interval.reset();
+    if (member.session_timeout_ms.has_value()) {
+        config.session_timeout = Duration::milliseconds(*member.session_timeout_ms);
+        config.heartbeat_interval = std::min(config.heartbeat_interval, config.session_timeout / 4);
+    }
+    if (member.protocol == "consumer") {
+        config.protocol = client::GroupProtocol::consumer;
+        config.server_assignor = member.assignor;
+    } else if (const auto assignor = client::assignor_named(member.assignor.value_or("range"))) {
+        config.assignors.front() = *assignor;
+    } else {
+        return Unexpected{InputError{
+            "--assignor",
+            fmt::format("'{}' is not an assignor of the classic protocol", *member.assignor),
+            "range, roundrobin, sticky or cooperative-sticky",
+            "uniform needs --group-protocol consumer"}};
+    }
+    return config;
+}
+
+class Consumption {
+public:
+    using Records = std::vector<client::ConsumedRecord>;
+
+    Consumption(Session& session, std::string verb, const ReadFlags& flags, const RecordSink& sink)
+        : session_(session), verb_(std::move(verb)), flags_(flags), sink_(sink) {}
+
+    ExitCode run_alone(const client::StartAt& start) {
+        const auto partitions = prepare();
+        if (!partitions) return fail(verb_, partitions.error(), flags_.client);
+        client::ConsumerConfig config;
+        if (std::holds_alternative<Offset>(start)) config.out_of_range = client::OutOfRange::fail;
+        alone_.emplace(session_.runtime(), session_.config(), config);
+        for (const client::TopicPartition& partition : *partitions)
+            alone_->add({partition, start});
+        started_at_ = now();
+        return loop();
+    }
+
+    ExitCode run_in_group(const client::GroupConfig& config) {
+        if (const auto ready = prepare(); !ready) return fail(verb_, ready.error(), flags_.client);
+        member_.emplace(
+            session_.runtime(),
+            session_.config(),
+            config,
+            client::RebalanceListener{listen("assigned"), listen("revoked"), listen("lost")});
+        member_->subscribe(flags_.member.is_regex ? client::Subscription{.pattern = flags_.topic}
+                                                  : client::Subscription{.topics = {flags_.topic}});
+        const ExitCode code = loop();
+        const auto closed =
+            session_.wait<void>([&](auto done) { member_->close(std::move(done)); });
+        if (closed) return code;
+        fmt::print(stderr,
+                   "glasslog {}: the last commit failed; the group may read records again\n",
+                   verb_);
+        return fail(verb_, closed.error(), flags_.client);
+    }
+
+private:
+    Instant now() const { return session_.runtime().clock.now(); }
+
+    // Returns the partitions of the topic. For a pattern, only checks that the cluster responds.
+    Expected<std::vector<client::TopicPartition>, client::ClientError> prepare() {
+        if (flags_.member.is_regex) {
+            client::Cluster cluster(session_.runtime(), session_.config());
+            TRY(session_.wait<void>([&](auto done) { cluster.refresh(std::move(done)); }));
+            return std::vector<client::TopicPartition>{};
+        }
+        auto partitions = TRY(find_partitions());
+        if (flags_.stops_at_end) TRY(find_ends(partitions));
+        return partitions;
+    }
+
+    Expected<std::vector<client::TopicPartition>, client::ClientError> find_partitions() {
+        client::Admin admin(session_.runtime(), session_.config());
+        const auto topic = session_.wait<client::TopicView>(
+            [&](auto done) { admin.describe_topic(flags_.topic, std::move(done)); });
+        if (!topic) return Unexpected{topic.error()};
+        std::vector<client::TopicPartition> partitions;
+        for (const auto& [index, view] : topic->partitions) {
+            if (flags_.partitions.empty()) partitions.push_back({flags_.topic, index});
+        }
+        for (const std::int32_t index : flags_.partitions) {
+            if (!topic->partitions.contains(PartitionIndex{index})) {
+                return Unexpected{client::refused(
+                    protocol::WireError::unknown_topic_or_partition,
+                    fmt::format("{} has {} partitions", flags_.topic, topic->partitions.size()))};
+            }
+            partitions.push_back({flags_.topic, PartitionIndex{index}});
+        }
+        for (const client::TopicPartition& partition : partitions) {
+            if (topic->partitions.at(partition.partition).leader != no_node) continue;
+            fmt::print(stderr,
+                       "glasslog {}: {}; its records follow when it has one\n",
+                       verb_,
+                       admin.cluster().view().missing_leader_text(partition));
+        }
+        return partitions;
+    }
+
+    Expected<void, client::ClientError> find_ends(
+        const std::vector<client::TopicPartition>& partitions) {
+        client::Admin admin(session_.runtime(), session_.config());
+        const auto ends = session_.wait<std::vector<client::ListedOffset>>([&](auto done) {
+            admin.list_offsets(partitions, client::latest_timestamp, std::move(done));
+        });
+        if (!ends) return Unexpected{ends.error()};
+        for (const client::ListedOffset& end : *ends)
+            ends_[end.partition] = end.offset;
+        return {};
+    }
+
+    UniqueFunction<void(const client::PartitionSet&)> listen(const char* change) {
+        return [this, change](const client::PartitionSet& partitions) {
+            progress_at_ = now();
+            started_at_ = std::min(started_at_, progress_at_);
+            if (flags_.member.prints_rebalances)
+                fmt::print(stderr, "{} {}\n", change, partition_set_text(partitions));
+        };
+    }
+
+    bool is_at_end() const {
+        if (!flags_.stops_at_end || (member_ && member_->assignment().empty())) return false;
+        const client::Consumer& consumer = member_ ? member_->consumer() : *alone_;
+        for (const auto& [partition, end] : ends_) {
+            if (member_ && !member_->assignment().contains(partition)) continue;
+            if (consumer.position(partition).value_or(no_offset) < end) return false;
+        }
+        return true;
+    }
+
+    std::size_t records_wanted() const {
+        if (!flags_.messages_max.has_value()) return poll_records_max;
+        return std::min<std::size_t>(poll_records_max, *flags_.messages_max - count_);
+    }
+
+    ExitCode loop() {
+        session_.node().on_terminate([this] { is_interrupted_ = true; });
+        progress_at_ = now();
+        while (!is_interrupted_ && records_wanted() > 0 && !is_at_end()) {
+            const auto records = session_.wait<Records>([this](auto done) {
+                if (member_) return member_->poll(records_wanted(), poll_wait, std::move(done));
+                alone_->poll(records_wanted(), poll_wait, std::move(done));
+            });
+            if (!records) return fail(verb_, records.error(), flags_.client);
+            if (!deliver(*records)) return ExitCode::failed;
+            const std::int64_t idle_ms = (now() - progress_at_).milliseconds();
+            if (idle_ms >= flags_.timeout_ms.value_or(INT64_MAX)) return give_up();
+            if (idle_ms >= 2 * flags_.client.timeout_ms) warn_if_not_joined();
+        }
+        return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
+    }
+
+    bool deliver(const Records& records) {
+        if (records.empty()) return true;
+        if (sink_(records, now() - started_at_)) {
+            count_ += records.size();
+            progress_at_ = now();
+            return true;
+        }
+        // Rewinds each partition to its first record, so that the last commit leaves them out.
+        for (auto record = records.rbegin(); member_ && record != records.rend(); ++record)
+            member_->seek(record->partition, record->offset);
+        return false;
+    }
+
+    bool is_outside_group() const { return member_ && member_->generation() < 0; }
+
+    void warn_if_not_joined() {
+        if (!is_outside_group() || std::exchange(has_warned_, true)) return;
+        const std::optional<client::ClientError>& error = member_->last_failure();
+        fmt::print(
+            stderr,
+            "glasslog {0}: has not joined group {1} yet{2}\n"
+            "  a rebalance waits for all members, also for crashed ones until their sessions "
+            "expire; see: glasslog group describe {1}\n",
+            verb_,
+            *flags_.member.group,
+            error ? "; last error: " + error->text() : "");
+    }
+
+    ExitCode give_up() {
+        warn_if_not_joined();
+        if (is_outside_group()) return ExitCode::failed;
+        if (!flags_.messages_max.has_value()) return ExitCode::done;
+        fmt::print(stderr,
+                   "glasslog {}: received {} of {} records, then none for {} ms (--timeout)\n",
+                   verb_,
+                   count_,
+                   *flags_.messages_max,
+                   *flags_.timeout_ms);
+        return ExitCode::failed;
+    }
+
+    Session& session_;
+    std::string verb_;
+    const ReadFlags& flags_;
+    const RecordSink& sink_;
+    std::optional<client::Consumer> alone_;  // one of these two
+    std::optional<client::GroupConsumer> member_;
+    std::map<client::TopicPartition, Offset> ends_;
+    Instant started_at_ = Instant::never();
+    Instant progress_at_;  // of the last record or rebalance
+    std::uint64_t count_ = 0;
+    bool has_warned_ = false;
+    bool is_interrupted_ = false;
+};
+
+}  // namespace
+
+void add_member_flags(CLI::App& verb, MemberFlags& flags) {
+    verb.add_option("--group,-g NAME",
+                    flags.group,
+                    "Share the partitions with the other members of this consumer group, and "
+                    "continue at its committed offsets");
+    verb.add_option("--group-protocol NAME",
+                    flags.protocol,
+                    "classic (default) or consumer (KIP-848)")
+        ->check(CLI::IsMember({"classic", "consumer"}));
+    verb.add_option("--assignor NAME",
+                    flags.assignor,
+                    "Classic protocol: range (default), roundrobin, sticky or cooperative-sticky. "
+                    "Consumer protocol: uniform or range");
+    verb.add_option("--instance-id NAME",
+                    flags.instance_id,
+                    "Be a static member, which can restart without a rebalance");
+    verb.add_option("--session-timeout MS",
+                    flags.session_timeout_ms,
+                    "Time without heartbeats after which a classic group removes the member "
+                    "(default: 45000)")
+        ->check(CLI::Range(100, 3'600'000));
+    verb.add_flag("--regex",
+                  flags.is_regex,
+                  "With --group: read all topics whose whole name matches the given expression");
+    verb.add_flag("--no-commit", flags.skips_commits, "Do not commit offsets for the group");
+    verb.add_flag("--print-rebalances",
+                  flags.prints_rebalances,
+                  "Print assigned, revoked and lost partitions to standard error");
+}
+
+ExitCode read_records(const std::string& verb, const ReadFlags& flags, const RecordSink& sink) {
+    auto cluster = cluster_config(flags.client);
+    if (!cluster) return complain(verb, cluster.error());
+    const auto start = start_of(flags);
+    if (!start) return complain(verb, start.error());
+    const auto group = member_config(flags);
+    if (!group) return complain(verb, group.error());
+    cluster->client_id = "console-consumer";
+    // A member of a classic group finds new topics and partitions only in the metadata.
+    cluster->metadata_age_max = Duration::seconds(10);
+    Session session(*cluster);
+    Consumption consumption(session, verb, flags, sink);
+    return flags.member.group ? consumption.run_in_group(*group) : consumption.run_alone(*start);
+}
+
+}  // namespace glasslog::cli

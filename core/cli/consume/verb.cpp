@@ -1,0 +1,162 @@
+// glasslog consume: prints the records of a topic, one per line.
+
+#include "core/cli/consume/reading.hpp"
+#include "core/cli/json.hpp"
+#include "core/cli/session.hpp"
+#include "core/cli/verbs.hpp"
+#include "core/os/process.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::cli {
+namespace {
+
+struct ConsumeFlags {
+    ReadFlags read;
+    bool is_json = false;
+    std::string key_separator = "\t";
+    bool prints_key = false;
+    bool prints_timestamp = false;
+    bool prints_offset = false;
+    bool prints_headers = false;
+};
+
+std::string text_of(const std::optional<Bytes>& bytes) {
+    return bytes.has_value() ? std::string(as_text(bytes->view())) : "null";
+}
+
+// Appends one record as one line.
+void put_text(const client::ConsumedRecord& record, const ConsumeFlags& flags, std::string& out) {
+    if (flags.prints_timestamp) out += fmt::format("{}\t", record.timestamp);
+    if (flags.prints_offset)
+        out += fmt::format("{}:{}\t", record.partition.partition, record.offset);
+    if (flags.prints_headers) {
+        std::string separator;
+        for (const client::Header& header : record.headers) {
+            out += fmt::format("{}{}={}", separator, header.key, text_of(header.value));
+            separator = ",";
+        }
+        out += '\t';
+    }
+    if (flags.prints_key) {
+        out += text_of(record.key);
+        out += flags.key_separator;
+    }
+    out += text_of(record.value);
+    out += '\n';
+}
+
+void put_json(const client::ConsumedRecord& record, std::string& out) {
+    Json json;
+    json["topic"] = record.partition.topic;
+    json["partition"] = record.partition.partition.value();
+    json["offset"] = record.offset.value();
+    json["timestamp"] = record.timestamp.milliseconds();
+    json["timestamp_type"] = record.timestamp_type == protocol::TimestampType::create_time
+                                 ? "CreateTime"
+                                 : "LogAppendTime";
+    json["key"] = json_of(record.key);
+    json["value"] = json_of(record.value);
+    json["headers"] = Json::array();
+    for (const client::Header& header : record.headers) {
+        Json one;
+        one["key"] = header.key;
+        one["value"] = json_of(header.value);
+        json["headers"].push_back(std::move(one));
+    }
+    out += to_line(json);
+    out += '\n';
+}
+
+bool print_consumed(const std::vector<client::ConsumedRecord>& records, const ConsumeFlags& flags) {
+    std::string out;
+    for (const client::ConsumedRecord& record : records)
+        flags.is_json ? put_json(record, out) : put_text(record, flags, out);
+    const bool is_written =
+        std::fwrite(out.data(), 1, out.size(), stdout) == out.size() && std::fflush(stdout) == 0;
+    if (!is_written) fmt::print(stderr, "glasslog: cannot write to standard output\n");
+    return is_written;
+}
+
+ExitCode run(const ConsumeFlags& flags) {
+    // A member whose pipe is closed must still leave its group.
+    if (flags.read.member.group.has_value()) os::survive_closed_output();
+    return read_records("consume", flags.read, [&flags](const auto& records, Duration) {
+        return print_consumed(records, flags);
+    });
+}
+
+void add_output_flags(CLI::App& verb, ConsumeFlags& flags) {
+    verb.add_flag("--json",
+                  flags.is_json,
+                  "Print each record with all its fields as a JSON object");
+    verb.add_flag("--print-key", flags.prints_key, "Print the key before the value");
+    verb.add_text(
+        "--key-separator TEXT",
+        [&flags](const std::string& text) {
+            flags.key_separator = text;
+            flags.prints_key = true;
+        },
+        "Text between key and value (default: tab); implies --print-key");
+    verb.add_flag("--print-timestamp",
+                  flags.prints_timestamp,
+                  "Print the timestamp, in milliseconds since 1970 UTC");
+    verb.add_flag("--print-offset", flags.prints_offset, "Print PARTITION:OFFSET");
+    verb.add_flag("--print-headers", flags.prints_headers, "Print the headers as NAME=VALUE,...");
+}
+
+}  // namespace
+
+void add_consume_verb(CLI::App& app, Action& action) {
+    CLI::App* verb = app.add_subcommand("consume", "Print the records of a topic");
+    auto flags = std::make_shared<ConsumeFlags>();
+    verb->add_option("topic,--topic", flags->read.topic, "Name of the topic (or --topic NAME)")
+        ->required();
+    verb->add_option("--partition N",
+                     flags->read.partitions,
+                     "Only this partition; can be repeated")
+        ->check(CLI::NonNegativeNumber);
+    auto* begin = verb->add_flag("--from-beginning",
+                                 flags->read.is_from_beginning,
+                                 "Start at the first record (default: only new records); with "
+                                 "--group, only where the group has no committed offset");
+    auto* offset =
+        verb->add_option("--offset N|earliest|latest", flags->read.offset, "Start at this offset")
+            ->excludes(begin);
+    verb->add_option("--from-time MS",
+                     flags->read.from_time_ms,
+                     "Start at the first record at or after this time, in milliseconds since 1970 "
+                     "UTC")
+        ->excludes(begin)
+        ->excludes(offset);
+    verb->add_option("--max-messages,-n N", flags->read.messages_max, "Exit after N records")
+        ->check(CLI::PositiveNumber);
+    verb->add_option("--timeout,--timeout-ms MS",
+                     flags->read.timeout_ms,
+                     "Exit after this many milliseconds without a new record; with --max-messages, "
+                     "fail if fewer records arrived")
+        ->check(CLI::PositiveNumber);
+    verb->add_flag("--exit-at-end,-e",
+                   flags->read.stops_at_end,
+                   "Exit after the last record that existed when the command started; with "
+                   "--group, of the assigned partitions");
+    add_member_flags(*verb, flags->read.member);
+    add_output_flags(*verb, *flags);
+    add_client_flags(*verb, flags->read.client);
+    verb->footer(
+        "Examples:\n"
+        "  glasslog consume orders --from-beginning --exit-at-end\n"
+        "  glasslog consume orders --partition 0 --offset 100 --max-messages 10 --json\n"
+        "  glasslog consume orders --group billing --from-beginning --print-rebalances\n"
+        "  glasslog consume 'orders.*' --regex --group audit --group-protocol consumer\n"
+        "  glasslog consume orders --print-timestamp --key-separator :");
+    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+}
+
+}  // namespace glasslog::cli
