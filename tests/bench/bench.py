@@ -8,11 +8,14 @@ shows the median of the rounds and their range. What is measured:
   idle memory        MiB resident ten seconds later
   produce            CPU seconds of the broker per GB (1e9 bytes) of values of 1 KiB, acks 1 and all
   consume            the same, read back from the page cache
-  small records      records of 100 bytes produced per CPU second of the broker
+  small records      CPU seconds per million produced records of 100 bytes
   latency            at 5,000 records of 100 bytes a second, acks all: until acknowledged, and
                      until a consumer has it
   system calls       per batch of 16 KiB: one at a time, and 20 in flight
   memory under load  MiB at the highest, over the whole run
+
+Glasslog runs with one reactor and with two. With GLASSLOG_FACTS=DIR the floor runs, too: a program
+that only receives bytes, computes their CRC and writes them. The goals at the end are ratios.
 
 With --replicated: three processes, three replicas, acks all, values of 1 KiB. CPU seconds are those
 of all three, and the latency is measured at 1,000 records a second.
@@ -54,7 +57,7 @@ METRICS = {
     "produce_all_mb_per_s": ("  throughput", "MB/s", 0),
     "consume_cpu_s_per_gb": ("consume 1 KiB", "CPU s/GB", 3),
     "consume_mb_per_s": ("  throughput", "MB/s", 0),
-    "small_records_per_cpu_s": ("produce 100 B, acks all", "records/CPU s", 0),
+    "small_cpu_s_per_million": ("produce 100 B, acks all", "CPU s/million", 3),
     "acknowledged_p50_us": ("acknowledged, p50", "us", 0),
     "acknowledged_p99_us": ("acknowledged, p99", "us", 0),
     "through_p50_us": ("through to a consumer, p50", "us", 0),
@@ -63,6 +66,16 @@ METRICS = {
     "syscalls_per_batch_pipelined": ("system calls per batch, 20 under way", "", 2),
     "peak_mib": ("memory, highest under load", "MiB", 1),
 }
+
+# (metric, numerator, denominator, the largest ratio that meets the goal)
+GOALS = [
+    ("produce_all_cpu_s_per_gb", "glasslog", "kafka", 1 / 6),
+    ("produce_all_cpu_s_per_gb", "glasslog", "floor", 1.5),
+    ("produce_all_cpu_s_per_gb", "2 reactors", "glasslog", 1.1),
+    ("small_cpu_s_per_million", "glasslog", "kafka", 1 / 6),
+    ("consume_cpu_s_per_gb", "glasslog", "kafka", 1 / 5),
+    ("acknowledged_p99_us", "glasslog", "kafka", 1 / 20),
+]
 
 
 def parse():
@@ -113,7 +126,9 @@ class Run:
             self.start()
             self.large()
             self.small()
-            self.latency()
+            os.sync()  # otherwise the kernel writes those loads during the next one
+            for _ in ("warm-up", "measurement"):
+                self.latency()
             self.system_calls()
             self.figures["peak_mib"] = self.server.memory_kib("VmHWM") / 1024
             self.server.stop()
@@ -175,7 +190,7 @@ class Run:
         self.load("produce", topic=self.new_topic(), records=records // 4, size=100)
         got, user, system = self.load("produce", topic=self.new_topic(), records=records, size=100)
         # A CPU second has 100 ticks; less than one tick cannot be measured.
-        self.figures["small_records_per_cpu_s"] = got["records"] / max(user + system, 0.01)
+        self.figures["small_cpu_s_per_million"] = max(user + system, 0.01) / got["records"] * 1e6
 
     def latency(self, rate=5_000, size=100):
         got, _, _ = self.load("latency", topic=self.new_topic(), records=11 * rate, rate=rate,
@@ -249,12 +264,24 @@ def table(results):
             say(f"{text:40}" + "".join(f"{cell:>28}" for cell in cells) + f"  {unit}")
 
 
+def goals(results):
+    say("")
+    for name, first, second, goal in GOALS:
+        if first not in results or second not in results:
+            continue
+        ratio = statistics.median(a[name] / b[name] for a, b in zip(results[first], results[second]))
+        say(f"{METRICS[name][0]:28}{first + ' / ' + second:24}{ratio:7.3f}   goal {goal:.3f}   "
+            + ("met" if ratio <= goal else "missed"))
+
+
 def main():
     options = parse()
     run, ours, kafka = Run, servers.Glasslog, servers.Kafka
     if options.replicated:
         run, ours, kafka = ReplicatedRun, servers.ThreeNodes, servers.ThreeNodes
     makers = [lambda: ours(options.broker_bin)]
+    if not options.replicated:
+        makers.append(lambda: servers.TwoReactors(options.broker_bin))
     if options.kafka_peer:
         makers.append(lambda: kafka(home=options.kafka_peer))
     else:
@@ -269,7 +296,11 @@ def main():
             server = make()
             say(f"round {number}: {server.label}")
             results.setdefault(server.label, []).append(run(server, options).measure())
+        if os.environ.get("GLASSLOG_FACTS") and not options.replicated:
+            results.setdefault("floor", []).append({"produce_all_cpu_s_per_gb": servers.floor()})
     table(results)
+    if not options.replicated:
+        goals(results)
     if options.json:
         about = {"load_average": os.getloadavg(), "cores": os.cpu_count(), "gib": options.gib}
         Path(options.json).write_text(json.dumps({"about": about, "rounds": results}, indent=1))

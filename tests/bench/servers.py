@@ -1,9 +1,12 @@
 """The brokers that are compared, each as a process with its own data directory."""
 import os
+import re
+import shutil
 import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 
+from suite import place
 from suite.broker import OwnBroker
 from suite.cluster import Cluster
 from suite.outcome import Failure, Skip
@@ -19,6 +22,13 @@ class Glasslog(OwnBroker):
 
     def prepare(self):
         """Prepares the data directory before the first start; not measured."""
+
+
+class TwoReactors(Glasslog):
+    label = "2 reactors"
+
+    def command(self):
+        return [*super().command(), "--reactors", "2"]
 
 
 class Kafka(OwnBroker):
@@ -75,6 +85,18 @@ class ThreeNodes(Cluster):
 
     def storage_tool(self, node):
         return [f"{self.home}/bin/kafka-storage.sh"] if self.home else super().storage_tool(node)
+
+
+def floor():
+    """CPU seconds per GB to receive bytes, compute their CRC and write them to the page cache."""
+    folder = place.scratch("floor")
+    try:
+        source = place.facts() / "tools" / "floor" / "store.c"
+        subprocess.run(["cc", "-O3", "-w", "-msse4.2", source, "-o", folder / "store"], check=True)
+        text = subprocess.check_output([folder / "store", "buf", folder, "1"], text=True)
+    finally:
+        shutil.rmtree(folder)
+    return float(re.search(r"total ([\d.]+)", text)[1])
 
 
 def cpu_seconds(pid):
