@@ -29,13 +29,18 @@ Duration group_setting(const Step& step, std::string_view key, Duration fallback
     return ms < 0 ? fallback : Duration::milliseconds(ms);
 }
 
+bool has_unresolved_regex(const StoredGroup& stored) {
+    return stored.regexes.size() != stored.subscribed_regexes.size();
+}
+
+// As in Kafka, the first assignment of a member does not contain the topics of a new expression.
 void resolve_regexes(Step& step) {
     const StoredGroup& stored = step.group.stored;
     const bool has_same_topics = step.group.topics_version == step.context.topics_version;
     step.group.topics_version = step.context.topics_version;
     for (const auto& [regex, count] : stored.subscribed_regexes) {
         const auto known = stored.regexes.find(regex);
-        if (known != stored.regexes.end() && has_same_topics) continue;
+        if (known != stored.regexes.end() ? has_same_topics : step.has_new_member) continue;
         RegexMatches matches{.topics = matching_topics(regex, step.context.image),
                              .version = step.context.image.offset.value(),
                              .timestamp = step.context.wall.milliseconds()};
@@ -151,6 +156,7 @@ void update_member(Step& step, const std::string& id, ConsumerMember member) {
     const bool is_new = before == step.group.stored.members.end();
     if (!is_new && before->second == member) return;
     const bool has_new_wishes = is_new || wishes(before->second) != wishes(member);
+    step.has_new_member = is_new;
     if (is_new) step.emit(trace::kinds::MemberJoined{step.id(), id, member.client_id});
     step.write(MemberRecord{id, std::move(member)});
     if (has_new_wishes)
@@ -158,9 +164,13 @@ void update_member(Step& step, const std::string& id, ConsumerMember member) {
 }
 
 void notice_new_topics(Step& step) {
-    if (step.group.topics_version == step.context.topics_version) return;
+    const bool has_same_topics = step.group.topics_version == step.context.topics_version;
+    if (has_same_topics && !has_unresolved_regex(step.group.stored)) return;
+    // The matches of an expression can change although the group keeps the same topics.
+    const std::size_t record_count = step.outcome.records.size();
     resolve_regexes(step);
-    if (metadata_hash(step) != step.group.stored.epoch->metadata_hash)
+    if (step.outcome.records.size() > record_count ||
+        metadata_hash(step) != step.group.stored.epoch->metadata_hash)
         begin_epoch(step, "a subscribed topic has changed");
 }
 
@@ -237,7 +247,8 @@ Duration heartbeat_interval_of(const Step& step, const std::string& id) {
                                          "consumer.heartbeat.interval.ms",
                                          step.options.consumer.heartbeat_interval);
     const bool waits = stored.assignment_of(id).state == MemberState::unreleased_partitions ||
-                       stored.epoch->epoch != stored.assignment_epoch();
+                       stored.epoch->epoch != stored.assignment_epoch() ||
+                       has_unresolved_regex(stored);
     return waits ? std::min(usual, while_waiting) : usual;
 }
 

@@ -16,6 +16,7 @@ struct Step {
     bool is_new = false;   // the group did not exist; it is dropped again if it stays blank
     bool is_full = false;  // the coordinator has reached its memory limit
     bool is_deleted = false;
+    bool has_new_member = false;
     Client client = {};  // of the request
     Token token = {};
     std::string reason = {};  // for the next change in the trace

@@ -69,12 +69,13 @@ TEST_F(ConsumerGroupTest, AssignsNewTopicsThatMatchTheRegularExpression) {
     Beat join = joining_beat("a");
     join.subscribed_topic_names.reset();
     join.subscribed_topic_regex = "ord.*";
-    lab.beat(join);
+    EXPECT_TRUE(assigned(lab.beat(join)).empty());
+    EXPECT_EQ(assigned(lab.beat({.member_id = "a", .member_epoch = 2})).size(), 4U);
 
     lab.set_topic("ordinals", Uuid{7, 2}, 1);
     lab.set_topic("words", Uuid{7, 3}, 1);
 
-    EXPECT_EQ(assigned(lab.beat({.member_id = "a", .member_epoch = 2})).size(), 5U);
+    EXPECT_EQ(assigned(lab.beat({.member_id = "a", .member_epoch = 3})).size(), 5U);
 }
 
 TEST_F(ConsumerGroupTest, UsesTheSettingsOfTheGroup) {
