@@ -15,6 +15,7 @@ std::vector<Apply> rules_by_number() {
     std::vector<Apply> table(all_kinds().back()->facts.number + 1U);
     for (const auto rules : {client_rules(),
                              connection_rules(),
+                             group_rules(),
                              message_rules(),
                              node_rules(),
                              partition_rules(),

@@ -55,6 +55,15 @@ std::vector<NodeId> parse_node_ids(std::string_view text) {
     return ids;
 }
 
+std::vector<std::string> split_partitions(std::string_view text) {
+    std::vector<std::string> names;
+    while (!text.empty()) {
+        names.emplace_back(text.substr(0, text.find(',')));
+        text.remove_prefix(std::min(text.size(), names.back().size() + 1));
+    }
+    return names;
+}
+
 std::string PartitionName::text() const {
     return fmt::format("{}-{}", topic, partition);
 }
@@ -104,7 +113,7 @@ bool operator==(const Snapshot& a, const Snapshot& b) {
            a.overflow_count == b.overflow_count && a.nodes == b.nodes && a.replicas == b.replicas &&
            a.clients == b.clients && a.connections == b.connections && a.requests == b.requests &&
            a.in_flight == b.in_flight && a.dropped == b.dropped && a.links == b.links &&
-           a.scenario == b.scenario;
+           a.scenario == b.scenario && a.groups == b.groups;
 }
 
 }  // namespace glasslog::trace

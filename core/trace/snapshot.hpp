@@ -7,6 +7,7 @@
 #include "core/base/time.hpp"
 #include "core/trace/copy_on_write.hpp"
 #include "core/trace/event.hpp"
+#include "core/trace/group_picture.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -267,6 +268,7 @@ struct Snapshot {
     CopyOnWrite<std::map<NodeId, CopyOnWrite<NodePicture>>> nodes;
     CopyOnWrite<std::map<ReplicaKey, CopyOnWrite<ReplicaPicture>>> replicas;
     CopyOnWrite<std::map<ReplicaKey, CopyOnWrite<ClientPicture>>> clients;
+    CopyOnWrite<std::map<std::string, CopyOnWrite<GroupPicture>>> groups;
     CopyOnWrite<std::map<std::int64_t, ConnectionPicture>> connections;
     CopyOnWrite<std::map<std::int64_t, std::deque<RequestPicture>>> requests;  // by connection
     CopyOnWrite<std::map<MessageKey, MessagePicture>> in_flight;

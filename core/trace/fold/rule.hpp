@@ -35,6 +35,7 @@ inline constexpr Rule rule = RuleOf<function>::value;
 
 std::span<const Rule> client_rules();
 std::span<const Rule> connection_rules();
+std::span<const Rule> group_rules();
 std::span<const Rule> message_rules();
 std::span<const Rule> node_rules();
 std::span<const Rule> partition_rules();

@@ -1,6 +1,7 @@
 #include "core/trace/fold.hpp"
 
 #include "core/trace/event_index.hpp"
+#include "core/trace/kinds/group.hpp"
 #include "tests/core/trace/sample.hpp"
 
 #include <gtest/gtest.h>
@@ -326,13 +327,29 @@ TEST(TimelineTest, FindsEventsByTimeAndId) {
 TEST(TimelineTest, AcceptsEventsWithInvalidBytes) {
     Timeline timeline;
     Event event;
-    for (std::uint16_t kind = 0; kind < 200; ++kind) {
+    for (std::uint16_t kind = 0; kind < 256; ++kind) {
         event.kind = EventKind(kind);
         event.payload = Bytes::from(std::vector<std::uint8_t>(kind % 40, 0x7F));
         ASSERT_TRUE(timeline.append(event));
     }
 
-    EXPECT_EQ(timeline.after(200).event_count, 200U);
+    EXPECT_EQ(timeline.after(256).event_count, 256U);
+}
+
+TEST(GroupFoldTest, ShowsTheGroupOfTheNewestCoordinator) {
+    const NodeId next(2);
+    EventScript script;
+    script.add(0, broker, kinds::MemberJoined{"g", "lost", "c0"});
+    script.add(1, next, kinds::GroupLoaded{"g"});
+    script.add(1, next, kinds::MemberJoined{"g", "m", "c1"});
+    script.add(1, next, kinds::MemberAssigned{"g", "m", 1, "t-0,t-1"});
+    script.add(2, broker, kinds::MemberRemoved{"g", "m", "session timeout"});
+
+    const GroupPicture group = *timeline_of(script.events()).after(5).groups->at("g");
+
+    EXPECT_EQ(group.coordinator, next);
+    ASSERT_EQ(group.members.size(), 1U);
+    EXPECT_EQ(group.members.at("m"), (MemberPicture{"c1", {"t-0", "t-1"}}));
 }
 
 TEST(EventIndexTest, FindsEventsByKindNodePartitionAndCause) {

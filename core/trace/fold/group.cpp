@@ -1,0 +1,134 @@
+// Consumer groups: their members, committed offsets and processed records.
+
+#include "core/trace/kinds/group.hpp"
+
+#include "core/trace/fold/rule.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace glasslog::trace {
+namespace {
+
+// Null if the snapshot has no room for another group.
+GroupPicture* pictured_group(const Step& step, const std::string& id) {
+    auto& groups = step.snapshot.groups.edit();
+    return groups.size() < pictured_groups_max || groups.contains(id) ? &groups[id].edit()
+                                                                      : nullptr;
+}
+
+void take_over(GroupPicture& group, NodeId node) {
+    if (group.coordinator != no_node) group.former_coordinators.insert(group.coordinator);
+    group.former_coordinators.erase(node);
+    group.coordinator = node;
+    group.members.clear();
+    group.committed.clear();
+}
+
+// Null also for events of a former coordinator: one that is cut off still expels members.
+GroupPicture* coordinated_group(const Step& step, const std::string& id) {
+    GroupPicture* const group = pictured_group(step, id);
+    if (group == nullptr || group->former_coordinators.contains(step.event.node)) return nullptr;
+    if (group->coordinator != step.event.node) take_over(*group, step.event.node);
+    return group;
+}
+
+// The member id itself if the trace does not have the client id.
+std::string client_of_member(const GroupPicture& group, const std::string& member) {
+    const auto current = group.members.find(member);
+    if (current != group.members.end()) return current->second.client;
+    const auto removed = std::ranges::find(group.removed, member, &RemovalPicture::member);
+    return removed == group.removed.end() ? member : removed->client;
+}
+
+void group_loaded(const Step& step, const kinds::GroupLoaded& k) {
+    if (GroupPicture* const group = pictured_group(step, k.group))
+        take_over(*group, step.event.node);
+}
+
+void group_changed(const Step& step, const kinds::GroupChanged& k) {
+    GroupPicture* const group = coordinated_group(step, k.group);
+    if (group == nullptr) return;
+    group->protocol = k.protocol;
+    group->state = k.state;
+    group->generation = k.generation;
+    if (k.state == "Dead") step.snapshot.groups.edit().erase(k.group);
+}
+
+void member_joined(const Step& step, const kinds::MemberJoined& k) {
+    if (GroupPicture* const group = coordinated_group(step, k.group))
+        group->members[k.member].client = k.client;
+}
+
+void member_assigned(const Step& step, const kinds::MemberAssigned& k) {
+    GroupPicture* const group = coordinated_group(step, k.group);
+    if (group == nullptr) return;
+    const MemberPicture member{client_of_member(*group, k.member), split_partitions(k.partitions)};
+    group->members[k.member] = member;
+}
+
+void member_removed(const Step& step, const kinds::MemberRemoved& k) {
+    GroupPicture* const group = coordinated_group(step, k.group);
+    if (group == nullptr) return;
+    group->removed.push_back({k.member, client_of_member(*group, k.member)});
+    if (group->removed.size() > removed_members_max) group->removed.pop_front();
+    group->members.erase(k.member);
+}
+
+void offset_committed(const Step& step, const kinds::OffsetCommitted& k) {
+    GroupPicture* const group = coordinated_group(step, k.group);
+    if (group == nullptr) return;
+    const std::string partition = PartitionName{k.topic, k.partition}.text();
+    group->committed[partition] = k.offset;
+    if (k.offset < Offset(0)) group->committed.erase(partition);
+}
+
+void commit_refused(const Step& step, const kinds::CommitRefused& k) {
+    if (!step.snapshot.groups->contains(k.group)) return;
+    if (GroupPicture* const group = coordinated_group(step, k.group))
+        group->refusal = RefusalPicture{client_of_member(*group, k.member), k.error};
+}
+
+// The new owner begins at the committed offset, also if that is beyond the processed records.
+void partitions_changed(const Step& step, const kinds::PartitionsChanged& k) {
+    GroupPicture* const group = pictured_group(step, k.group);
+    if (group == nullptr || k.change != "assigned") return;
+    for (const std::string& partition : split_partitions(k.partitions)) {
+        const auto committed = group->committed.find(partition);
+        Offset& upto = group->processing.upto[partition];
+        if (committed == group->committed.end() || committed->second <= upto) continue;
+        group->processing.skipped += committed->second - upto;
+        upto = committed->second;
+    }
+}
+
+void record_processed(const Step& step, const kinds::RecordProcessed& k) {
+    GroupPicture* const group = pictured_group(step, k.group);
+    if (group == nullptr) return;
+    ProcessingPicture& processing = group->processing;
+    Offset& upto = processing.upto[PartitionName{k.topic, k.partition}.text()];
+    ++processing.count;
+    if (k.offset < upto) {
+        ++processing.repeated;
+        return;
+    }
+    processing.skipped += k.offset - upto;
+    upto = k.offset + 1;
+}
+
+}  // namespace
+
+std::span<const Rule> group_rules() {
+    static constexpr std::array rules{rule<group_loaded>,
+                                      rule<group_changed>,
+                                      rule<member_joined>,
+                                      rule<member_assigned>,
+                                      rule<member_removed>,
+                                      rule<offset_committed>,
+                                      rule<commit_refused>,
+                                      rule<partitions_changed>,
+                                      rule<record_processed>};
+    return rules;
+}
+
+}  // namespace glasslog::trace

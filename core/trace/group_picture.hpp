@@ -1,0 +1,79 @@
+#pragma once
+
+// A consumer group in a snapshot, as its coordinator reports it. Partitions are named by their
+// text, "orders-0".
+
+#include "core/base/ids.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace glasslog::trace {
+
+// Groups beyond this number are not in a snapshot.
+inline constexpr std::size_t pictured_groups_max = 256;
+
+// The maximum number of removed members of a group in a snapshot. The oldest are dropped.
+inline constexpr std::size_t removed_members_max = 16;
+
+// A current member. client: its client id.
+struct MemberPicture {
+    std::string client;
+    std::vector<std::string> partitions;
+
+    friend bool operator==(const MemberPicture&, const MemberPicture&) = default;
+};
+
+// A member that has left, or was expelled.
+struct RemovalPicture {
+    std::string member;
+    std::string client;
+
+    friend bool operator==(const RemovalPicture&, const RemovalPicture&) = default;
+};
+
+// A commit that the coordinator refused. error: a WireError.
+struct RefusalPicture {
+    std::string client;
+    std::int16_t error = 0;
+
+    friend bool operator==(const RefusalPicture&, const RefusalPicture&) = default;
+};
+
+// The records that the applications of a group have processed. Only simulated ones report them.
+struct ProcessingPicture {
+    std::map<std::string, Offset> upto;  // exclusive
+    std::int64_t count = 0;
+    std::int64_t repeated = 0;  // processed below `upto`
+    std::int64_t skipped = 0;   // passed over by `upto`
+
+    friend bool operator==(const ProcessingPicture&, const ProcessingPicture&) = default;
+};
+
+// protocol and state: as in group_changed; empty if the trace began after the last one.
+struct GroupPicture {
+    NodeId coordinator = no_node;
+    std::set<NodeId> former_coordinators;
+    std::string protocol;
+    std::string state;
+    std::int32_t generation = 0;
+    std::map<std::string, MemberPicture> members;  // by member id
+    std::deque<RemovalPicture> removed;
+    std::map<std::string, Offset> committed;
+    std::optional<RefusalPicture> refusal;  // the last one
+    ProcessingPicture processing;
+
+    friend bool operator==(const GroupPicture&, const GroupPicture&) = default;
+};
+
+// Splits the `partitions` of an event: "orders-0,orders-1".
+std::vector<std::string> split_partitions(std::string_view text);
+
+}  // namespace glasslog::trace
