@@ -1,5 +1,6 @@
 #include "sim/scenario/condition_evaluator.hpp"
 
+#include "core/trace/kinds/group.hpp"
 #include "sim/scenario/step_parser.hpp"
 
 #include <fmt/format.h>
@@ -12,28 +13,22 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-std::string name_of(const auto& event) {
-    return fmt::format("{}-{}", event.topic, event.partition);
-}
-
-constexpr std::array relevant{kinds::NodeCrashed::kind.number,
-                              kinds::NodeStopped::kind.number,
-                              kinds::LogOpened::kind.number,
-                              kinds::RecoveryCut::kind.number,
-                              kinds::RecoveryFinished::kind.number,
-                              kinds::BatchAppended::kind.number,
-                              kinds::LogSynced::kind.number,
-                              kinds::HighWatermarkMoved::kind.number,
-                              kinds::LogStartMoved::kind.number,
-                              kinds::LogTruncated::kind.number,
-                              kinds::LeaderChanged::kind.number,
-                              kinds::IsrChanged::kind.number,
-                              kinds::MetadataCommitted::kind.number,
-                              kinds::QuorumRoleChanged::kind.number,
-                              kinds::QuorumVoteAnswered::kind.number,
-                              kinds::QuorumCommitted::kind.number,
-                              kinds::RecordConsumed::kind.number,
-                              kinds::LogLine::kind.number};
+constexpr std::array relevant{
+    kinds::NodeStarted::kind.number,        kinds::NodeCrashed::kind.number,
+    kinds::NodeStopped::kind.number,        kinds::LogOpened::kind.number,
+    kinds::RecoveryCut::kind.number,        kinds::RecoveryFinished::kind.number,
+    kinds::BatchAppended::kind.number,      kinds::LogSynced::kind.number,
+    kinds::HighWatermarkMoved::kind.number, kinds::LogStartMoved::kind.number,
+    kinds::LogTruncated::kind.number,       kinds::LeaderChanged::kind.number,
+    kinds::IsrChanged::kind.number,         kinds::MetadataCommitted::kind.number,
+    kinds::QuorumRoleChanged::kind.number,  kinds::QuorumVoteAnswered::kind.number,
+    kinds::QuorumCommitted::kind.number,    kinds::RecordConsumed::kind.number,
+    kinds::GroupChanged::kind.number,       kinds::GroupLoaded::kind.number,
+    kinds::MemberJoined::kind.number,       kinds::MemberAssigned::kind.number,
+    kinds::MemberRemoved::kind.number,      kinds::OffsetCommitted::kind.number,
+    kinds::CommitRefused::kind.number,      kinds::PartitionsChanged::kind.number,
+    kinds::ReadingResumed::kind.number,     kinds::RecordProcessed::kind.number,
+    kinds::CommitAnswered::kind.number,     kinds::LogLine::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {
@@ -84,6 +79,19 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"gaps", Subject::consumer},
                                                      {"repeats", Subject::consumer},
                                                      {"behind", Subject::consumer},
+                                                     {"assigned", Subject::member},
+                                                     {"processed-by", Subject::member},
+                                                     {"coordinator", Subject::group},
+                                                     {"members", Subject::group},
+                                                     {"idle", Subject::group},
+                                                     {"generation", Subject::group},
+                                                     {"stable", Subject::group},
+                                                     {"offsets", Subject::group},
+                                                     {"lag", Subject::group},
+                                                     {"refused-commits", Subject::group},
+                                                     {"processed", Subject::group},
+                                                     {"processed-twice", Subject::group},
+                                                     {"skipped", Subject::group},
                                                      {"topics-asked", Subject::creator},
                                                      {"topics-acked", Subject::creator},
                                                      {"topics-failed", Subject::creator},
@@ -104,41 +112,46 @@ trace::AnyKind decode_if_relevant(const trace::Event& event) {
 }
 
 bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
+    const bool is_of_group = groups_.see(node, kind);
+    return see_server(node, kind) || is_of_group;
+}
+
+bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
     return kind.match(
         [&](const kinds::LogOpened& e) {
-            PartitionValues& values = partitions_[name_of(e)].replicas[node];
+            PartitionValues& values = partitions_[partition_text(e)].replicas[node];
             values.log_start = e.log_start.value();
             values.log_end = e.log_end.value();
             values.synced = e.log_end.value();
         },
         [&](const kinds::RecoveryCut& e) {
-            PartitionValues& values = partitions_[name_of(e)].replicas[node];
+            PartitionValues& values = partitions_[partition_text(e)].replicas[node];
             ++values.cuts;
             values.cut_bytes += e.bytes;
         },
         [&](const kinds::RecoveryFinished& e) {
-            ++partitions_[name_of(e)].replicas[node].recoveries;
+            ++partitions_[partition_text(e)].replicas[node].recoveries;
         },
         [&](const kinds::BatchAppended& e) {
-            partitions_[name_of(e)].replicas[node].log_end = e.last.value() + 1;
+            partitions_[partition_text(e)].replicas[node].log_end = e.last.value() + 1;
         },
         [&](const kinds::LogSynced& e) {
-            partitions_[name_of(e)].replicas[node].synced = e.upto.value();
+            partitions_[partition_text(e)].replicas[node].synced = e.upto.value();
         },
         [&](const kinds::HighWatermarkMoved& e) {
-            partitions_[name_of(e)].replicas[node].high_watermark = e.to.value();
+            partitions_[partition_text(e)].replicas[node].high_watermark = e.to.value();
         },
         [&](const kinds::LogStartMoved& e) {
-            partitions_[name_of(e)].replicas[node].log_start = e.to.value();
+            partitions_[partition_text(e)].replicas[node].log_start = e.to.value();
         },
         [&](const kinds::LogTruncated& e) {
-            PartitionValues& values = partitions_[name_of(e)].replicas[node];
+            PartitionValues& values = partitions_[partition_text(e)].replicas[node];
             values.log_end = e.to.value();
             values.synced = e.to.value();
         },
-        [&](const kinds::LeaderChanged& e) { partitions_[name_of(e)].see_leader(e); },
+        [&](const kinds::LeaderChanged& e) { partitions_[partition_text(e)].see_leader(e); },
         [&](const kinds::IsrChanged& e) {
-            partitions_[name_of(e)].isr = std::ranges::count(e.isr, ',') + 1;
+            partitions_[partition_text(e)].isr = std::ranges::count(e.isr, ',') + 1;
         },
         [&](const kinds::QuorumRoleChanged& e) {
             QuorumMemberValues& values = members_[node];
@@ -240,6 +253,29 @@ std::int64_t ConditionEvaluator::of_member(const Call& call,
     return call.function == "committed" ? values.committed : values.elections;
 }
 
+std::int64_t ConditionEvaluator::of_group(const std::string& function,
+                                          const GroupRecord& group) const {
+    const CoordinatorView& view = group.newest();
+    const auto is_idle = [](const auto& entry) { return entry.second.partitions.empty(); };
+    if (function == "coordinator") return partition(group.offsets_partition).leader;
+    if (function == "members") return std::ssize(view.members);
+    if (function == "idle") return std::ranges::count_if(view.members, is_idle);
+    if (function == "generation") return view.generation;
+    if (function == "stable") return view.is_stable ? 1 : 0;
+    if (function == "refused-commits") return group.refused;
+    if (function == "processed-twice") return group.repeated;
+    std::int64_t sum = 0;
+    for (const auto& [name, one] : group.partitions) {
+        const std::int64_t committed = std::max(Offset(0), view.committed(name)).value();
+        if (function == "offsets") sum += committed;
+        if (function == "lag")
+            sum += std::max(partition(name).high_watermark, committed) - committed;
+        if (function == "processed") sum += std::ssize(one.processed);
+        if (function == "skipped") sum += group.skipped(name);
+    }
+    return sum;
+}
+
 std::int64_t ConditionEvaluator::of_topics(const std::string& function,
                                            const std::string& creator) const {
     const auto found = history_.creators().find(creator);
@@ -262,6 +298,10 @@ std::int64_t ConditionEvaluator::call(const Call& call,
         const auto running = bound.find("running " + call.argument);
         return running == bound.end() ? 0 : running->second;
     }
+    if (function->subject == Subject::group)
+        return of_group(call.function, groups_.groups().at(call.argument));
+    if (call.function == "assigned") return std::ssize(groups_.application(call.argument).owned);
+    if (call.function == "processed-by") return groups_.application(call.argument).processed;
     if (function->subject == Subject::server) return of_member(call, bound);
     if (function->subject == Subject::creator) return of_topics(call.function, call.argument);
     if (function->subject == Subject::changer || function->subject == Subject::mover)

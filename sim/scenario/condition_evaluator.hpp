@@ -1,9 +1,11 @@
 #pragma once
 
 // ConditionEvaluator: computes the values that conditions compare, and evaluates conditions. Values
-// of partitions and quorum members come from trace events, values of clients from the History.
+// of partitions, groups and quorum members come from trace events, values of clients from the
+// History.
 
 #include "core/trace/event.hpp"
+#include "sim/scenario/groups/group_history.hpp"
 #include "sim/scenario/history.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -76,7 +78,13 @@ public:
     // Registers a partition that a consumer reads, for behind().
     void reads(const std::string& consumer, TopicPartition partition);
 
+    GroupHistory& group_history() { return groups_; }
+
+    const GroupHistory& group_history() const { return groups_; }
+
 private:
+    bool see_server(NodeId node, const trace::AnyKind& kind);
+    std::int64_t of_group(const std::string& function, const GroupRecord& group) const;
     std::int64_t call(const Call& call, const std::map<std::string, std::int64_t>& bound) const;
     std::int64_t of_member(const Call& call,
                            const std::map<std::string, std::int64_t>& bound) const;
@@ -84,6 +92,7 @@ private:
     std::int64_t of_partition(const std::string& function, const PartitionValues& values) const;
 
     const History& history_;
+    GroupHistory groups_;
     std::map<std::string, ReplicatedPartition> partitions_;
     std::map<NodeId, QuorumMemberValues> members_;
     std::map<std::string, std::vector<TopicPartition>> reading_;

@@ -27,6 +27,10 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
                 return {"a producer", &words.producers};
             case Subject::consumer:
                 return {"a consumer", &words.consumers};
+            case Subject::member:
+                return {"a consumer in a group", &words.members};
+            case Subject::group:
+                return {"a group", &words.groups};
             case Subject::partition:
                 return {"a partition", &words.partitions};
             case Subject::creator:

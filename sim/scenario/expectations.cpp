@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/invariants/acked_records_kept.hpp"
 #include "sim/invariants/consumed_in_order.hpp"
+#include "sim/scenario/groups/group_checks.hpp"
 #include "sim/scenario/liveness_checks.hpp"
 #include "sim/scenario/quorum_checks.hpp"
 #include "sim/scenario/replica_checks.hpp"
@@ -20,6 +21,7 @@ const std::string contiguous = "log-contiguous";
 const std::string watermark = "high-watermark-sound";
 const std::string quorum_sound = "quorum-sound";            // all theorems about the quorum
 const std::string replication_sound = "replication-sound";  // all theorems about replicas
+const std::string groups_sound = "groups-sound";            // all theorems about groups
 const std::string in_order = "consumed-in-order";
 
 }  // namespace
@@ -31,10 +33,13 @@ const std::vector<std::string>& promise_names() {
                                      watermark,
                                      in_order,
                                      quorum_sound,
-                                     replication_sound};
+                                     replication_sound,
+                                     groups_sound};
         out.insert(out.end(), quorum_promises().begin(), quorum_promises().end());
         out.insert(out.end(), replica_promises().begin(), replica_promises().end());
         out.insert(out.end(), liveness_promises().begin(), liveness_promises().end());
+        out.insert(out.end(), group_promises().begin(), group_promises().end());
+        out.insert(out.end(), delivery_promises().begin(), delivery_promises().end());
         return out;
     }();
     return names;
@@ -69,6 +74,8 @@ void Expectations::see_broken(const std::string& promise, const std::string& tex
     violate(promise, text);
     if (std::ranges::count(replica_promises(), promise) > 0)
         violate(replication_sound, promise + ": " + text);
+    if (std::ranges::count(group_promises(), promise) > 0)
+        violate(groups_sound, promise + ": " + text);
     if (std::ranges::count(quorum_promises(), promise) > 0)
         violate(quorum_sound, promise + ": " + text);
 }

@@ -82,6 +82,11 @@ constexpr std::array mistakes{
             [](BrokerRules& rules) {
                 rules.controller.producer_ids = metadata::ProducerIdRule::answered_only;
             }},
+    Mistake{
+        "zombie-commit",
+        [](BrokerRules& rules) { rules.groups.commit_fencing = coordinator::CommitFencing::none; }},
+    Mistake{"assign-before-revocation",
+            [](BrokerRules& rules) { rules.groups.handover = coordinator::Handover::at_once; }},
     Mistake{"quorum-never-flushes",
             [](BrokerRules& rules) { rules.quorum.flush = raft::FlushRule::never; }},
     Mistake{"disruptive-rejoin",

@@ -4,6 +4,7 @@
 #include "core/trace/log.hpp"
 
 #include <map>
+#include <utility>
 
 namespace glasslog::sim {
 
@@ -34,6 +35,15 @@ void OperatorProgram::recreate(const TopicSpec& topic) {
             again.assignment.push_back(partition.replicas);
         replace(again);
     }));
+}
+
+void OperatorProgram::grow(const GrowStep& step, UniqueFunction<void()> done) {
+    auto answered = [this, step, done = std::move(done)](
+                        const Expected<void, client::ClientError>& grown) mutable {
+        report("grow " + step.topic, grown);
+        if (grown) done();
+    };
+    admin_.create_partitions(step.topic, step.partitions, gate_.wrap(std::move(answered)));
 }
 
 // The deletion can fail because its first response was lost, so only the creation decides.

@@ -1,6 +1,6 @@
 #pragma once
 
-// OperatorProgram: the admin client that executes the steps `finalize` and `recreate`.
+// OperatorProgram: the admin client that executes the steps `finalize`, `grow` and `recreate`.
 
 #include "core/client/admin.hpp"
 #include "core/runtime/gate.hpp"
@@ -24,6 +24,9 @@ public:
 
     // Deletes the topic, and creates it again with the same replicas, also on fenced brokers.
     void recreate(const TopicSpec& topic);
+
+    // Adds partitions to a topic. `done` is called if this succeeds.
+    void grow(const GrowStep& step, UniqueFunction<void()> done);
 
 private:
     void replace(const client::NewTopic& topic);

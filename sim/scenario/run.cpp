@@ -6,6 +6,7 @@
 #include "core/trace/writer.hpp"
 #include "sim/scenario/condition_evaluator.hpp"
 #include "sim/scenario/expectations.hpp"
+#include "sim/scenario/groups/group_checks.hpp"
 #include "sim/scenario/liveness_checks.hpp"
 #include "sim/scenario/quorum_checks.hpp"
 #include "sim/scenario/replica_checks.hpp"
@@ -27,10 +28,12 @@ struct Run::Parts {
           cluster(scenario, seed, history),
           expectations(scenario, history),
           steps(scenario, cluster, conditions, expectations) {
-        if (scenario.controllers.empty()) return;
         const auto broken = [this](const std::string& promise, const std::string& text) {
             expectations.see_broken(promise, text);
         };
+        add_applications();
+        if (!conditions.group_history().groups().empty()) group_checks.emplace(conditions, broken);
+        if (scenario.controllers.empty()) return;
         quorum_checks.emplace(cluster, history, broken);
         replica_checks.emplace(cluster, broken);
         const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
@@ -51,6 +54,7 @@ struct Run::Parts {
     std::optional<QuorumChecks> quorum_checks;      // only with controllers
     std::optional<ReplicaChecks> replica_checks;    // the same
     std::optional<LivenessChecks> liveness_checks;  // only if the scenario names one of them
+    std::optional<GroupChecks> group_checks;        // only with groups
 
     void see(const trace::Event& event) {
         if (writer) writer->add(event);
@@ -60,18 +64,21 @@ struct Run::Parts {
         expectations.see(event.node, kind);
         if (quorum_checks) quorum_checks->see(event.node, kind);
         if (replica_checks) replica_checks->see(event.node, kind);
+        if (group_checks) group_checks->see(event.node, kind);
         if (conditions.see(event.node, kind)) steps.poke();
     }
 
     // True when a state machine broke one of its rules: no further event runs.
     bool is_aborted = false;
 
+    void add_applications();
     void abort_run(const BrokenRule& rule);
     bool run_until(UniqueFunction<bool()> finished, Duration limit);
     void command(const Step& step);
     void check_final_state();
     void end_of_run(RunReport& report);
     void wait_for_quiet();
+    void wait_for_groups();
     std::optional<std::string> audit();
 };
 
@@ -84,6 +91,8 @@ constexpr Duration quiet_limit = Duration::seconds(60);
 constexpr Duration leader_limit = Duration::seconds(10);  // a late timer can cause an election
 constexpr Duration in_sync_limit = Duration::seconds(60);
 constexpr Duration catch_up_limit = Duration::seconds(30);
+constexpr Duration converge_limit = Duration::seconds(120);  // several sessions of 45 s
+constexpr Duration converge_step = Duration::milliseconds(50);
 constexpr Duration audit_limit = Duration::seconds(30);
 
 }  // namespace
@@ -127,6 +136,16 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     });
     parts.cluster.begin();
     parts.steps.begin();
+}
+
+void Run::Parts::add_applications() {
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const member = std::get_if<MemberLoad>(&load.work);
+        if (member == nullptr) continue;
+        conditions.group_history().add_application(*cluster.world().find_node(load.client),
+                                                   load,
+                                                   offsets_partition_of(scenario, member->group));
+    }
 }
 
 Run::~Run() = default;
@@ -222,6 +241,15 @@ void Run::Parts::wait_for_quiet() {
         catch_up_limit);
 }
 
+void Run::Parts::wait_for_groups() {
+    const Instant deadline = cluster.world().now() + converge_limit;
+    while (!is_aborted && cluster.world().now() < deadline) {
+        if (group_checks->have_converged() && cluster.are_loads_idle()) break;
+        run_until([] { return false; }, converge_step);
+    }
+    if (!is_aborted) group_checks->conclude();
+}
+
 std::optional<std::string> Run::Parts::audit() {
     World& world = cluster.world();
     bool is_done = false;
@@ -241,6 +269,7 @@ std::optional<std::string> Run::Parts::audit() {
 void Run::Parts::check_final_state() {
     steps.end();
     wait_for_quiet();
+    if (group_checks) wait_for_groups();
     const std::optional<std::string> unread = is_aborted ? std::nullopt : audit();
     if (is_aborted) return;
     if (quorum_checks) quorum_checks->conclude();
@@ -299,6 +328,10 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.topics_acked += creator.acked;
     for (const auto& [name, consumer] : history.consumers())
         report.consumed += consumer.consumed;
+    for (const LoadSpec& load : scenario.loads) {
+        if (std::holds_alternative<MemberLoad>(load.work))
+            report.consumed += conditions.group_history().application(load.client).processed;
+    }
     if (!writer) return;
     writer->finish();
     if (writer->error()) report.unread_trace.push_back(writer->error()->text());

@@ -109,8 +109,14 @@ struct RecreateStep {
     std::string topic;
 };
 
-using Step =
-    std::variant<SayStep, FaultStep, FinalizeStep, RecreateStep, HealStep, LetStep, CheckStep>;
+// Increases the number of partitions of a topic to `partitions`.
+struct GrowStep {
+    std::string topic;
+    std::int32_t partitions = 0;
+};
+
+using Step = std::
+    variant<SayStep, FaultStep, FinalizeStep, RecreateStep, GrowStep, HealStep, LetStep, CheckStep>;
 
 // At this time of the simulated world.
 struct At {
@@ -151,6 +157,7 @@ struct ProduceLoad {
     std::int64_t size_bytes = 100;
     std::string acks = "all";
     bool is_idempotent = false;
+    bool is_keyed = false;              // each record has its number as key
     std::optional<std::int64_t> count;  // none: until the end
     Duration linger = Duration::milliseconds(5);
 };
@@ -159,6 +166,23 @@ struct ProduceLoad {
 // not store its position with its results.
 struct ConsumeLoad {
     bool is_repeating = false;
+};
+
+// An application in a consumer group: it polls, processes the records one by one, and commits.
+struct MemberLoad {
+    std::string group;
+    std::string protocol = "classic";  // or "consumer"
+    std::string assignor;              // empty: the default of the protocol
+    std::string commit = "after";      // or "before" the processing, "auto", "never"
+    std::string from = "earliest";     // or "latest": auto.offset.reset
+    std::int64_t poll_records_max = 10;
+    Duration work;                                       // for each record
+    Duration session_timeout = Duration::seconds(45);    // classic only
+    Duration heartbeat_interval = Duration::seconds(3);  // classic only
+    Duration poll_interval_max = Duration::seconds(300);
+    Duration request_timeout = Duration::seconds(30);
+    bool is_static = false;     // its name is its group.instance.id
+    bool starts_later = false;  // by a `restart` step
 };
 
 // Creates topics during the run: a1-0, a1-1, …, each requested once.
@@ -181,7 +205,7 @@ struct ReassignLoad {
 struct LoadSpec {
     std::string client;
     std::string topic;  // of producers, consumers and reassignments
-    std::variant<ProduceLoad, ConsumeLoad, TopicsLoad, VotersLoad, ReassignLoad> work;
+    std::variant<ProduceLoad, ConsumeLoad, MemberLoad, TopicsLoad, VotersLoad, ReassignLoad> work;
     TextPlace place;
 };
 
@@ -200,7 +224,7 @@ struct Chaos {
     Duration to;
     bool is_swarm = false;
     std::vector<ChaosKind> kinds;
-    std::string targets;       // "controllers", "brokers", "servers" (both), "clients" or "all"
+    std::string targets;       // "controllers", "brokers", "servers", "clients", "members", "all"
     std::int64_t at_most = 1;  // targets that may be faulty at a time: the fault budget
 };
 

@@ -2,11 +2,13 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/coordinator/service.hpp"
 #include "core/metadata/bootstrap.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
 #include "core/metadata/service.hpp"
 #include "core/trace/log.hpp"
+#include "sim/scenario/groups/member_program.hpp"
 #include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/reassign_program.hpp"
 
@@ -53,12 +55,15 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     const bool is_controller = is_one_of(scenario.controllers, name);
     const std::string clients = fmt::format("PLAINTEXT://{}:{}", name, broker_port);
     const std::string quorum = fmt::format("CONTROLLER://{}:{}", name, controller_port);
+    const auto offsets_replicas = std::min<std::size_t>(3, scenario.brokers.size());
     broker::Properties properties{
         {"node.id", std::to_string(number)},
         {"listeners", clients},
         {"advertised.listeners", clients},
         {"log.dirs", "data"},
         {"auto.create.topics.enable", "false"},
+        {"offsets.topic.num.partitions", "1"},
+        {"offsets.topic.replication.factor", std::to_string(offsets_replicas)},
         {"glasslog.reactors", std::to_string(is_broker ? scenario.reactors : 1)}};
     if (!scenario.controllers.empty()) {
         properties["process.roles"] = "broker";
@@ -76,6 +81,13 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     for (const auto& [key, value] : scenario.broker_configs)
         properties[key] = value;
     return properties;
+}
+
+PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string& group) {
+    const std::string& name = scenario.brokers.front();
+    const auto config = broker::config_from(server_properties(scenario, name), name);
+    const auto count = static_cast<std::size_t>(config->groups.offsets.partition_count);
+    return coordinator::partition_of(group, count);
 }
 
 ScenarioCluster::ScenarioCluster(const Scenario& scenario, std::uint64_t seed, History& history)
@@ -248,6 +260,11 @@ OperatorProgram& ScenarioCluster::operator_client() {
     return dynamic_cast<OperatorProgram&>(*world_.program(*world_.find_node("operator")));
 }
 
+void ScenarioCluster::grow(const GrowStep& step) {
+    TopicSpec& topic = *std::ranges::find(scenario_.topics, step.topic, &TopicSpec::name);
+    operator_client().grow(step, [&topic, step] { topic.partitions = step.partitions; });
+}
+
 bool ScenarioCluster::has_damaged_server() {
     return std::ranges::any_of(server_names(scenario_), [this](const std::string& name) {
         return has_disk_fault(*world_.find_node(name)) || has_running_copy(name);
@@ -307,10 +324,12 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
     names_.push_back(load.client);
     const char* const role = std::visit(overloaded{[](const ProduceLoad&) { return "producer"; },
                                                    [](const ConsumeLoad&) { return "consumer"; },
+                                                   [](const MemberLoad&) { return "consumer"; },
                                                    [](const auto&) { return "admin"; }},
                                         load.work);
     world_.add_node(node_config(load.client, role),
                     [this, load](std::vector<runtime::Runtime> reactors) {
+                        stopping_.erase(*world_.find_node(load.client));
                         return load_program(load, reactors.front());
                     });
 }
@@ -335,6 +354,10 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                                 load,
                                                                 topic->partitions,
                                                                 history_);
+                   },
+                   [&](const MemberLoad& member) -> Made {
+                       cluster.request_timeout = member.request_timeout;
+                       return std::make_unique<MemberProgram>(runtime, cluster, load);
                    },
                    [&](const VotersLoad&) -> Made {
                        cluster.bootstrap.clear();
@@ -393,8 +416,11 @@ void ScenarioCluster::begin() {
 void ScenarioCluster::start_loads() {
     world_.stop(*world_.find_node("admin"));
     if (are_loads_finished_) return;
-    for (const LoadSpec& load : scenario_.loads)
-        world_.restart(*world_.find_node(load.client));
+    for (const LoadSpec& load : scenario_.loads) {
+        const auto* const member = std::get_if<MemberLoad>(&load.work);
+        if (member == nullptr || !member->starts_later)
+            world_.restart(*world_.find_node(load.client));
+    }
 }
 
 bool ScenarioCluster::is_stopping(NodeId node) {
@@ -402,6 +428,10 @@ bool ScenarioCluster::is_stopping(NodeId node) {
 }
 
 void ScenarioCluster::stop(NodeId node) {
+    if (auto* const member = dynamic_cast<MemberProgram*>(world_.program(node))) {
+        if (stopping_.insert(node).second) member->stop([this, node] { world_.stop(node); });
+        return;
+    }
     auto* const broker = dynamic_cast<BrokerProgram*>(world_.program(node));
     if (broker == nullptr) {
         world_.stop(node);

@@ -28,6 +28,9 @@ namespace glasslog::sim {
 // settings of the scenario. Its node.id is its number in the world.
 broker::Properties server_properties(const Scenario& scenario, const std::string& name);
 
+// The partition of __consumer_offsets whose leader coordinates the group.
+PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string& group);
+
 class ScenarioCluster {
 public:
     ScenarioCluster(const Scenario& scenario, std::uint64_t seed, History& history);
@@ -71,11 +74,15 @@ public:
     // The client for the steps of an operator. Its node starts at the first call.
     OperatorProgram& operator_client();
 
+    // Adds partitions to a topic. The audit also reads these.
+    void grow(const GrowStep& step);
+
     // Stops the node. It starts again with this release (empty: the newest), and without the
     // scenario's mistake.
     void upgrade(const std::string& name, const std::string& release);
 
-    // A clean shutdown of the node: it syncs its logs and closes its connections.
+    // A clean shutdown of the node: it syncs its logs and closes its connections. A member leaves
+    // its group.
     void stop(NodeId node);
 
     // Starts a second machine, "b1-copy", with a copy of the node's disk and its configuration,

@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "sim/scenario/chaos.hpp"
+#include "sim/scenario/groups/member_parser.hpp"
 #include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/scenario_cluster.hpp"
 #include "sim/scenario/step_parser.hpp"
@@ -351,6 +352,8 @@ private:
         load.topic = TRY(line.take_name("a topic defined above", topics));
         if (work == "produce") {
             load.work = TRY(read_produce(line));
+        } else if (work == "consume" && line.skip("group")) {
+            load.work = TRY(take_member_load(line));
         } else if (work == "consume") {
             load.work = TRY(read_consume(line));
         } else {
@@ -361,8 +364,15 @@ private:
     }
 
     Read<ProduceLoad> read_produce(TokenReader& line) {
-        static const std::vector<std::string>
-            words{"rate", "size", "count", "linger", "acks=all", "acks=1", "acks=0", "idempotent"};
+        static const std::vector<std::string> words{"rate",
+                                                    "size",
+                                                    "count",
+                                                    "linger",
+                                                    "acks=all",
+                                                    "acks=1",
+                                                    "acks=0",
+                                                    "idempotent",
+                                                    "keyed"};
         ProduceLoad load;
         while (!line.is_at_end()) {
             const std::string word = TRY(line.take_one_of(words));
@@ -371,6 +381,7 @@ private:
             if (word == "count") load.count = TRY(line.take_count(0));
             if (word == "linger") load.linger = TRY(line.take_duration());
             if (word == "idempotent") load.is_idempotent = true;
+            if (word == "keyed") load.is_keyed = true;
             if (word.starts_with("acks=")) load.acks = word.substr(5);
         }
         if (load.is_idempotent && load.acks != "all") {
@@ -419,11 +430,10 @@ private:
     }
 
     Read<ConsumeLoad> read_consume(TokenReader& line) {
-        ConsumeLoad load;
-        while (!line.is_at_end()) {
-            TRY(line.take_one_of({"forgetful"}));
-            load.is_repeating = true;
-        }
+        const ConsumeLoad load{line.skip("forgetful")};
+        if (!load.is_repeating && !line.is_at_end())
+            return Unexpected{line.error("group or forgetful", {"group", "forgetful"})};
+        TRY(line.take_end());
         return load;
     }
 

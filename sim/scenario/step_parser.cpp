@@ -74,11 +74,14 @@ Read<std::string> take_node(TokenReader& line, const Vocabulary& words) {
         return "{" + name + "}";
     }
     if (line.is_at_call()) {
-        const std::string role = TRY(line.take_one_of({"leader", "follower", "followers"}));
+        const std::string role =
+            TRY(line.take_one_of({"leader", "follower", "followers", "coordinator"}));
         TRY(line.take_sign("("));
-        const std::string partition = TRY(line.take_name("a partition", words.partitions));
+        const std::string of =
+            TRY(role == "coordinator" ? line.take_name("a group", words.groups)
+                                      : line.take_name("a partition", words.partitions));
         TRY(line.take_sign(")"));
-        return role + "(" + partition + ")";
+        return role + "(" + of + ")";
     }
     return line.take_name("a node", words.nodes);
 }
@@ -287,7 +290,7 @@ constexpr std::array<std::pair<const char*, Unsynced>, 5> fates{
 const std::vector<std::string>& step_words() {
     static const std::vector<std::string> list = [] {
         std::vector<std::string>
-            words{"say", "say.pt", "let", "heal", "check", "finalize", "recreate"};
+            words{"say", "say.pt", "let", "heal", "check", "finalize", "recreate", "grow"};
         for (const Verb& verb : verbs)
             words.emplace_back(verb.name);
         return words;
@@ -306,6 +309,11 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
         words.nodes.push_back(load.client);
         std::visit(overloaded{[&](const ProduceLoad&) { words.producers.push_back(load.client); },
                               [&](const ConsumeLoad&) { words.consumers.push_back(load.client); },
+                              [&](const MemberLoad& member) {
+                                  words.members.push_back(load.client);
+                                  if (std::ranges::count(words.groups, member.group) == 0)
+                                      words.groups.push_back(member.group);
+                              },
                               [&](const TopicsLoad&) { words.creators.push_back(load.client); },
                               [&](const VotersLoad&) { words.changers.push_back(load.client); },
                               [&](const ReassignLoad&) { words.movers.push_back(load.client); }},
@@ -334,6 +342,12 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
     if (word == "check") return Step(CheckStep{TRY(take_condition(line, words)), place});
     if (word == "finalize") return Step(FinalizeStep{});
     if (word == "recreate") return Step(RecreateStep{TRY(line.take_name("a topic", words.topics))});
+    if (word == "grow") {
+        const std::string topic = TRY(line.take_name("a topic", words.topics));
+        TRY(line.take_one_of({"to"}));
+        const std::int64_t total = TRY(line.take_count(2, 1'000));
+        return Step(GrowStep{topic, static_cast<std::int32_t>(total)});
+    }
     if (word == "heal") {
         const TextPlace label_place = line.place();
         const std::string label =
@@ -467,6 +481,7 @@ std::string print(const Step& step) {
             [](const FaultStep& s) { return print_fault(s); },
             [](const FinalizeStep&) { return std::string("finalize"); },
             [](const RecreateStep& s) { return "recreate " + s.topic; },
+            [](const GrowStep& s) { return fmt::format("grow {} to {}", s.topic, s.partitions); },
             [](const HealStep& s) { return "heal " + s.label; },
             [](const LetStep& s) { return fmt::format("let {} = {}", s.name, print(s.value)); },
             [](const CheckStep& s) { return "check " + print(s.condition); }},

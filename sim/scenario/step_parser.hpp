@@ -21,6 +21,8 @@ struct Vocabulary {
     std::vector<std::string> movers;    // clients that change replicas
     std::vector<std::string> producers;
     std::vector<std::string> consumers;
+    std::vector<std::string> members;  // consumers in groups
+    std::vector<std::string> groups;
     std::vector<std::string> topics;
     std::vector<std::string> partitions;  // "orders-0"
     std::vector<std::string> lets;
@@ -50,6 +52,8 @@ enum class Subject : std::uint8_t {
     server,
     producer,
     consumer,
+    member,
+    group,
     creator,
     changer,
     mover,

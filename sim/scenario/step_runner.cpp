@@ -1,6 +1,7 @@
 #include "sim/scenario/step_runner.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "sim/scenario/step_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -14,10 +15,11 @@ namespace {
 constexpr Duration bounce_time = Duration::milliseconds(50);  // unless `for` is given
 constexpr Duration look_again = Duration::milliseconds(5);    // while a node stops in order
 
-// Targets that depend on a partition: "leader(orders-0)".
+// Targets that depend on a partition or a group: "leader(orders-0)".
 const std::string leader_of = "leader(";
 const std::string follower_of = "follower(";
 const std::string followers_of = "followers(";
+const std::string coordinator_of = "coordinator(";
 
 // These faults end by a restart, all others by healing.
 bool ends_by_restart(const std::string& verb) {
@@ -40,6 +42,7 @@ bool is_of_cluster(const std::string& verb) {
 std::string missing_node(const std::string& name) {
     if (name.starts_with(leader_of)) return "the partition has no leader at this time";
     if (name.starts_with(follower_of)) return "the partition has no follower at this time";
+    if (name.starts_with(coordinator_of)) return "the group has no coordinator at this time";
     if (name == "controller") return "there is no active controller at this time";
     if (name == "follower") return "no controller except the active one is running at this time";
     return "no such node at this time";
@@ -90,6 +93,7 @@ void StepRunner::begin() {
 std::vector<std::string> StepRunner::targets_of(const Chaos& chaos) const {
     if (chaos.targets == "brokers") return scenario_.brokers;
     if (chaos.targets == "controllers") return scenario_.controllers;
+    if (chaos.targets == "members") return vocabulary_of(scenario_).members;
     std::vector<std::string> names;
     if (chaos.targets != "clients") names = server_names(scenario_);
     if (chaos.targets == "servers") return names;
@@ -198,6 +202,7 @@ void StepRunner::perform(const Step& step) {
                 const auto topic = std::ranges::find(scenario_.topics, s.topic, &TopicSpec::name);
                 cluster_.operator_client().recreate(*topic);
             },
+            [&](const GrowStep& s) { cluster_.grow(s); },
             [&](const HealStep& s) {
                 const auto found = labels_.find(s.label);
                 if (found != labels_.end()) {
@@ -260,11 +265,12 @@ std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
 
 std::optional<NodeId> StepRunner::node_of(const std::string& name) {
     if (name == "others") return no_node;
-    for (const std::string& role : {leader_of, follower_of}) {
+    for (const std::string& role : {leader_of, follower_of, coordinator_of}) {
         if (!name.starts_with(role)) continue;
-        const std::string partition = name.substr(role.size(), name.size() - role.size() - 1);
-        const PartitionValues values = conditions_.partition(partition);
-        const std::int64_t node = role == leader_of ? values.leader : values.follower;
+        const Call call{role.substr(0, role.size() - 1),
+                        name.substr(role.size(), name.size() - role.size() - 1),
+                        {}};
+        const std::int64_t node = conditions_.value(call, {}).value_or(-1);
         if (node < 1) return std::nullopt;
         return NodeId(static_cast<std::int32_t>(node));
     }
@@ -375,7 +381,11 @@ void StepRunner::start_again(FaultId after, NodeId node) {
 // Injects a random fault, unless the node is down or paused.
 void StepRunner::happen(const ChaosPlay::Happening& what) {
     World& world = cluster_.world();
-    const FaultStep step = chaos_step(what);
+    FaultStep step = chaos_step(what);
+    // Members have no connections to each other.
+    const std::vector<std::string> members = vocabulary_of(scenario_).members;
+    if (std::ranges::count(members, step.first) + std::ranges::count(members, step.second) == 2)
+        step.second = "others";
     const NodeId node = *world.find_node(what.target);
     if (!world.is_running(node) || world.is_paused(node)) return;
     if (step.verb == "wrong-host" && step.second == "others") return;

@@ -230,6 +230,7 @@ void ProducerProgram::produce_one() {
     const std::int64_t number = history_.produced(load_.client);
     client::NewRecord record;
     record.topic = load_.topic;
+    if (work_.is_keyed) record.key = Bytes::copy_of(as_bytes(std::to_string(number)));
     record.value = record_value(load_.client, number, static_cast<std::size_t>(work_.size_bytes));
     ++outstanding_;
     const auto taken = producer_.produce(

@@ -39,6 +39,11 @@ TEST(ReplicaRunTest, EachExhibitFailsAndHoldsWithItsCorrection) {
          {Exhibit{"acks1-loss", "acks=1", "acks=all"},
           Exhibit{"gc-pause-leader", "acks=1", "acks=all"},
           Exhibit{"min-isr-1-loss", "replicas=1", "replicas=2"},
+          Exhibit{"zombie-commit", "mistake  zombie-commit", ""},
+          Exhibit{"assign-before-revocation", "mistake  assign-before-revocation", ""},
+          Exhibit{"commit-before-process", "commit before", "commit after"},
+          Exhibit{"process-before-commit", "commit after", "commit before"},
+          Exhibit{"reset-latest-skips-new-partition", "from latest", "from earliest"},
           Exhibit{"delete-recreate-same-name", "mistake  topic-identity-by-name", ""}}) {
         std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/exhibits/full/" + name + ".scenario");
         std::string text(std::istreambuf_iterator<char>(file), {});
@@ -48,6 +53,18 @@ TEST(ReplicaRunTest, EachExhibitFailsAndHoldsWithItsCorrection) {
                     HasSubstr(scenario.always.at(0).name + " violated"));
         EXPECT_TRUE(holds(text.replace(text.rfind(wrong), wrong.size(), right), scenario.seed));
     }
+}
+
+TEST(ReplicaRunTest, AGroupContinuesAtANewCoordinator) {
+    EXPECT_TRUE(
+        holds("cluster brokers 3 controllers 1\n"
+              "topic orders replicas 3\n"
+              "load p1 produce orders rate 10/s\n"
+              "load m1 consume orders group billing protocol consumer\n"
+              "when offsets(billing) >= 5 let OLD = coordinator(billing)\n"
+              "     stop coordinator(billing)\n"
+              "when offsets(billing) >= 30 and coordinator(billing) != OLD\n"
+              "always groups-sound\nalways at-most-once\nend at 8s\n"));
 }
 
 const std::string impatient =

@@ -1,0 +1,160 @@
+// Each theorem about groups is violated by a short history, and holds in a similar legal one.
+
+#include "sim/scenario/groups/group_checks.hpp"
+
+#include "core/trace/kinds/group.hpp"
+#include "sim/scenario/scenario_parser.hpp"
+
+#include <gmock/gmock.h>
+
+namespace glasslog::sim {
+namespace {
+
+namespace kinds = trace::kinds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// The members a and b are in generation 2. a owns t-0, and its commit of offset 5 is acknowledged.
+class GroupChecksTest : public testing::Test {
+protected:
+    GroupChecksTest() {
+        for (const NodeId node : {a_, b_}) {
+            const LoadSpec load{node == a_ ? "a" : "b", "t", MemberLoad{.group = "g"}, {}};
+            conditions_.group_history().add_application(node, load, zero_);
+            see(node, kinds::NodeStarted{});
+        }
+        see(old_, kinds::LogOpened{.topic = "t", .partition = zero_});
+        load_at(old_, LeaderEpoch(0));
+        see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-0"});
+        for (Offset offset(0); offset < Offset(5); ++offset)
+            see(a_, kinds::RecordProcessed{"g", "t", zero_, offset});
+        commit(old_, "a", Offset(5));
+        see(a_, kinds::CommitAnswered{"g", "t", zero_, Offset(5), 0});
+    }
+
+    void see(NodeId node, const trace::AnyKind& kind) {
+        checks_.see(node, kind);
+        conditions_.see(node, kind);
+    }
+
+    void load_at(NodeId node, LeaderEpoch epoch) {
+        see(node, kinds::LeaderChanged{"__consumer_offsets", zero_, node, epoch});
+        see(node, kinds::GroupLoaded{"g"});
+        see(node, kinds::GroupChanged{"g", "classic", "Stable", 2, 2, ""});
+        see(node, kinds::MemberAssigned{"g", "a", 2, "t-0"});
+        see(node, kinds::MemberAssigned{"g", "b", 2, ""});
+    }
+
+    void commit(NodeId node, const std::string& member, Offset offset) {
+        see(node, kinds::OffsetCommitted{"g", member, 2, "t", zero_, offset});
+    }
+
+    const NodeId old_{1};
+    const NodeId new_{2};
+    const NodeId a_{3};
+    const NodeId b_{4};
+    const PartitionIndex zero_{0};
+    std::vector<std::string> broken_;
+    History history_;
+    ConditionEvaluator conditions_{history_};
+    GroupChecks checks_{conditions_, [this](const std::string& promise, const std::string&) {
+                            broken_.push_back(promise);
+                        }};
+};
+
+TEST_F(GroupChecksTest, FindsTwoOwners) {
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    EXPECT_THAT(broken_, ElementsAre("single-owner"));
+}
+
+TEST_F(GroupChecksTest, AnExpelledMemberMayStillActAsOwner) {
+    see(old_, kinds::MemberRemoved{"g", "a", ""});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(5)});
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, FindsAMemberThatIgnoresTheCommittedOffset) {
+    see(old_, kinds::MemberRemoved{"g", "a", ""});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(0)});
+
+    EXPECT_THAT(broken_, ElementsAre("resume-rule"));
+}
+
+TEST_F(GroupChecksTest, FindsACommitOfAnOldGeneration) {
+    see(old_, kinds::GroupChanged{"g", "classic", "Stable", 3, 2, ""});
+
+    commit(old_, "a", Offset(6));
+
+    EXPECT_THAT(broken_, ElementsAre("commit-fenced"));
+}
+
+TEST_F(GroupChecksTest, FindsALowerCommitOfAnotherMember) {
+    commit(old_, "b", Offset(4));
+
+    EXPECT_THAT(broken_, ElementsAre("committed-no-regress"));
+}
+
+TEST_F(GroupChecksTest, FindsAGenerationThatGoesBack) {
+    see(old_, kinds::GroupChanged{"g", "classic", "Stable", 1, 2, ""});
+
+    EXPECT_THAT(broken_, ElementsAre("generation-monotonic"));
+}
+
+TEST_F(GroupChecksTest, FindsAnAcknowledgedCommitThatAFailOverLost) {
+    load_at(new_, LeaderEpoch(1));
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, WhatAFormerCoordinatorAppendsMayBeLost) {
+    load_at(new_, LeaderEpoch(1));
+    commit(new_, "", Offset(5));
+    commit(old_, "a", Offset(9));
+    see(old_, kinds::MemberRemoved{"g", "a", ""});
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, FindsACommitBeyondTheProcessedRecords) {
+    commit(old_, "a", Offset(6));
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, ElementsAre("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, FindsAPartitionWithoutOwnerAtTheEnd) {
+    see(a_, kinds::PartitionsChanged{"g", "a", "lost", "t-0"});
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, ElementsAre("groups-converge"));
+}
+
+TEST(MemberParserTest, RejectsOptionsThatCannotApply) {
+    const auto error_of = [](const std::string& options) {
+        const auto parsed =
+            parse_scenario("cluster brokers b1\ntopic t\nload c consume t group g " + options,
+                           "test");
+        return parsed ? "" : parsed.error().text();
+    };
+
+    EXPECT_EQ(error_of("assignor sticky session 6s"), "");
+    EXPECT_THAT(error_of("protocol consumer assignor sticky"), HasSubstr("uniform"));
+    EXPECT_THAT(error_of("static protocol consumer"), HasSubstr("directly after"));
+    EXPECT_THAT(error_of("heartbeat 0ms"), HasSubstr("from 10ms"));
+}
+
+}  // namespace
+}  // namespace glasslog::sim
