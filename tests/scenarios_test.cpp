@@ -70,6 +70,11 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/cut-off-controller.scenario", "epoch({F}) == EPOCH"},
         {"lessons/twins/quorum-power-loss.scenario", "acked-topics-kept violated"},
         {"lessons/twins/consumer-restart.scenario", "consumed-in-order violated"},
+        {"lessons/twins/group-sharing.scenario", "expected processed-by(c3) == 0"},
+        {"lessons/twins/member-crash.scenario", "no member took over"},
+        {"lessons/twins/slow-member.scenario", "orders-0 goes back from 110 to 10"},
+        {"lessons/twins/commit-order.scenario", "expected skipped(billing) == 0"},
+        {"lessons/twins/replay.scenario", "c2 received no old record"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
         {"lessons/twins/power-loss.scenario", "the log could not be read within 30.000s: orders-"},
         {"lessons/twins/process-crash.scenario", "acked records of p1 are lost"}};
