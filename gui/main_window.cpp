@@ -6,6 +6,7 @@
 #include "gui/panes/canvas.hpp"
 #include "gui/panes/events.hpp"
 #include "gui/panes/labels.hpp"
+#include "gui/scene/groups_layout.hpp"
 #include "gui/scene/map_layout.hpp"
 #include "gui/scene/partition_logs_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
@@ -169,6 +170,7 @@ QMenu* MainWindow::make_view_menu() {
         action->setCheckable(true);
     };
     add_pane(with_quorum_, tr("Metadata quorum"), Qt::Key_Q);
+    add_pane(with_groups_, tr("Consumer groups"), Qt::Key_G);
     add_pane(with_logs_, tr("Partition logs"), Qt::Key_L);
     add_pane(with_events_, tr("Events"), Qt::Key_E);
     menu->addSeparator();
@@ -196,7 +198,7 @@ QWidget* MainWindow::make_narration() {
 }
 
 void MainWindow::connect_panes() {
-    for (Canvas* canvas : {map_, quorum_, lanes_}) {
+    for (Canvas* canvas : {map_, quorum_, groups_, lanes_}) {
         connect(canvas, &Canvas::touched, this, [this](const QString& id) {
             session_.selected = id;
             refresh();
@@ -234,6 +236,8 @@ void MainWindow::make_panes() {
         return layout_quorum(
             {session_.now(), session_.all(), session_.time(), size, session_.selected});
     });
+    groups_ = new Canvas(tr("Consumer groups"),
+                         [this](QSizeF size) { return layout_groups(session_.now(), size); });
     lanes_ = new Canvas(tr("Partition logs"), [this](QSizeF size) {
         return layout_lanes({.now = session_.now(),
                              .size = size,
@@ -249,11 +253,14 @@ void MainWindow::make_panes() {
     connect_panes();
     auto* right = new QSplitter(Qt::Vertical);
     right->addWidget(quorum_box_ = titled(tr("Metadata quorum"), quorum_));
+    right->addWidget(groups_box_ = titled(tr("Consumer groups"), groups_));
     right->addWidget(logs_box_ = titled(tr("Partition logs"), lanes_));
     right->addWidget(events_box_ = titled(tr("Events"), events_));
     quorum_box_->hide();
-    right->setSizes({200, 430, 280});
+    groups_box_->hide();
+    right->setSizes({200, 1, 430, 280});
     right->setCollapsible(0, false);
+    right->setCollapsible(1, false);
     auto* middle = new QSplitter(Qt::Horizontal);
     middle->addWidget(titled(tr("Cluster"), map_));
     middle->addWidget(right);
@@ -369,7 +376,7 @@ void MainWindow::set_scale(qreal scale) {
     scale_labels(*this, scale_);
     for (QToolButton* button : findChildren<QToolButton*>())
         button->setFont(QApplication::font());
-    for (Canvas* canvas : {map_, quorum_, lanes_, time_})
+    for (Canvas* canvas : {map_, quorum_, groups_, lanes_, time_})
         canvas->set_scale(scale_);
     time_->setFixedHeight(int(time_height * scale_));
     lanes_->setMinimumHeight(int(lanes_height_min * scale_));
@@ -393,9 +400,13 @@ void MainWindow::show_panes() {
     const bool is_replicated = has_replication(all);
     const bool is_about_logs = has_focus ? session_.focus() != "quorum" : is_replicated;
     show(with_quorum_, quorum_box_, has_quorum(all) && !is_about_logs);
+    const std::size_t group_count = std::max(all.groups->size(), session_.now().groups->size());
+    groups_->setFixedHeight(int(groups_height(group_count) * scale_));
+    show(with_groups_, groups_box_, group_count > 0);
     show(with_logs_, logs_box_, true);
     show(with_events_, events_box_, !has_quorum(all) && !session_.has_narration());
-    const bool is_alone = !with_quorum_->isChecked() && !with_events_->isChecked();
+    const bool is_alone =
+        !with_quorum_->isChecked() && !with_groups_->isChecked() && !with_events_->isChecked();
     lanes_->set_scale(has_focus && is_replicated && is_alone ? scale_ * focus_zoom : scale_);
 }
 
@@ -403,6 +414,7 @@ void MainWindow::refresh() {
     show_panes();
     map_->refresh();
     quorum_->refresh();
+    groups_->refresh();
     lanes_->refresh();
     time_->refresh();
     events_->refresh();

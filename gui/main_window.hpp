@@ -76,7 +76,9 @@ private:
     qreal scale_ = 1;
     Canvas* map_ = nullptr;
     Canvas* quorum_ = nullptr;
+    Canvas* groups_ = nullptr;
     QWidget* quorum_box_ = nullptr;  // panes with their titles
+    QWidget* groups_box_ = nullptr;
     QWidget* logs_box_ = nullptr;
     QWidget* events_box_ = nullptr;
     Canvas* lanes_ = nullptr;
@@ -93,6 +95,7 @@ private:
     QAction* play_ = nullptr;
     QAction* stops_ = nullptr;
     QAction* with_quorum_ = nullptr;
+    QAction* with_groups_ = nullptr;
     QAction* with_logs_ = nullptr;
     QAction* with_events_ = nullptr;
     std::vector<QAction*> faults_;  // named by verbs of the scenario language

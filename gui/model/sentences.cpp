@@ -1,6 +1,7 @@
 #include "gui/model/sentences.hpp"
 
 #include "core/protocol/api.hpp"
+#include "core/protocol/errors.hpp"
 
 #include <map>
 
@@ -60,6 +61,19 @@ const std::map<std::string_view, const char*> sentences = {
     {"produce_acked", QT_TR_NOOP("{topic}-{partition} {count} records acked from {base}")},
     {"produce_failed", QT_TR_NOOP("{topic}-{partition} {count} records failed, error {error}")},
     {"record_consumed", QT_TR_NOOP("{topic}-{partition} {count} records read from {from}")},
+    {"group_changed",
+     QT_TR_NOOP("group {group} is {state}, generation {generation}, {members} members")},
+    {"group_loaded", QT_TR_NOOP("becomes the coordinator of group {group}")},
+    {"member_joined", QT_TR_NOOP("{client} joins group {group} as {member}")},
+    {"member_assigned", QT_TR_NOOP("group {group} assigns [{partitions}] to {member}")},
+    {"member_removed", QT_TR_NOOP("group {group} removes {member}: {reason}")},
+    {"offset_committed", QT_TR_NOOP("{topic}-{partition} group {group} commits offset {offset}")},
+    {"commit_refused", QT_TR_NOOP("group {group} refuses a commit of {member}, error {error}")},
+    {"partitions_changed", QT_TR_NOOP("partitions {change}: [{partitions}]")},
+    {"reading_resumed", QT_TR_NOOP("{topic}-{partition} reading begins at {offset}")},
+    {"record_processed", QT_TR_NOOP("{topic}-{partition} record {offset} processed")},
+    {"commit_answered",
+     QT_TR_NOOP("{topic}-{partition} commit of offset {offset} ends, error {error}")},
     {"said", QT_TR_NOOP("“{en}”")},
     {"fault_injected", QT_TR_NOOP("fault: {text}")},
     {"invariant_violated", QT_TR_NOOP("invariant violated: {name}: {text}")},
@@ -78,6 +92,7 @@ QString value_text(const trace::Field& field, bool has_peer, const trace::Snapsh
     if (field.name == "voters" && field.value.empty()) return tr("none");
     if (is_node || (is_end && has_peer)) return shown(names.node_name(NodeId(value.toInt())));
     if (field.name == "api_key") return api_name(value.toShort());
+    if (field.name == "change") return tr(field.value.c_str());
     if (field.name == "how") return field.value == "power" ? tr("power loss") : tr("process crash");
     if (field.name == "is_fenced") return field.value == "true" ? tr("fenced") : tr("unfenced");
     if (field.name == "is_pre_vote") return field.value == "true" ? tr("pre-vote") : tr("vote");
@@ -91,6 +106,10 @@ QString value_text(const trace::Field& field, bool has_peer, const trace::Snapsh
 
 QString api_name(std::int16_t api_key) {
     return shown(protocol::api_name(static_cast<protocol::ApiKey>(api_key)));
+}
+
+QString error_name(std::int16_t error) {
+    return shown(std::string(protocol::name(static_cast<protocol::WireError>(error))));
 }
 
 QString time_text(Instant time) {

@@ -22,6 +22,9 @@ QString sentence(const trace::Event& event, const trace::Snapshot& names);
 // "Produce", "Fetch", …; "request 99" when unknown.
 QString api_name(std::int16_t api_key);
 
+// "UNKNOWN_MEMBER_ID".
+QString error_name(std::int16_t error);
+
 // "1.250 000", in seconds.
 QString time_text(Instant time);
 

@@ -23,6 +23,14 @@ Family family_of(std::int16_t api_key, bool is_of_client) {
         return Family::produce;
     if (is_one_of({protocol::FetchRequest::key, protocol::ListOffsetsRequest::key}))
         return is_of_client ? Family::consume : Family::replicate;
+    if (is_one_of({protocol::JoinGroupRequest::key,
+                   protocol::SyncGroupRequest::key,
+                   protocol::HeartbeatRequest::key,
+                   protocol::LeaveGroupRequest::key,
+                   protocol::ConsumerGroupHeartbeatRequest::key,
+                   protocol::OffsetCommitRequest::key,
+                   protocol::OffsetFetchRequest::key}))
+        return Family::group;
     const bool is_quorum = is_one_of({protocol::VoteRequest::key,
                                       protocol::BeginQuorumEpochRequest::key,
                                       protocol::EndQuorumEpochRequest::key,
@@ -31,11 +39,8 @@ Family family_of(std::int16_t api_key, bool is_of_client) {
 }
 
 void add_mark(Scene& scene, Family family, QPointF at, bool is_hollow, const QString& id) {
-    const QColor colors[] = {theme::produce,
-                             theme::consume,
-                             theme::cure,
-                             theme::quorum,
-                             theme::ink};
+    const QColor colors[] =
+        {theme::produce, theme::consume, theme::cure, theme::quorum, theme::secondary, theme::ink};
     const QColor color = colors[int(family)];
     const QColor line = family == Family::consume && !is_hollow ? theme::ink : color;
     const Look look = Look::framed(line, is_hollow ? 2.4 : 1, is_hollow ? theme::paper : color);
@@ -47,6 +52,13 @@ void add_mark(Scene& scene, Family family, QPointF at, bool is_hollow, const QSt
     const QPointF y(0, r + 2);
     if (family == Family::quorum)
         return scene.polygon(QPolygonF({at - y, at + x, at + y, at - x}), look, id);
+    if (family == Family::group) {
+        const QPointF up = x / 2 - y * 0.87;
+        const QPointF down = x / 2 + y * 0.87;
+        return scene.polygon(QPolygonF({at + up, at + x, at + down, at - up, at - x, at - down}),
+                             look,
+                             id);
+    }
     if (family == Family::replicate)
         return scene.polygon(QPolygonF({at - y, at + x + y * 0.7, at - x + y * 0.7}), look, id);
     scene.polygon(QPolygonF({at - y,

@@ -3,6 +3,7 @@
 #include "gui/model/roles.hpp"
 #include "gui/model/sentences.hpp"
 #include "gui/scene/cells.hpp"
+#include "gui/scene/groups_layout.hpp"
 #include "gui/scene/replicated_log_layout.hpp"
 #include "gui/scene/theme.hpp"
 
@@ -54,6 +55,9 @@ public:
         draw_lost();
         for (const ClientPicture* client : clients_)
             draw_client(*client);
+        y_ = draw_committed_offsets(scene_, in_.now, log_.name, y_, [this](Offset offset) {
+            return mark_x(offset);
+        });
         return y_ + 16;
     }
 
@@ -81,6 +85,9 @@ private:
     bool has_tail() const { return log_.synced < log_.log_end; }
 
     bool is_shown(Offset offset) const { return cells_.empty() || offset >= cells_.front().first; }
+
+    // The mark of an offset that is too old to have a cell is left of the row.
+    qreal mark_x(Offset offset) const { return is_shown(offset) ? x_of(offset) : left() - 10; }
 
     // Whether lost records are drawn below the same offsets of the row.
     bool is_aligned() const {
@@ -291,13 +298,14 @@ void Lane::draw_lost() {
 }
 
 void Lane::draw_client(const ClientPicture& client) {
+    if (is_former_owner(in_.now, client)) return;
     const QString name = shown(in_.now.node_name(client.node));
     const bool is_producer = client.produced > 0;
     const Offset at = is_producer ? client.acked_upto : client.consumed_upto;
     if (is_producer && client.acked == client.unasked) return;  // acks=0, or nothing acknowledged
     QString text = is_producer ? tr("%1: acknowledged below %2") : tr("%1: consumed below %2");
     text = text.arg(name).arg(at.value());
-    const qreal x = is_shown(at) ? x_of(at) : left() - 10;
+    const qreal x = mark_x(at);
     scene_.polygon(QPolygonF({QPointF(x, y_), QPointF(x - 6, y_ + 10), QPointF(x + 6, y_ + 10)}),
                    Look::framed(theme::ink, 1, is_producer ? theme::produce : theme::consume));
     const Letters letters = Letters::small(theme::ink);
@@ -319,8 +327,16 @@ qreal draw_log(Scene& scene,
     return end;
 }
 
-void draw_legend(Scene& scene, const std::set<CellState>& states, bool has_more) {
+void draw_legend(Scene& scene,
+                 const trace::Snapshot& now,
+                 std::set<CellState> states,
+                 bool has_more) {
     Legend legend(scene, margin, scene.size().height() - legend_height + 12);
+    // Beside the committed offsets of groups, "committed" records would be misunderstood.
+    if (!now.groups->empty() && states.erase(CellState::committed) > 0) {
+        const QPointF at = legend.add(24, tr("not consumed yet"));
+        add_cell(scene, {at.x(), at.y() - 8, 20, 16}, CellState::committed, {}, {});
+    }
     explain_cells(scene, legend, states);
     legend.add(0, tr("HW = high watermark"));
     legend.add(0, tr("] = log end"));
@@ -339,7 +355,8 @@ std::vector<const ReplicaPicture*> logs_in_order(const trace::Snapshot& snapshot
     const auto rank = [&](const ReplicaPicture* log) {
         return std::tuple(log->name.text() != first,
                           log->name.topic.starts_with("__"),
-                          log->log_end == Offset(0));
+                          log->log_end == Offset(0),
+                          log->name.topic == "__cluster_metadata");
     };
     std::ranges::stable_sort(logs, {}, rank);
     return logs;
@@ -386,7 +403,7 @@ Scene layout_lanes(const LaneInput& input) {
     if (logs.empty()) {
         scene.text_at({margin, 20}, tr("No partitions yet."), Letters::small(theme::secondary));
     }
-    if (y <= bottom) draw_legend(scene, states, at < logs.size() || input.skipped > 0);
+    if (y <= bottom) draw_legend(scene, input.now, states, at < logs.size() || input.skipped > 0);
     return scene;
 }
 

@@ -2,6 +2,7 @@
 
 #include "gui/model/roles.hpp"
 #include "gui/model/sentences.hpp"
+#include "gui/scene/groups_layout.hpp"
 #include "gui/scene/theme.hpp"
 
 #include <algorithm>
@@ -59,6 +60,9 @@ public:
         draw_epochs(rows);
         draw_watermark(rows);
         draw_clients();
+        y_ = draw_committed_offsets(scene_, in_.now, newest_->name, y_, [this](Offset offset) {
+            return x_of(offset);
+        });
         for (const ReplicaPicture* log : replicas_)
             draw_truncation_note(*log);
         return y_ + 12;
@@ -319,6 +323,7 @@ void ReplicatedLog::draw_watermark(qreal top) {
 void ReplicatedLog::draw_clients() {
     qreal free_from = 0;
     for (const trace::ClientPicture* client : clients_) {
+        if (is_former_owner(in_.now, *client)) continue;
         const bool is_producer = client->produced > 0;
         if (is_producer && client->acked == client->unasked) continue;  // acks=0, or none yet
         const Offset at = is_producer ? client->acked_upto : client->consumed_upto;

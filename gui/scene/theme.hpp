@@ -27,7 +27,8 @@ inline const QColor epoch_0{0xE6, 0xD3, 0xF0};   // of cells; dotted lines and n
 inline const QColor epoch_1{0xCB, 0xE9, 0xDD};
 inline const QColor epoch_2{0xF6, 0xE2, 0xB8};
 inline const QColor epoch_3{0xCF, 0xE0, 0xF8};
-inline const QColor halo{0xFF, 0xE2, 0x7A};  // around what is selected
+inline const QColor owning{0xF8, 0xE9, 0xC8};  // a member with partitions; a committed offset
+inline const QColor halo{0xFF, 0xE2, 0x7A};    // around what is selected
 
 inline constexpr int body = 13;   // pixels
 inline constexpr int small = 11;  // nothing is smaller

@@ -1,4 +1,4 @@
-// The lessons about replication, with a real simulator process, in a window of 1366x768.
+// The lessons about replication and groups, with a real simulator process, in a window of 1366x768.
 
 #include "gui/main_window.hpp"
 #include "gui/model/language.hpp"
@@ -108,6 +108,50 @@ TEST_P(EveryLessonTest, AllTextsAreReadableAtEachSentence) {
                 EXPECT_EQ(unreadable_texts(pane(name).scene()), "") << session().now().scenario->en;
         }
     }
+}
+
+TEST_F(LessonTest, TheLessonsAboutGroupsAreReadableInPortuguese) {
+    ASSERT_TRUE(use_language("pt"));
+    for (const char* lesson :
+         {"group-sharing", "member-crash", "slow-member", "commit-order", "replay"}) {
+        open(lesson);
+
+        for (const Instant time : sentences()) {
+            show(time);
+            for (const char* name : {"Cluster", "Consumer groups", "Partition logs", "Time"})
+                EXPECT_EQ(unreadable_texts(pane(name).scene()), "") << session().now().scenario->en;
+        }
+    }
+}
+
+TEST_F(LessonTest, ShowsTheRebalanceAndThenEachMemberWithItsPartitions) {
+    open("group-sharing");
+
+    show(sentences().at(1));
+    EXPECT_THAT(words("Consumer groups"), HasSubstr("↻ rebalance"));
+
+    show(sentences().back());
+    EXPECT_THAT(words("Consumer groups"), Not(HasSubstr("↻ rebalance")));
+    EXPECT_THAT(words("Consumer groups"), HasSubstr("c1\norders-0\nc2\norders-1\nc3\nidle"));
+    EXPECT_THAT(words("Partition logs"), HasSubstr("orders-1"));
+}
+
+TEST_F(LessonTest, ShowsCommittedOffsetsAndLagUnderTheLog) {
+    open("commit-order");
+
+    show(sentences().at(2));
+
+    EXPECT_THAT(words("Partition logs"), HasSubstr("billing: committed offset 100 · lag 10"));
+    EXPECT_THAT(words("Partition logs"), HasSubstr("metrics: committed offset 110 · lag 0"));
+}
+
+TEST_F(LessonTest, ShowsARefusedCommitAndRepeatedRecords) {
+    open("slow-member");
+
+    show(sentences().back());
+
+    EXPECT_THAT(words("Consumer groups"),
+                HasSubstr("twice: 10\nlast refused commit: c1, UNKNOWN_MEMBER_ID"));
 }
 
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
