@@ -20,9 +20,11 @@ from suite.outcome import Failure, Skip, say
 def tests():
     """{name: function of a session}; imported late, since the clients may be absent."""
     from suite import (case_admin, case_advertised, case_chaos, case_clients, case_digest,
-                       case_directory, case_disk, case_dump, case_failover, case_hostile,
-                       case_judge, case_kill9, case_mixed, case_quorum, case_replica_tools,
-                       case_replication, case_restarts, case_storage)
+                       case_directory, case_disk, case_dump, case_failover, case_group_chaos,
+                       case_group_directory, case_group_size, case_group_tools, case_groups,
+                       case_guides, case_hostile, case_judge, case_kill9, case_mixed, case_quorum,
+                       case_replica_tools, case_replication, case_restarts, case_storage,
+                       case_suites)
     return {
         "kcat": lambda s: case_clients.run_client(s, "kcat"),
         "confluent": lambda s: case_clients.run_client(s, "confluent"),
@@ -48,6 +50,15 @@ def tests():
         "digest": case_digest.run,
         "mixed": case_mixed.run,
         "failover": case_failover.run,
+        "groups": case_groups.run,
+        "group-tools": case_group_tools.run,
+        "group-directory": case_group_directory.run,
+        "group-chaos": case_group_chaos.run,
+        "group-size": case_group_size.run,
+        "first-steps": case_guides.run_first_steps,
+        "own-tests": case_guides.run_own_tests,
+        "librdkafka-suite": case_suites.run_librdkafka,
+        "kafka-python-suite": case_suites.run_kafka_python,
     }
 
 
@@ -64,10 +75,13 @@ def parse(arguments):
                         help="run the long form of the test; also set by GLASSLOG_FULL")
     parser.add_argument("--count", type=int, metavar="N",
                         help="number of records, rounds or connections")
+    parser.add_argument("--only", metavar="NAME,...", type=lambda text: text.split(","),
+                        help="groups: these clients; the suites of clients: these tests")
     parser.add_argument("--faults", metavar="KIND,...",
                         help="chaos, replication: any of kill, pause, cut; cut needs root")
     parser.add_argument("--kafka", action="store_true",
-                        help="chaos, failover, replica-tools: test Apache Kafka instead "
+                        help="chaos, failover, replica-tools, group-chaos, group-size, the suites "
+                             "of clients: test Apache Kafka instead "
                              "(KAFKA_PEER=DIR: another version)")
     parser.add_argument("--json", action="store_true",
                         help="chaos, failover: also print the measurements as JSON")

@@ -69,8 +69,7 @@ def measure_speed(cluster, tools):
                      "moved", "--num-records", RECORDS, "--record-size", "100", "--throughput",
                      "-1", "--command-property", "acks=all")
     check(f"{RECORDS} records sent" in text, text)
-    # At the end it commits offsets and fails, because there is no group coordinator yet.
-    text = tools.call("e2e-latency", cluster.bootstrap(), "orders", "200", "all", "100")[1]
+    text = tools.run("e2e-latency", cluster.bootstrap(), "orders", "200", "all", "100")
     check("Percentiles:" in text, text)
 
 

@@ -1,6 +1,8 @@
 """Paths: the installed clients, the data captured from Kafka, scratch directories."""
+import functools
 import os
 import shutil
+import subprocess
 import tempfile
 from pathlib import Path
 
@@ -14,6 +16,19 @@ SETUP_HINT = "run tests/interop/setup.sh"
 def installed():
     """The folder that setup.sh fills."""
     return Path(os.environ.get("GLASSLOG_INTEROP_DIR", ROOT / "build" / "interop"))
+
+
+@functools.cache
+def install(part):
+    """Installs an optional part of setup.sh; Skip if that is not possible here."""
+    done = subprocess.run([HERE / "setup.sh", "--with", part], stderr=subprocess.PIPE, text=True,
+                          check=False)
+    if done.returncode:
+        raise Skip(done.stderr.strip())
+
+
+def node_modules():
+    return installed() / "js" / "node_modules"
 
 
 def venv_python():

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from suite import wire
 
 CREATE_TOPICS, DELETE_TOPICS, METADATA, DESCRIBE_QUORUM = 19, 20, 3, 55
+OFFSET_FETCH, FIND_COORDINATOR = 9, 10
 METADATA_LOG = "__cluster_metadata"
 
 
@@ -37,7 +38,7 @@ class Quorum(NamedTuple):
     observers: dict
 
 
-def _varint(value):
+def varint(value):
     out = bytearray()
     while value >= 0x80:
         out.append(value & 0x7F | 0x80)
@@ -46,9 +47,9 @@ def _varint(value):
     return bytes(out)
 
 
-def _text(value):
+def compact_text(value):
     data = value.encode()
-    return _varint(len(data) + 1) + data
+    return varint(len(data) + 1) + data
 
 
 def id_text(raw):
@@ -135,8 +136,8 @@ class Connection:
 
     def create_topic(self, name, timeout_ms=5000):
         """(error code, topic id) of a topic with one partition and one replica."""
-        topic = _text(name) + struct.pack(">ih", 1, 1) + _varint(1) + _varint(1) + b"\0"
-        answer = self.ask(CREATE_TOPICS, 7, _varint(2) + topic
+        topic = compact_text(name) + struct.pack(">ih", 1, 1) + varint(1) + varint(1) + b"\0"
+        answer = self.ask(CREATE_TOPICS, 7, varint(2) + topic
                           + struct.pack(">ib", timeout_ms, 0) + b"\0")
         answer.take("i")
         answer.varint()
@@ -144,10 +145,33 @@ class Connection:
         topic_id = answer.uuid()
         return answer.take("h"), topic_id
 
+    def coordinator(self, group):
+        """The id of the group's coordinator, or None."""
+        answer = self.ask(FIND_COORDINATOR, 3, compact_text(group) + b"\0\0")
+        _, error = answer.take("ih")
+        answer.text()
+        return None if error else answer.take("i")
+
+    def committed(self, group):
+        """{partition: offset} of a group that reads one topic, or None after an error."""
+        answer = self.ask(OFFSET_FETCH, 6, compact_text(group) + b"\0\0")
+        answer.take("i")
+        offsets, errors = {}, []
+        for _ in range(answer.varint() - 1):
+            answer.text()
+            for _ in range(answer.varint() - 1):
+                partition, offset, _ = answer.take("iqi")
+                offsets[partition] = offset
+                answer.text()
+                errors.append(answer.take("h"))
+                answer.tags()
+            answer.tags()
+        return None if any(errors) or answer.take("h") else offsets
+
     def delete_topics(self, names, timeout_ms=5000):
         """{name: error code}."""
-        rows = b"".join(_text(name) + bytes(16) + b"\0" for name in names)
-        answer = self.ask(DELETE_TOPICS, 6, _varint(len(names) + 1) + rows
+        rows = b"".join(compact_text(name) + bytes(16) + b"\0" for name in names)
+        answer = self.ask(DELETE_TOPICS, 6, varint(len(names) + 1) + rows
                           + struct.pack(">i", timeout_ms) + b"\0")
         answer.take("i")
 
@@ -160,7 +184,7 @@ class Connection:
 
     def metadata(self):
         """The View of all topics."""
-        answer = self.ask(METADATA, 12, _varint(0) + b"\0\0" + b"\0")
+        answer = self.ask(METADATA, 12, varint(0) + b"\0\0" + b"\0")
         answer.take("i")
 
         def broker(reader):
@@ -177,7 +201,7 @@ class Connection:
     def quorum(self):
         """The Quorum as this node, or the controller behind it, describes it."""
         partition = struct.pack(">i", 0) + b"\0"
-        answer = self.ask(DESCRIBE_QUORUM, 2, _varint(2) + _text(METADATA_LOG) + _varint(2)
+        answer = self.ask(DESCRIBE_QUORUM, 2, varint(2) + compact_text(METADATA_LOG) + varint(2)
                           + partition + b"\0" + b"\0")
         error = answer.take("h")
         answer.text()

@@ -19,6 +19,15 @@ CLASSES = {
     "verifiable-producer": "org.apache.kafka.tools.VerifiableProducer",
     "producer-perf-test": "org.apache.kafka.tools.ProducerPerformance",
     "e2e-latency": "org.apache.kafka.tools.EndToEndLatency",
+    "consumer-groups": "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
+    "groups": "org.apache.kafka.tools.GroupsCommand",
+    "console-consumer": "org.apache.kafka.tools.consumer.ConsoleConsumer",
+    "verifiable-consumer": "org.apache.kafka.tools.VerifiableConsumer",
+    "consumer-perf-test": "org.apache.kafka.tools.ConsumerPerformance",
+    "configs": "kafka.admin.ConfigCommand",
+    "acls": "org.apache.kafka.tools.AclCommand",
+    "delete-records": "org.apache.kafka.tools.DeleteRecordsCommand",
+    "log-dirs": "org.apache.kafka.tools.LogDirsCommand",
 }
 SECONDS = 90
 
