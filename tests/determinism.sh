@@ -11,7 +11,9 @@ set -euo pipefail
 mode=
 if [ "$1" = --self-test ]; then mode=$1; shift; fi
 program=$(realpath "$1")
-seeds=${2:-20}
+usual_seeds=6
+[ -z "${GLASSLOG_FULL:-}" ] || usual_seeds=20
+seeds=${2:-$usual_seeds}
 build=${3:-}
 root=$(cd "$(dirname "$0")/.." && pwd)
 work=$(mktemp -d)

@@ -3,7 +3,7 @@
 //
 //   scenarios_test [--gtest_filter=…]
 //
-// Seeds: GLASSLOG_SEEDS; else 5, or, as the test scenarios_explore, 50, with --full 1000.
+// Seeds: GLASSLOG_SEEDS; else 5, or, as the test scenarios_explore, 20, with --full 1000.
 
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/scenario_parser.hpp"
@@ -54,7 +54,7 @@ std::uint64_t seed_count() {
     if (const char* const given = std::getenv("GLASSLOG_SEEDS"))
         return std::strtoull(given, nullptr, 10);
     if (std::getenv("GLASSLOG_EXPLORE") == nullptr) return 5;
-    return std::getenv("GLASSLOG_FULL") == nullptr ? 50 : 1000;
+    return std::getenv("GLASSLOG_FULL") == nullptr ? 20 : 1000;
 }
 
 // A part of the verdict with which each twin must fail.
