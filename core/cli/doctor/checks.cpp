@@ -25,8 +25,8 @@ Diagnosis warn_if(bool is_bad,
     return {Severity::warning, check, fmt::format("{}; {}", found, advice)};
 }
 
-bool is_loopback_host(std::string_view host) {
-    return host.starts_with("127.") || host == "::1" || host == "localhost";
+bool is_loopback_host(std::string_view name) {
+    return name.starts_with("127.") || name == "::1" || name == "localhost";
 }
 
 }  // namespace
