@@ -79,6 +79,7 @@ struct Run::Parts {
     void end_of_run(RunReport& report);
     void wait_for_quiet();
     void wait_for_groups();
+    bool are_commits_replicated() const;
     std::optional<std::string> audit();
 };
 
@@ -227,7 +228,8 @@ void Run::Parts::wait_for_quiet() {
     const bool is_replicated = std::ranges::any_of(scenario.topics, [](const TopicSpec& topic) {
         return topic.replicas > 1;
     });
-    if (is_replicated &&
+    const bool has_replicated_offsets = group_checks && scenario.brokers.size() > 1;
+    if ((is_replicated || has_replicated_offsets) &&
         !run_until([this] { return cluster.are_replicas_in_sync(); }, in_sync_limit)) {
         expectations.problem(
             fmt::format("some replicas are not in sync {} after the end", in_sync_limit));
@@ -248,6 +250,14 @@ void Run::Parts::wait_for_groups() {
         run_until([] { return false; }, converge_step);
     }
     if (!is_aborted) group_checks->conclude();
+}
+
+// Automatic commits continue after the end, so replicas are compared between two of them.
+bool Run::Parts::are_commits_replicated() const {
+    return std::ranges::all_of(conditions.group_history().groups(), [this](const auto& entry) {
+        const PartitionValues values = conditions.partition(entry.second.offsets_partition);
+        return values.high_watermark >= values.log_end;
+    });
 }
 
 std::optional<std::string> Run::Parts::audit() {
@@ -271,6 +281,7 @@ void Run::Parts::check_final_state() {
     wait_for_quiet();
     if (group_checks) wait_for_groups();
     const std::optional<std::string> unread = is_aborted ? std::nullopt : audit();
+    run_until([this] { return are_commits_replicated(); }, catch_up_limit);
     if (is_aborted) return;
     if (quorum_checks) quorum_checks->conclude();
     if (replica_checks) replica_checks->conclude();
