@@ -21,9 +21,10 @@ VERSION = "4.3.0"
 TRANSACTION_TESTS = ("0098", "0103", "0129")
 # They measure time, or load the machine so much that other tests time out.
 SERIAL_TESTS = ("0038", "0041", "0055", "0127")
-# A test ends at its first failure. The parts of the two largest, by their names, run separately.
-PARTS = {"0081": ("0081-admin.c", r"do_test_([A-Z]\w+)\("),
-         "0113": ("0113-cooperative_rebalance.cpp", r"static void ([a-z]_\w+)\(")}
+# A test ends at its first failure. The parts of the two largest run separately:
+# (file, the function that calls the parts, their names).
+PARTS = {"0081": ("0081-admin.c", "void do_test_apis", r"do_test_([A-Z]\w+)\("),
+         "0113": ("0113-cooperative_rebalance.cpp", "int main_", r" ([a-z]_\w+)\(")}
 NO_AUTO_CREATION_TESTS = ("0045", "0107", "0111")
 TEST_SECONDS = 1800
 
@@ -72,8 +73,9 @@ def broker_tests(source):
 def parts_of(source, test):
     if test not in PARTS:
         return [test]
-    file, pattern = PARTS[test]
-    names = re.findall(pattern, (source / "tests" / file).read_text())
+    file, caller, pattern = PARTS[test]
+    text = (source / "tests" / file).read_text()
+    names = re.findall(pattern, text[text.rindex(caller):])
     return [f"{test}:{name}" for name in sorted(set(names))]
 
 
@@ -120,7 +122,7 @@ def run_kafka_python(session):
     node = cluster.node(1)
     node.id = 0  # the tests assign replicas to it
     cluster.config = {**CONFIG, "offsets.topic.replication.factor": 1,
-                      "group.initial.rebalance.delay.ms": 0,
+                      "group.initial.rebalance.delay.ms": 0, "group.min.session.timeout.ms": 1000,
                       "advertised.listeners": f"PLAINTEXT://{cluster.bootstrap()}"}
     with cluster:
         status = subprocess.call(
