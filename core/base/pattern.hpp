@@ -14,7 +14,7 @@ namespace glasslog {
 
 class Pattern {
 public:
-    // The error says what is wrong: the syntax, or a compiled size above 1 MiB.
+    // The error says what is wrong: the syntax, a Unicode class, or too many repetitions.
     static Expected<Pattern, std::string> compile(const std::string& expression);
 
     // True if the whole text matches.

@@ -29,10 +29,6 @@ Duration group_setting(const Step& step, std::string_view key, Duration fallback
     return ms < 0 ? fallback : Duration::milliseconds(ms);
 }
 
-bool has_unresolved_regex(const StoredGroup& stored) {
-    return stored.regexes.size() != stored.subscribed_regexes.size();
-}
-
 // As in Kafka, the first assignment of a member does not contain the topics of a new expression.
 void resolve_regexes(Step& step) {
     const StoredGroup& stored = step.group.stored;
@@ -121,6 +117,10 @@ void delete_member_records(Step& step, const std::string& id) {
 }
 
 }  // namespace
+
+bool has_unresolved_regex(const StoredGroup& stored) {
+    return stored.regexes.size() != stored.subscribed_regexes.size();
+}
 
 std::int64_t metadata_hash(const Step& step) {
     std::uint64_t hash = 0;

@@ -285,8 +285,9 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
     constexpr std::size_t tombstones_per_step_max = 900;  // fit in a batch, also with long names
     const Group& group = step.group;
     const bool is_retention = timer.kind == TimerKind::retention;
-    const bool is_settled =
-        group.classic.state == ClassicState::empty || group.classic.state == ClassicState::stable;
+    const ClassicState state = group.classic.state;
+    const bool is_settled = (state == ClassicState::empty || state == ClassicState::stable) &&
+                            !has_unresolved_regex(group.stored);
     const auto subscribed = is_retention && is_settled ? subscribed_topics(group) : std::nullopt;
     std::vector<TopicPartition> obsolete;
     for (const auto& [partition, offset] : group.stored.offsets) {

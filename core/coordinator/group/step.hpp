@@ -142,6 +142,9 @@ void advance_member(Step& step, const std::string& id, const std::optional<Parti
 // a group that moves between the two brokers gets one additional epoch.
 std::int64_t metadata_hash(const Step& step);
 
+// True while some subscribed topics are not known yet.
+bool has_unresolved_regex(const StoredGroup& stored);
+
 // Starts a new epoch if subscribed topics have changed.
 void notice_new_topics(Step& step);
 

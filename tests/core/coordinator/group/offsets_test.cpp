@@ -91,5 +91,19 @@ TEST_F(GroupOffsetsTest, NothingExpiresDuringARebalance) {
     EXPECT_EQ(lab.committed(), Offset(5));
 }
 
+TEST_F(GroupOffsetsTest, NothingExpiresBeforeARegularExpressionIsResolved) {
+    lab = GroupLab(short_retention());
+    commit("", -1);
+    lab.run_for(Duration::seconds(59));
+    Beat join = joining_beat("a");
+    join.subscribed_topic_names.reset();
+    join.subscribed_topic_regex = "ord.*";
+
+    lab.beat(join);
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(lab.committed(), Offset(5));
+}
+
 }  // namespace
 }  // namespace glasslog::coordinator::test
