@@ -92,6 +92,37 @@ TEST_P(LongPollTest, WaitsForNoMoreThanTheSizeLimit) {
     EXPECT_TRUE(answer->response.has_value());
 }
 
+TEST_P(LongPollTest, OnlyTheFirstBatchOfAResponseExceedsALimit) {
+    for (std::int32_t i = 0; i < 24; ++i)
+        ASSERT_EQ(lab.produce(client, "orders", i % 8, 1000), WireError::none);
+    const std::vector<std::int32_t> both{far(), near() == far() ? near() + 1 : near()};
+
+    const auto four = fetch({.topic = "orders", .partitions = both, .max_bytes = 5000});
+    const auto one = fetch({.topic = "orders", .partitions = both, .max_bytes = 1});
+    const auto first = fetch({.topic = "orders", .partitions = both, .partition_bytes = 1});
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(record_bytes(four->response.value()) / 1000, 4U);
+    EXPECT_EQ(record_bytes(one->response.value()) / 1000, 1U);
+    EXPECT_EQ(record_bytes(first->response.value()) / 1000, 1U);
+    EXPECT_FALSE(one->response->responses.at(0).partitions.at(0).records->empty());
+}
+
+// Two batches are less than min_bytes, and three are more than the limit.
+TEST_P(LongPollTest, DoesNotWaitForBytesThatWholeBatchesCannotFill) {
+    for (int i = 0; i < 3; ++i)
+        ASSERT_EQ(lab.produce(client, "orders", far(), 1000), WireError::none);
+
+    const auto by_response =
+        fetch({.topic = "orders", .partitions = all(), .min_bytes = 2500, .max_bytes = 3000});
+    const auto by_partition =
+        fetch({.topic = "orders", .partitions = all(), .min_bytes = 2500, .partition_bytes = 3000});
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_TRUE(by_response->response.has_value());
+    EXPECT_TRUE(by_partition->response.has_value());
+}
+
 // Each reactor has less than min_bytes, but both together have enough.
 TEST_P(LongPollTest, CountsMinBytesOverAllReactors) {
     const auto answer =
@@ -117,7 +148,7 @@ TEST_P(LongPollTest, AFullPartitionDoesNotDelayOthers) {
         ASSERT_EQ(lab.produce(client, "orders", full, 1000), WireError::none);
     const auto answer = fetch({.topic = "orders",
                                .partitions = {full, other},
-                               .min_bytes = 4000,
+                               .min_bytes = 5000,
                                .partition_bytes = 3000});
     for (int i = 0; i < 4; ++i)
         ASSERT_EQ(lab.produce(client, "orders", full, 1000), WireError::none);
