@@ -1,5 +1,7 @@
 #include "core/replication/log_settings.hpp"
 
+#include <algorithm>
+
 namespace glasslog::replication {
 
 namespace {
@@ -12,7 +14,7 @@ Duration milliseconds_or_never(std::int64_t ms) {
 }  // namespace
 
 storage::LogConfig log_config(const metadata::TopicSettings& settings,
-                              Duration producer_expiration) {
+                              const ReplicaOptions& options) {
     storage::LogConfig config;
     config.segment_bytes = static_cast<std::uint64_t>(settings.segment_bytes);
     config.segment_time = milliseconds_or_never(settings.segment_ms);
@@ -27,7 +29,8 @@ storage::LogConfig log_config(const metadata::TopicSettings& settings,
         config.retention.size_bytes = static_cast<std::uint64_t>(settings.retention_bytes);
     }
     config.file_delete_delay = milliseconds_or_never(settings.file_delete_delay_ms);
-    config.producer_expiration = producer_expiration;
+    config.producer_expiration = options.producer_expiration;
+    if (options.tail_budget) config.tail_budget = options.tail_budget;
     // More than PartitionConfig::unwritten_bytes_max plus one request, so that no append fails.
     config.waiting_bytes_max = 256U << 20;
     return config;
@@ -40,13 +43,14 @@ PartitionConfig partition_config(const metadata::TopicSettings& settings,
     config.min_insync_replicas = settings.min_insync_replicas;
     config.flush_messages = settings.flush_messages;
     config.flush_interval = milliseconds_or_never(settings.flush_ms);
-    config.may_delete_records = settings.is_deleting;
+    config.may_delete_records = settings.is_deleting || !settings.is_compacting;
     return config;
 }
 
 protocol::BatchRules batch_rules(const metadata::TopicSettings& settings, WallTime now) {
-    return {.batch_bytes_max = static_cast<std::size_t>(settings.message_bytes_max),
-            .decompressed_bytes_max = decompressed_bytes_max,
+    const auto bytes_max = static_cast<std::size_t>(settings.message_bytes_max);
+    return {.batch_bytes_max = bytes_max,
+            .decompressed_bytes_max = 32 * std::clamp<std::size_t>(bytes_max, 1U << 20, 4U << 20),
             .requires_keys = settings.is_compacting,
             .timestamp_type = settings.timestamp_type,
             .timestamp_before_ms_max = settings.timestamp_before_max_ms,

@@ -26,7 +26,7 @@ struct PartitionConfig {
     std::int64_t min_insync_replicas = 1;
     std::int64_t flush_messages = INT64_MAX;           // flush.messages
     Duration flush_interval = Duration::max();         // flush.ms
-    bool may_delete_records = true;                    // cleanup.policy contains `delete`
+    bool may_delete_records = true;                    // unless the topic is only compacted
     Duration replica_lag_max = Duration::seconds(30);  // replica.lag.time.max.ms
     std::size_t parked_max = 10'000;  // waiting produces, and as many waiting fetches
     std::uint64_t unwritten_bytes_max = 64 << 20;

@@ -1,9 +1,12 @@
 #include "core/metadata/configs/configs.hpp"
 
+#include "core/metadata/configs/dynamic_keys.hpp"
+#include "core/metadata/configs/values.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+#include <set>
 
 namespace glasslog::metadata {
 
@@ -16,134 +19,6 @@ const ConfigDefinition* find_in(std::span<const ConfigDefinition> table, std::st
         name,
         [](const ConfigDefinition& row, std::string_view key) { return row.name < key; });
     return at == table.end() || at->name != name ? nullptr : &*at;
-}
-
-std::string_view trimmed(std::string_view text) {
-    const auto first = text.find_first_not_of(" \t");
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
-std::vector<std::string_view> words_of(std::string_view list) {
-    std::vector<std::string_view> words;
-    if (trimmed(list).empty()) return words;
-    for (std::size_t begin = 0; begin <= list.size();) {
-        const std::size_t end = std::min(list.find(',', begin), list.size());
-        words.push_back(trimmed(list.substr(begin, end - begin)));
-        begin = end + 1;
-    }
-    return words;
-}
-
-std::optional<std::int64_t> parse_integer(std::string_view text) {
-    text = trimmed(text);
-    if (text.starts_with('+')) text.remove_prefix(1);
-    std::int64_t value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    const bool is_whole = error == std::errc() && end == text.data() + text.size();
-    return is_whole && !text.empty() ? std::optional(value) : std::nullopt;
-}
-
-bool equals_ignoring_case(std::string_view text, std::string_view lower) {
-    return std::equal(text.begin(), text.end(), lower.begin(), lower.end(), [](char a, char b) {
-        return (a >= 'A' && a <= 'Z' ? static_cast<char>(a - 'A' + 'a') : a) == b;
-    });
-}
-
-struct IntegerRange {
-    std::int64_t first;
-    std::int64_t last;
-};
-
-IntegerRange range_of(ConfigType type) {
-    if (type == ConfigType::int16) return {INT16_MIN, INT16_MAX};
-    if (type == ConfigType::int32) return {INT32_MIN, INT32_MAX};
-    return {INT64_MIN, INT64_MAX};
-}
-
-std::optional<std::string> integer_complaint(const ConfigDefinition& definition,
-                                             std::string_view value) {
-    const IntegerRange range = range_of(definition.type);
-    const std::optional<std::int64_t> number = parse_integer(value);
-    if (!number || *number < range.first || *number > range.last) {
-        return fmt::format("{}: '{}' is not a valid integer", definition.name, value);
-    }
-    if (*number < definition.bounds.first) {
-        return fmt::format("{}: {} is less than the minimum {}",
-                           definition.name,
-                           *number,
-                           definition.bounds.first);
-    }
-    if (*number > definition.bounds.last) {
-        return fmt::format("{}: {} is greater than the maximum {}",
-                           definition.name,
-                           *number,
-                           definition.bounds.last);
-    }
-    return std::nullopt;
-}
-
-// Compares decimal numbers as text, by integer part and fraction, because core has no floating
-// point. Only settings without limits can have an exponent (1.7E308).
-std::optional<std::string> decimal_complaint(const ConfigDefinition& definition,
-                                             std::string_view value) {
-    std::string_view text = trimmed(value);
-    const std::size_t exponent = text.find_first_of("eE");
-    const bool has_exponent = exponent != std::string_view::npos &&
-                              definition.bounds.last == INT64_MAX &&
-                              parse_integer(text.substr(exponent + 1)).has_value();
-    if (has_exponent) text = text.substr(0, exponent);
-    const std::size_t point = std::min(text.find('.'), text.size());
-    const std::string_view whole_text = text.substr(0, point);
-    const std::string_view fraction = text.substr(std::min(point + 1, text.size()));
-    const bool has_digits = fraction.find_first_not_of("0123456789") == std::string_view::npos;
-    const std::optional<std::int64_t> whole =
-        whole_text.empty() && !fraction.empty() ? 0 : parse_integer(whole_text);
-    if (!whole || !has_digits) {
-        return fmt::format("{}: '{}' is not a number", definition.name, value);
-    }
-    const bool has_rest = fraction.find_first_not_of('0') != std::string_view::npos;
-    const bool is_negative = whole_text.starts_with('-');
-    const bool is_below =
-        *whole < definition.bounds.first ||
-        (definition.bounds.first == 0 && is_negative && (has_rest || *whole != 0));
-    const bool is_above =
-        *whole > definition.bounds.last || (*whole == definition.bounds.last && has_rest);
-    if (is_below || is_above) {
-        return fmt::format("{}: {} is not between {} and {}",
-                           definition.name,
-                           value,
-                           definition.bounds.first,
-                           definition.bounds.last);
-    }
-    return std::nullopt;
-}
-
-bool is_allowed(const ConfigBounds& bounds, std::string_view word) {
-    return bounds.words.empty() ||
-           std::find(bounds.words.begin(), bounds.words.end(), word) != bounds.words.end();
-}
-
-std::string allowed_words(const ConfigBounds& bounds) {
-    return fmt::format("{}", fmt::join(bounds.words, ", "));
-}
-
-std::optional<std::string> list_complaint(const ConfigDefinition& definition,
-                                          std::string_view value) {
-    std::vector<std::string_view> words = words_of(value);
-    for (const std::string_view word : words) {
-        if (is_allowed(definition.bounds, word)) continue;
-        return fmt::format("{}: '{}' is not one of {}",
-                           definition.name,
-                           word,
-                           allowed_words(definition.bounds));
-    }
-    std::sort(words.begin(), words.end());
-    const bool repeats = std::adjacent_find(words.begin(), words.end()) != words.end();
-    if (repeats && !definition.bounds.words.empty()) {
-        return fmt::format("{}: '{}' has duplicate values", definition.name, value);
-    }
-    return std::nullopt;
 }
 
 // The unit of a broker setting in milliseconds, by the suffix of its name.
@@ -192,6 +67,15 @@ public:
         }
     }
 
+    std::set<std::string> dynamic_keys() const {
+        std::set<std::string> keys;
+        for (const ConfigValues* values : {&own_, &cluster_}) {
+            for (const auto& [key, value] : *values)
+                keys.insert(key);
+        }
+        return keys;
+    }
+
 private:
     const ConfigValues& own_;
     const ConfigValues& cluster_;
@@ -205,12 +89,14 @@ void add_default(std::string_view key, std::vector<ConfigSynonym>& synonyms) {
         {std::string(key), std::string(*definition->default_value), ConfigSource::default_value});
 }
 
-// Removes the values of sensitive settings.
+// Brings the value into normal form, and removes the values of sensitive settings.
 ConfigEntry finished(const ConfigDefinition& definition, ConfigEntry entry) {
     entry.name = definition.name;
     entry.type = definition.type;
     entry.is_read_only = definition.scope == ConfigScope::read_only;
     entry.is_sensitive = definition.is_sensitive;
+    if (entry.value && entry.source != ConfigSource::default_value)
+        entry.value = normal_form(definition, *entry.value);
     if (!definition.is_sensitive) return entry;
     entry.value.reset();
     for (ConfigSynonym& synonym : entry.synonyms)
@@ -257,6 +143,23 @@ ConfigEntry describe_broker_key(const ConfigDefinition& definition, const Broker
         entry.value = entry.synonyms.front().value;
         entry.source = entry.synonyms.front().source;
     }
+    return finished(definition, std::move(entry));
+}
+
+// A key of the dynamic broker configuration, with at least one value in `synonyms`. An unknown key
+// can have a secret value.
+ConfigEntry describe_dynamic_key(const std::string& name, std::vector<ConfigSynonym> synonyms) {
+    ConfigDefinition definition;
+    definition.type = ConfigType::unknown;
+    definition.is_sensitive = true;
+    if (const ConfigDefinition* known = find_dynamic_broker_config(name)) definition = *known;
+    // Kafka reports unknown keys and those of a listener as read-only, although they can change.
+    if (definition.name != name) definition.scope = ConfigScope::read_only;
+    definition.name = name;
+    ConfigEntry entry;
+    entry.value = synonyms.front().value;
+    entry.source = synonyms.front().source;
+    entry.synonyms = std::move(synonyms);
     return finished(definition, std::move(entry));
 }
 
@@ -324,34 +227,6 @@ const ConfigDefinition* find_client_metrics_config(std::string_view name) {
     return find_in(client_metrics_config_table(), name);
 }
 
-std::optional<std::string> complaint(const ConfigDefinition& definition, std::string_view value) {
-    switch (definition.type) {
-        case ConfigType::int16:
-        case ConfigType::int32:
-        case ConfigType::int64:
-            return integer_complaint(definition, value);
-        case ConfigType::float64:
-            return decimal_complaint(definition, value);
-        case ConfigType::list:
-            return list_complaint(definition, value);
-        case ConfigType::boolean:
-            if (equals_ignoring_case(trimmed(value), "true")) return std::nullopt;
-            if (equals_ignoring_case(trimmed(value), "false")) return std::nullopt;
-            return fmt::format("{}: '{}' is neither true nor false", definition.name, value);
-        case ConfigType::string:
-            if (is_allowed(definition.bounds, value)) return std::nullopt;
-            return fmt::format("{}: '{}' is not one of {}",
-                               definition.name,
-                               value,
-                               allowed_words(definition.bounds));
-        case ConfigType::class_name:
-        case ConfigType::password:
-        case ConfigType::unknown:
-            return std::nullopt;
-    }
-    return std::nullopt;
-}
-
 std::optional<std::string> topic_config_complaint(const ConfigValues& values) {
     for (const auto& [name, value] : values) {
         const ConfigDefinition* definition = find_topic_config(name);
@@ -359,7 +234,7 @@ std::optional<std::string> topic_config_complaint(const ConfigValues& values) {
         if (auto sentence = complaint(*definition, value)) return sentence;
     }
     const std::string* remote = find_value(values, "remote.storage.enable");
-    if (remote != nullptr && equals_ignoring_case(trimmed(*remote), "true")) {
+    if (remote != nullptr && is_true(*remote)) {
         return "remote.storage.enable: remote storage is not supported";
     }
     const std::string* shortest = find_value(values, "min.compaction.lag.ms");
@@ -396,25 +271,6 @@ std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
     return "share.auto.offset.reset must be earliest, latest, or a duration like by_duration:PT1H";
 }
 
-std::optional<std::string> client_match_complaint(std::string_view match) {
-    static constexpr std::array<std::string_view, 6> selectors{"client_id",
-                                                               "client_instance_id",
-                                                               "client_software_name",
-                                                               "client_software_version",
-                                                               "client_source_address",
-                                                               "client_source_port"};
-    const ConfigBounds bounds{.words = selectors};
-    for (const std::string_view word : words_of(match)) {
-        const std::size_t sign = word.find('=');
-        if (sign != std::string_view::npos && is_allowed(bounds, trimmed(word.substr(0, sign))))
-            continue;
-        return fmt::format("match: '{}' is not SELECTOR=PATTERN with one of {}",
-                           word,
-                           allowed_words(bounds));
-    }
-    return std::nullopt;
-}
-
 std::vector<ConfigEntry> describe_topic(const ConfigLayers& layers, const ConfigValues& values) {
     const BrokerLayers broker(layers);
     std::vector<ConfigEntry> entries;
@@ -435,6 +291,13 @@ std::vector<ConfigEntry> describe_broker(const ConfigLayers& layers) {
     entries.reserve(broker_config_table().size());
     for (const ConfigDefinition& definition : broker_config_table())
         entries.push_back(describe_broker_key(definition, broker));
+    for (const std::string& name : broker.dynamic_keys()) {
+        if (find_broker_config(name) != nullptr) continue;
+        std::vector<ConfigSynonym> synonyms;
+        broker.add(name, synonyms);
+        entries.push_back(describe_dynamic_key(name, std::move(synonyms)));
+    }
+    std::ranges::sort(entries, {}, &ConfigEntry::name);
     return entries;
 }
 
@@ -466,16 +329,7 @@ std::vector<ConfigEntry> describe_default_broker(const ConfigLayers& layers) {
     std::vector<ConfigEntry> entries;
     for (const auto& [name, value] : layers.image.configs_of({ConfigResourceType::broker, ""})) {
         const ConfigSource source = ConfigSource::dynamic_default_broker;
-        const ConfigEntry entry{.name = name,
-                                .value = value,
-                                .source = source,
-                                .synonyms = {{name, value, source}}};
-        const ConfigDefinition* definition = find_broker_config(name);
-        // An unknown setting can have a secret value.
-        ConfigDefinition unknown;
-        unknown.is_sensitive = true;
-        entries.push_back(finished(definition == nullptr ? unknown : *definition, entry));
-        entries.back().name = name;
+        entries.push_back(describe_dynamic_key(name, {{name, value, source}}));
     }
     return entries;
 }
@@ -500,7 +354,7 @@ std::int64_t topic_number(const ConfigLayers& layers,
 }
 
 bool topic_flag(const ConfigLayers& layers, std::string_view topic, std::string_view key) {
-    return equals_ignoring_case(trimmed(topic_value(layers, topic, key)), "true");
+    return is_true(topic_value(layers, topic, key));
 }
 
 TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic) {
@@ -532,16 +386,9 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
         .retention_ms = number("retention.ms"),
         .retention_bytes = number("retention.bytes"),
         .file_delete_delay_ms = number("file.delete.delay.ms"),
-        .preallocate = equals_ignoring_case(text_of(entries, "preallocate"), "true"),
+        .preallocate = is_true(text_of(entries, "preallocate")),
         .leader_throttled_replicas = text_of(entries, "leader.replication.throttled.replicas"),
         .follower_throttled_replicas = text_of(entries, "follower.replication.throttled.replicas")};
-}
-
-std::int64_t group_number(const ConfigLayers& layers,
-                          std::string_view group,
-                          std::string_view key) {
-    const ConfigResource resource{ConfigResourceType::group, std::string(group)};
-    return group_value(layers, layers.image.configs_of(resource), key);
 }
 
 std::int64_t broker_number(const ConfigLayers& layers, std::string_view key) {

@@ -1,6 +1,8 @@
 // IncrementalAlterConfigs and AlterConfigs. Checks in the same order as Kafka.
 
 #include "core/base/check.hpp"
+#include "core/metadata/configs/dynamic_keys.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/protocol/limits.hpp"
@@ -59,34 +61,17 @@ void clear_elr(const Image& image, const std::string& topic_name, std::vector<Re
     std::ranges::move(changes, std::back_inserter(records));
 }
 
-std::vector<std::string> split_list(std::string_view list) {
-    std::vector<std::string> words;
-    for (std::size_t begin = 0; begin < list.size();) {
-        const std::size_t end = std::min(list.find(',', begin), list.size());
-        words.emplace_back(list.substr(begin, end - begin));
-        begin = end + 1;
-    }
-    return words;
-}
-
-// Adds the missing words of `value` to the list, or removes them from it.
+// Adds the words of `value` to the list, or removes them from it.
 std::string changed_list(const std::string& present, const Change& change) {
-    std::vector<std::string> words = split_list(present);
-    const std::vector<std::string> changes = split_list(*change.value);
+    std::vector<std::string_view> words = words_of(present);
+    const std::vector<std::string_view> changes = words_of(*change.value);
     if (change.config_operation == ConfigOperation::append) {
-        std::set<std::string> known(words.begin(), words.end());
-        for (const std::string& word : changes) {
-            if (known.insert(word).second) words.push_back(word);
-        }
-    } else if (change.config_operation == ConfigOperation::subtract) {
-        std::multiset<std::string> away(changes.begin(), changes.end());
-        std::erase_if(words, [&](const std::string& word) {
-            const auto at = away.find(word);
-            if (at == away.end()) return false;
-            away.erase(at);
-            return true;
-        });
+        words.insert(words.end(), changes.begin(), changes.end());
+    } else {
+        const std::set<std::string_view> away(changes.begin(), changes.end());
+        std::erase_if(words, [&](std::string_view word) { return away.contains(word); });
     }
+    std::erase(words, std::string_view());
     return fmt::format("{}", fmt::join(words, ","));
 }
 
@@ -132,7 +117,8 @@ std::optional<Refusal> apply_changes(const Resource& resource,
         if (change.config_operation == ConfigOperation::remove) {
             values.erase(change.name);
         } else if (change.config_operation == ConfigOperation::set) {
-            values[change.name] = *change.value;
+            values[change.name] =
+                definition == nullptr ? *change.value : normal_form(*definition, *change.value);
         } else if (definition == nullptr || definition->type != ConfigType::list) {
             return Refusal{WireError::invalid_config,
                            fmt::format("cannot APPEND to or SUBTRACT from {}: its type is not list",
@@ -141,7 +127,7 @@ std::optional<Refusal> apply_changes(const Resource& resource,
             const std::string* present = find_value(values, change.name);
             const std::string before =
                 present != nullptr ? *present : std::string(definition->default_value.value_or(""));
-            std::string after = changed_list(before, change);
+            std::string after = normal_form(*definition, changed_list(before, change));
             if (after.size() > protocol::string_bytes_max) {
                 return Refusal{WireError::invalid_config,
                                fmt::format("the new value of {} has {} bytes, and the limit is {}",
@@ -202,9 +188,6 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
     if (change.name == "min.insync.replicas" && is_for_all == removes) {
         return refuse(
             "min.insync.replicas can only be set for the whole cluster, and cannot be removed");
-    }
-    if (change.config_operation == ConfigOperation::set && change.value) {
-        if (auto sentence = complaint(*definition, *change.value)) return refuse(*sentence);
     }
     return std::nullopt;
 }
@@ -296,7 +279,15 @@ private:
         for (const Change& change : resource_.configs) {
             if (auto refusal = broker_key_refusal(resource_, change)) return refusal;
         }
-        if (auto refusal = apply_changes(resource_, find_broker_config, after_)) return refusal;
+        if (auto refusal = apply_changes(resource_, find_dynamic_broker_config, after_))
+            return refusal;
+        for (const Change& change : resource_.configs) {
+            const ConfigDefinition* definition = find_dynamic_broker_config(change.name);
+            const std::string* value = find_value(after_, change.name);
+            if (definition == nullptr || value == nullptr) continue;
+            if (auto sentence = complaint(*definition, *value))
+                return Refusal{WireError::invalid_request, std::move(*sentence)};
+        }
         const bool drops_min_isr =
             before_.contains("min.insync.replicas") && !after_.contains("min.insync.replicas");
         if (drops_min_isr && resource_.resource_name.empty()) {
@@ -356,10 +347,12 @@ Answered alter_resources(const ConfigLayers& layers,
 
     Answered response;
     for (const Resource& resource : resources) {
-        Alteration alteration(layers, resource, unlisted);
         const int count = times[{resource.resource_type, resource.resource_name}];
+        // It copies all values of the resource, which a request can list a million times.
+        std::optional<Alteration> alteration;
+        if (count == 1) alteration.emplace(layers, resource, unlisted);
         const std::optional<Refusal> refusal =
-            count == 1 ? alteration.decide()
+            alteration ? alteration->decide()
                        : Refusal{WireError::invalid_request, "duplicate resource"};
         auto& answer = response.responses.emplace_back();
         answer.resource_type = resource.resource_type;
@@ -368,7 +361,7 @@ Answered alter_resources(const ConfigLayers& layers,
             answer.error_code = refusal->error;
             answer.error_message = refusal->message;
         } else {
-            alteration.add_records(records);
+            alteration->add_records(records);
         }
     }
     return response;

@@ -1,6 +1,7 @@
 // IncrementalAlterConfigs on a broker: changes that it checks before it forwards them to the
 // controller. Expected results are those of Apache Kafka 4.3.1.
 
+#include "core/protocol/messages/delete_records.hpp"
 #include "core/protocol/messages/describe_configs.hpp"
 #include "core/protocol/messages/incremental_alter_configs.hpp"
 #include "tests/core/broker/broker_lab.hpp"
@@ -78,6 +79,74 @@ TEST(AlterConfigsAtABrokerTest, RejectsBothEntriesOfARepeatedResource) {
         ElementsAre(WireError::invalid_request, WireError::invalid_request));
 
     EXPECT_TRUE(lab.reactor().image().configs_of({ConfigResourceType::broker, "1"}).empty());
+}
+
+TEST(AlterConfigsAtABrokerTest, ValidatesEveryValueThatHasADefinition) {
+    BrokerLab lab;
+    Resource appended = broker("", "log.cleanup.policy", "junk");
+    appended.configs[0].config_operation = ConfigOperation::append;
+
+    for (const Resource& invalid : {appended,
+                                    broker("", "log.retention.ms", "0"),
+                                    broker("1", "leader.replication.throttled.rate", "10M"),
+                                    broker("", "follower.replication.throttled.rate", "-5"),
+                                    broker("1", "listener.name.a.num.network.threads", "x")}) {
+        EXPECT_THAT(alter(lab, {invalid}), ElementsAre(WireError::invalid_request))
+            << invalid.configs[0].name;
+    }
+}
+
+TEST(AlterConfigsAtABrokerTest, DescribesAllDynamicKeysAndHidesPossibleSecrets) {
+    for (const char* const name : {"1", ""}) {
+        BrokerLab lab;
+        const std::vector<std::string> keys{"leader.replication.throttled.rate",
+                                            "listener.name.a.num.network.threads",
+                                            "listener.name.a.ssl.key.password",
+                                            "unknown.key"};
+        for (const std::string& key : keys)
+            ASSERT_THAT(alter(lab, {broker(name, key, "4")}), ElementsAre(WireError::none)) << key;
+        lab.run_for(Duration::seconds(1));
+
+        protocol::DescribeConfigsRequest request;
+        request.resources = {{ConfigResourceType::broker, name, keys}};
+        const auto answer = lab.ask<protocol::DescribeConfigsResponse>(lab.connect(), request);
+
+        std::vector<std::string> values;
+        for (const auto& config : answer.value().results.at(0).configs)
+            values.push_back(config.value.value_or("hidden"));
+        EXPECT_THAT(values, ElementsAre("4", "4", "hidden", "hidden"));
+    }
+}
+
+WireError set_for_orders(BrokerLab& lab, const std::string& key, const std::string& value) {
+    const Resource orders{ConfigResourceType::topic,
+                          "orders",
+                          {{key, ConfigOperation::set, value}}};
+    return alter(lab, {orders}).at(0);
+}
+
+TEST(AlterConfigsAtABrokerTest, ValidatesListsOfThrottledReplicas) {
+    BrokerLab lab;
+    lab.create(lab.connect(), "orders", 1);
+    const std::string key = "leader.replication.throttled.replicas";
+
+    for (const char* const valid : {"", " * ", "0:1, 10:21", "0:1,,1:1"})
+        EXPECT_EQ(set_for_orders(lab, key, valid), WireError::none) << valid;
+    for (const char* const invalid : {"1", "0:1:2", "-1:1", "0:", ":1", "[0:1]", "*,0:1"})
+        EXPECT_EQ(set_for_orders(lab, key, invalid), WireError::invalid_config) << invalid;
+}
+
+TEST(AlterConfigsAtABrokerTest, AnEmptyCleanupPolicyPermitsDeleteRecords) {
+    BrokerLab lab;
+    lab.create(lab.connect(), "orders", 1);
+    ASSERT_EQ(set_for_orders(lab, "cleanup.policy", ""), WireError::none);
+    ASSERT_EQ(lab.produce(lab.connect(), "orders", 0, 10), WireError::none);
+
+    protocol::DeleteRecordsRequest request;
+    request.topics = {{"orders", {{PartitionIndex(0), Offset(1)}}}};
+    const auto answer = lab.ask<protocol::DeleteRecordsResponse>(lab.connect(), request);
+
+    EXPECT_EQ(answer.value().topics.at(0).partitions.at(0).low_watermark, Offset(1));
 }
 
 }  // namespace
