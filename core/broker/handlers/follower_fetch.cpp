@@ -3,6 +3,7 @@
 #include "core/broker/handlers/leader_hints.hpp"
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/replication/follower/fetch_proof.hpp"
 
 #include <algorithm>
 #include <map>
@@ -27,9 +28,9 @@ struct FeedPart {
 };
 
 // The broker can be in the ISR if it is active, and if this is its current incarnation.
-replication::Reader follower(const metadata::Image& image, const Call<FetchRequest>& call) {
-    const NodeId node = follower_of(call);
-    const metadata::Broker* const broker = image.find_broker(node);
+replication::Reader follower(Reactor& reactor, const Call<FetchRequest>& call) {
+    const NodeId node = verified_follower_of(reactor, call);
+    const metadata::Broker* const broker = reactor.image().find_broker(node);
     const BrokerEpoch epoch = call.body.replica_state.replica_epoch;
     const bool is_active =
         broker != nullptr && !broker->is_fenced && !broker->is_in_controlled_shutdown;
@@ -75,11 +76,12 @@ public:
         const auto wait = Duration::milliseconds(std::max(call_.body.max_wait_ms, 0));
         for (auto& [owner, part] : parts) {
             part.feed = session_.feed;
-            part.follower = follower(reactor_.image(), call_);
+            part.follower = follower(reactor_, call_);
             part.is_first = is_first;
             part.max_bytes = static_cast<std::int32_t>(bytes_max());
             part.max_wait = results_.empty() ? wait : Duration();
         }
+        if (results_.empty()) release_request(reactor_, call_);
         return parts;
     }
 
@@ -188,6 +190,21 @@ NodeId follower_of(const Call<FetchRequest>& call) {
     constexpr protocol::Version replica_state_from{15};
     return call.version >= replica_state_from ? call.body.replica_state.replica_id
                                               : call.body.replica_id;
+}
+
+NodeId verified_follower_of(Reactor& reactor, const Call<FetchRequest>& call) {
+    const NodeId named = follower_of(call);
+    if (named.value() < 0) return named;
+    const metadata::Broker* const broker = reactor.image().find_broker(named);
+    const bool is_genuine =
+        broker != nullptr && replication::may_be_sender(broker->incarnation_id, call.body.rack_id);
+    return is_genuine ? named : reactor.config().node_id;
+}
+
+void release_request(Reactor& reactor, Call<FetchRequest>& call) {
+    call.body.topics = std::vector<FetchRequest::Topic>();
+    call.body.forgotten_topics_data = std::vector<FetchRequest::ForgottenTopic>();
+    reactor.server().discharge(call.responder);
 }
 
 void interrupt_feeds(Reactor& reactor, const FollowerSession& session) {

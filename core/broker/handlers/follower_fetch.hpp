@@ -14,6 +14,13 @@ class Reactor;
 // The broker that fetches as a follower; negative for a consumer.
 NodeId follower_of(const Call<protocol::FetchRequest>& call);
 
+// Like follower_of, but the id of this broker if the named one is not registered, or cannot be the
+// sender. No partition has its leader as a follower, so each one rejects such a Fetch.
+NodeId verified_follower_of(Reactor& reactor, const Call<protocol::FetchRequest>& call);
+
+// For a Fetch that may wait: frees the lists of the request, and stops counting its memory.
+void release_request(Reactor& reactor, Call<protocol::FetchRequest>& call);
+
 // Version 13 or later.
 void fetch_as_follower(Reactor& reactor, Call<protocol::FetchRequest> call);
 

@@ -177,6 +177,7 @@ void ReplicaFetcher::send(protocol::FetchRequest request, Sent sent) {
     const bool is_first = session_id_ == 0;
     request.replica_state = {peers_.self, peers_.epoch};
     request.replica_id = peers_.self;
+    request.rack_id = peers_.incarnation.text();  // see fetch_proof.hpp
     // The first response only opens the session, so that partitions can be added at any time.
     const Duration wait = is_first && !is_session_refused_ ? Duration() : options_.wait_max;
     request.max_wait_ms = static_cast<std::int32_t>(wait.milliseconds());

@@ -28,6 +28,7 @@ public:
         runtime::Endpoint endpoint;
         NodeId self;
         BrokerEpoch epoch;  // of this broker
+        Uuid incarnation;   // the same
     };
 
     // throttle: limits the partitions that their topics list. find: returns the replica of a

@@ -1,0 +1,28 @@
+#pragma once
+
+// The proof that a Fetch comes from the broker that it names. Such a Fetch commits records and
+// changes the ISR, and any client can put a replica id in its request. So a follower adds the id of
+// its incarnation, which is in the metadata log and in no response to a client. It is sent as
+// rack_id, which Kafka ignores in the Fetch of a follower. docs/replication.md, "Followers".
+
+#include "core/base/uuid.hpp"
+
+#include <cstdint>
+#include <string_view>
+
+namespace glasslog::replication {
+
+// The incarnation id of a broker that sends the proof: a UUID of version 8 (RFC 9562, for uses of a
+// vendor). Those of Kafka's brokers have version 4.
+inline Uuid proving_incarnation(const Uuid& random) {
+    constexpr std::uint64_t version_bits = 0xF000;
+    return {(random.high & ~version_bits) | 0x8000, random.low};
+}
+
+// True if the broker with this incarnation can be the sender of a Fetch with this rack_id.
+inline bool may_be_sender(const Uuid& incarnation, std::string_view rack_id) {
+    const bool sends_proof = incarnation == proving_incarnation(incarnation);
+    return !sends_proof || Uuid::parse(rack_id) == incarnation;
+}
+
+}  // namespace glasslog::replication
