@@ -163,6 +163,9 @@ void DirectoryHost::write(storage::CheckpointKind kind, runtime::IoDone<void> do
     storage::OffsetCheckpoint all;
     for (const auto& [reporter, part] : of(kind))
         all.insert(part.begin(), part.end());
+    // As in Kafka, a log that begins at 0 has no line.
+    if (kind == storage::CheckpointKind::log_start)
+        std::erase_if(all, [](const auto& entry) { return entry.second == Offset(0); });
     auto& contents = in_files_.at(static_cast<std::size_t>(kind));
     contents.push_back(all);
     // Writes of one file finish in the order of issue.

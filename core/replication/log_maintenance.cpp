@@ -65,8 +65,7 @@ storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
                 offsets[replica.name()] = state->high_watermark;
                 break;
             case CheckpointKind::log_start:
-                // As in Kafka, a log that begins at 0 has no line.
-                if (state->log_start > Offset(0)) offsets[replica.name()] = state->log_start;
+                offsets[replica.name()] = replica.log_start_to_save();
                 break;
         }
     });

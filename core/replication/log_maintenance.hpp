@@ -31,6 +31,9 @@ public:
     void start();
     void stop();
 
+    // Writes one checkpoint now. An error goes to the listener, and `done` is not called.
+    void write(storage::CheckpointKind kind, UniqueFunction<void()> done);
+
     // Writes all three checkpoints now. Called after stop().
     void write_all(UniqueFunction<void(bool is_written)> done);
 
@@ -38,7 +41,6 @@ private:
     void arm_checkpoint(storage::CheckpointKind kind);
     Duration interval_of(storage::CheckpointKind kind) const;
     storage::OffsetCheckpoint collect(storage::CheckpointKind kind) const;
-    void write(storage::CheckpointKind kind, UniqueFunction<void()> done);
     void arm_retention();
     WallTime read_clock();
     void clean_after(PartitionId last, WallTime now);

@@ -41,7 +41,7 @@ Replica::Replica(const runtime::Runtime& runtime, ReplicaListener& listener, Rep
       setup_(std::move(setup)),
       log_(runtime,
            setup_.path,
-           log_config(setup_.settings, setup_.options.producer_expiration),
+           log_config(setup_.settings, setup_.options),
            setup_.options.storage_rules) {}
 
 // ----------------------------------------------------------------------------------------- opening
@@ -123,7 +123,7 @@ void Replica::resign() {
 void Replica::configure(const metadata::TopicSettings& settings) {
     if (settings == setup_.settings) return;
     setup_.settings = settings;
-    log_.set_config(log_config(settings, setup_.options.producer_expiration));
+    log_.set_config(log_config(settings, setup_.options));
     if (partition_) run({Configure{partition_config(settings, setup_.options.replica_lag_max)}});
 }
 
@@ -157,7 +157,7 @@ void Replica::append(AppendRequest request, Answer<AppendResult> done) {
     const protocol::Compression present = *format->compression();
     const protocol::Compression wanted = wanted_codec(setup_.settings, present);
     if (checked->needs_rebuild || wanted != present) {
-        auto fresh = protocol::rebuilt(*format, wanted, decompressed_bytes_max);
+        auto fresh = protocol::rebuilt(*format, wanted, rules.decompressed_bytes_max);
         if (!fresh) return refuse(refused(WireError::unknown_server_error, log_start));
         batch = *std::move(fresh);
     }
@@ -514,7 +514,17 @@ void Replica::trace_step(const Effects& effects) {
 
 // ------------------------------------------------------------------------------------- maintenance
 
+// Recovery deletes all records below the saved log start, so a lower one is saved first.
 void Replica::truncate(const Truncate& how) {
+    const Offset end = how.restart_at.value_or(how.end);
+    if (end >= log_.log_start()) return truncate_log(how);
+    lowered_start_ = end;
+    listener_.save_log_starts(gate_.wrap([this, how] {
+        if (!is_closing_) truncate_log(how);
+    }));
+}
+
+void Replica::truncate_log(const Truncate& how) {
     auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
     if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
     log_.truncate_to(how.end, std::move(done));
@@ -522,6 +532,7 @@ void Replica::truncate(const Truncate& how) {
 
 void Replica::truncated(const Expected<void, IoError>& outcome) {
     if (!outcome) return fail(outcome.error());
+    lowered_start_.reset();
     run({Truncated{log_.log_start(), log_.log_end(), log_.epochs(), log_.producers()}});
     take_due_role();
     listener_.on_following(*this);

@@ -58,6 +58,10 @@ public:
 
     // The replica follows another leader, or can fetch again, or neither leads nor follows.
     virtual void on_following(const Replica& replica) = 0;
+
+    // Writes the checkpoint of the log starts. If that fails, on_failure is called instead of
+    // `done`.
+    virtual void save_log_starts(UniqueFunction<void()> done) = 0;
 };
 
 struct ReplicaSetup {
@@ -158,6 +162,9 @@ public:
 
     void recovery_point_saved(Offset point) { log_.recovery_point_saved(point); }
 
+    // For the checkpoint: the log start, or the lower offset to which the log is being truncated.
+    Offset log_start_to_save() const { return lowered_start_.value_or(state()->log_start); }
+
 private:
     // An event, and the bytes of its batches, which the machine does not get. assignment: of a
     // Produce. done: of replicate().
@@ -202,6 +209,7 @@ private:
     void append_to_log(const Append& append, const Input& input);
     void append_replicated(Input& input);
     void truncate(const Truncate& how);
+    void truncate_log(const Truncate& how);
     void truncated(const Expected<void, IoError>& outcome);
     void sync_log();
     void report_changes(const Effects& effects);
@@ -238,6 +246,7 @@ private:
     std::map<RequestToken, Answer<DeleteRecordsReply>> deletes_;
     std::map<std::uint64_t, runtime::IoDone<storage::ReadResult>> reads_;
     std::optional<Offset> recovery_point_;  // after a clean close
+    std::optional<Offset> lowered_start_;   // during a truncation below the log start
     std::array<runtime::Timer, 3> timers_;
     runtime::Gate gate_;
 };

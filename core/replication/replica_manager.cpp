@@ -8,6 +8,7 @@
 #include "core/replication/log_maintenance.hpp"
 #include "core/replication/replica.hpp"
 #include "core/replication/replica_set.hpp"
+#include "core/replication/turns.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -50,7 +51,9 @@ public:
                     throttles_.follower,
                     [this](const PartitionId& id) { return replicas_.find(id); }),
           replicas_(runtime, *this, directory_, options_),
-          maintenance_(runtime, directory_, replicas_, *this) {}
+          maintenance_(runtime, directory_, replicas_, *this) {
+        options_.tail_budget = std::make_shared<storage::TailBudget>();
+    }
 
     void start(metadata::ImagePtr image, UniqueFunction<void()> done) {
         set_throttles(*image);
@@ -88,21 +91,11 @@ public:
     }
 
     void append(AppendRequest request, Answer<AppendResult> done) {
+        if (appends_.is_full()) return reject(WireError::request_timed_out, std::move(done));
         const PartitionId id = request.partition;
-        const auto refuse = [this](WireError error, Answer<AppendResult> answer) {
-            AppendResult result;
-            result.error = error;
-            later([answer = std::move(answer), result]() mutable { answer(result); });
-        };
-        Replica* replica = replicas_.find(id);
-        if (replica == nullptr) return refuse(missing(id), std::move(done));
-        if (replica->is_open()) return replica->append(std::move(request), std::move(done));
-        auto waiting =
-            std::make_shared<std::pair<AppendRequest, Answer<AppendResult>>>(std::move(request),
-                                                                             std::move(done));
-        const bool is_parked = replica->when_open(gate_.wrap(
-            [this, waiting] { append(std::move(waiting->first), std::move(waiting->second)); }));
-        if (!is_parked) refuse(WireError::not_leader_or_follower, std::move(waiting->second));
+        appends_.run(id,
+                     [this, request = std::move(request), done = std::move(done)](
+                         Turns::Turn) mutable { append_now(std::move(request), std::move(done)); });
     }
 
     void fetch(FetchRequest request, Answer<std::vector<ReadResult>> done) {
@@ -140,17 +133,22 @@ public:
         });
     }
 
+    // A search by time decompresses the batch that it finds.
     void list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done) {
-        with_replica<ListOffsetReply>(request.partition,
-                                      std::move(done),
-                                      [request](Replica& replica, Answer<ListOffsetReply> answer) {
-                                          replica.list_offset(
-                                              {.timestamp = request.timestamp,
-                                               .current_leader_epoch = request.current_leader_epoch,
-                                               .reader = request.reader,
-                                               .isolation = request.isolation},
-                                              std::move(answer));
-                                      });
+        const Replica* const replica = replicas_.find(request.partition);
+        const bool is_search = request.timestamp >= 0 || request.timestamp == largest_timestamp;
+        if (!is_search || replica == nullptr || !replica->is_open())
+            return list_offset_now(request, std::move(done));
+        if (searches_.is_full()) return reject(WireError::request_timed_out, std::move(done));
+        auto search = [this, request, done = std::move(done)](Turns::Turn turn) mutable {
+            list_offset_now(
+                request,
+                [turn = std::move(turn), done = std::move(done)](ListOffsetReply reply) mutable {
+                    const Turns::Turn ending = std::move(turn);
+                    done(reply);
+                });
+        };
+        searches_.run(request.partition, std::move(search));
     }
 
     void delete_records(const PartitionId& partition,
@@ -200,6 +198,10 @@ public:
 
     void on_following(const Replica& replica) override { fetchers_.update(replica.id()); }
 
+    void save_log_starts(UniqueFunction<void()> done) override {
+        maintenance_.write(storage::CheckpointKind::log_start, std::move(done));
+    }
+
     void on_alter_isr(const Replica& replica, AlterIsr change) override {
         if (alter_isr_) alter_isr_(replica.id(), std::move(change));
     }
@@ -227,10 +229,41 @@ public:
     }
 
 private:
+    static constexpr std::int64_t largest_timestamp = -3;  // in ListOffsets
+
     // A callback never runs inside the call that it was passed to.
     template <typename F>
     void later(F call) {
         runtime_.executor.post(gate_.wrap(std::move(call)));
+    }
+
+    template <typename Reply>
+    void reject(WireError error, UniqueFunction<void(Reply)> done) {
+        later([error, done = std::move(done)]() mutable { done(Reply{.error = error}); });
+    }
+
+    void append_now(AppendRequest request, Answer<AppendResult> done) {
+        Replica* const replica = replicas_.find(request.partition);
+        if (replica == nullptr) return reject(missing(request.partition), std::move(done));
+        if (replica->is_open()) return replica->append(std::move(request), std::move(done));
+        auto waiting =
+            std::make_shared<std::pair<AppendRequest, Answer<AppendResult>>>(std::move(request),
+                                                                             std::move(done));
+        const bool is_parked = replica->when_open(gate_.wrap([this, waiting] {
+            append_now(std::move(waiting->first), std::move(waiting->second));
+        }));
+        if (!is_parked) reject(WireError::not_leader_or_follower, std::move(waiting->second));
+    }
+
+    void list_offset_now(const OffsetRequest& request, Answer<ListOffsetReply> done) {
+        auto ask = [request](Replica& replica, Answer<ListOffsetReply> answer) {
+            replica.list_offset({.timestamp = request.timestamp,
+                                 .current_leader_epoch = request.current_leader_epoch,
+                                 .reader = request.reader,
+                                 .isolation = request.isolation},
+                                std::move(answer));
+        };
+        with_replica<ListOffsetReply>(request.partition, std::move(done), ask);
     }
 
     void set_throttles(const metadata::Image& image) {
@@ -331,6 +364,8 @@ private:
     UniqueFunction<void(const PartitionId&)> offline_;
     UniqueFunction<void(const PartitionId&, AlterIsr)> alter_isr_;
     std::map<PartitionId, ShardNews> shards_;
+    Turns appends_{runtime_};
+    Turns searches_{runtime_};
     runtime::Gate gate_;
 };
 

@@ -33,6 +33,8 @@ public:
     void on_readable(const Replica&) override {}
 
     void on_following(const Replica&) override {}
+
+    void save_log_starts(UniqueFunction<void()> done) override { done(); }
 };
 
 class ReplicaTest : public testing::Test {
