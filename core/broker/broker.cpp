@@ -8,6 +8,7 @@
 #include "core/broker/registrar.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/replication/directory_host.hpp"
+#include "core/replication/follower/fetch_proof.hpp"
 #include "core/storage/log_directory.hpp"
 #include "core/trace/log.hpp"
 
@@ -172,9 +173,12 @@ private:
 
     void start_metadata() {
         result_.cluster_id = opened_->meta.cluster_id;
-        service_ = std::make_unique<metadata::Service>(runtimes_.front(),
-                                                       directory_,
-                                                       service_options(config_, *opened_, rules_));
+        metadata::ServiceOptions options = service_options(config_, *opened_, rules_);
+        options.quorum.answer_bytes_left = [this] {
+            return reactor0().server().answer_bytes_left();
+        };
+        service_ =
+            std::make_unique<metadata::Service>(runtimes_.front(), directory_, std::move(options));
         apis_ = std::make_unique<ControllerApis>(*service_, config_, opened_->meta.cluster_id);
         channel_ =
             std::make_unique<ControllerChannel>(runtimes_.front(), *service_, *apis_, config_);
@@ -266,11 +270,23 @@ private:
                           [this](protocol::WireError error) { reject(error); });
     }
 
-    static std::string registration_failure(protocol::WireError error) {
+    std::string registration_failure(protocol::WireError error) const {
         if (error == protocol::WireError::duplicate_broker_registration) {
-            return "another broker with this node.id is running; if this data directory is a copy, "
-                   "or was restored from a snapshot of the machine, stop one of the two brokers, "
-                   "or format a new directory with another node.id";
+            return fmt::format(
+                "another broker with node.id {} is running; stop one of the two, or format an "
+                "empty directory with another node.id",
+                config_.node_id);
+        }
+        if (error == protocol::WireError::invalid_registration) {
+            return fmt::format(
+                "the controller rejected the registration, probably because another broker has a "
+                "copy of this directory (directory.id {}); unregister that broker with "
+                "kafka-cluster, or format an empty directory for this one",
+                opened_->meta.directory_id);
+        }
+        if (error == protocol::WireError::inconsistent_cluster_id) {
+            return "the controller belongs to another cluster; correct the address of the "
+                   "controllers, or format an empty directory with their cluster id";
         }
         if (error == protocol::WireError::unsupported_version) {
             return "the cluster has finalized a feature level that this release does not support; "
@@ -281,6 +297,11 @@ private:
             return fmt::format("the controller rejected the registration of this broker: {}",
                                protocol::name(error));
         }
+        if (!is_part_of_cluster(config_)) {
+            return "timed out, probably because this node is not the only voter of its metadata "
+                   "log; start it with the configuration file of its cluster, or restore its "
+                   "meta.properties";
+        }
         return "timed out registering this broker with the active controller; check that a "
                "majority of the controllers is running, and that "
                "controller.quorum.bootstrap.servers is correct";
@@ -290,9 +311,10 @@ private:
         protocol::BrokerRegistrationRequest request;
         request.broker_id = config_.node_id;
         request.cluster_id = opened_->meta.cluster_id;
-        request.incarnation_id = random_id(random(), "incarnation");
+        request.incarnation_id =
+            replication::proving_incarnation(random_id(random(), "incarnation"));
         request.log_dirs = {opened_->meta.directory_id};
-        request.previous_broker_epoch = opened_->clean_shutdown.value_or(BrokerEpoch(-1));
+        request.previous_broker_epoch = epoch_of_complete_logs(*opened_, runtimes_.front().trace);
         for (std::size_t i = 0; i < config_.listeners.size(); ++i) {
             runtime::Endpoint advertised = config_.listeners[i].advertised;
             if (advertised.port == 0) advertised.port = result_.listening[i].port;
@@ -381,10 +403,19 @@ private:
             const ReactorId id(static_cast<std::int32_t>(i));
             reactor0().tell(id, [](Reactor& there) { there.become_ready(); });
             service_->subscribe(id, [this, id](metadata::ImagePtr image) {
+                if (id == first_reactor && !is_stopping_) apply_delete_delay(*image);
                 table_.at(id).set_image(std::move(image));
             });
         }
         become_started();
+    }
+
+    void apply_delete_delay(const metadata::Image& image) {
+        const std::int64_t delay_ms =
+            metadata::broker_number({image, config_.properties, config_.node_id},
+                                    "log.segment.delete.delay.ms");
+        directory_.set_file_delete_delay(
+            Duration::milliseconds(std::min<std::int64_t>(delay_ms, INT32_MAX)));
     }
 
     void become_started() {

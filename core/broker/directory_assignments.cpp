@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/directories.hpp"
 #include "core/protocol/messages/assign_replicas_to_dirs.hpp"
+#include "core/trace/log.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -35,6 +36,25 @@ void add_assignment(AssignReplicasToDirsRequest& request,
 }
 
 }  // namespace
+
+BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runtime::Trace& sink) {
+    if (!opened.clean_shutdown) return BrokerEpoch(-1);
+    // After a clean shutdown the recovery points are the log ends.
+    storage::OffsetCheckpoint missing =
+        opened.checkpoints.at(static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
+    std::erase_if(missing, [](const auto& entry) { return entry.second == Offset(0); });
+    for (const storage::FoundPartition& found : opened.partitions) {
+        if (found.topic_id) missing.erase(found.name);
+    }
+    if (missing.empty()) return *opened.clean_shutdown;
+    trace::log(sink,
+               trace::LogLevel::warning,
+               "broker",
+               fmt::format("files of partition {} were removed since the last shutdown; "
+                           "registering as after a crash, so that complete replicas lead first",
+                           storage::partition_directory_name(missing.begin()->first)));
+    return BrokerEpoch(-1);
+}
 
 DirectoryAssignments::DirectoryAssignments(const runtime::Runtime& runtime,
                                            ControllerChannel& channel,

@@ -10,10 +10,15 @@
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/log_directory.hpp"
 
 #include <map>
 
 namespace glasslog::broker {
+
+// The broker epoch of the last clean shutdown, with which the broker stays an eligible leader. -1
+// after an unclean one, and with a warning if the files of a partition were removed since.
+BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runtime::Trace& sink);
 
 class DirectoryAssignments {
 public:

@@ -3,6 +3,7 @@
 #include "core/client/replicas.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/protocol/messages/fetch.hpp"
+#include "core/replication/follower/fetch_proof.hpp"
 #include "sim/scenario/scenario_cluster.hpp"
 #include "sim/scenario/scenario_parser.hpp"
 #include "tests/core/metadata/registration.hpp"
@@ -79,6 +80,36 @@ protected:
 
     std::size_t isr_size() {
         return cluster_.latest_image()->find_topic("t")->partitions[0].isr.size();
+    }
+
+    void configure(const std::string& key, const std::string& value) {
+        call<client::Admin>([&](client::Admin& admin, auto done) {
+            admin.alter_configs({.name = "t"}, {{key, value}}, done);
+        });
+    }
+
+    void stop(NodeId node) {
+        cluster_.stop(node);
+        EXPECT_TRUE(
+            world_.run_until([&] { return !world_.is_running(node); }, Duration::seconds(9)));
+    }
+
+    void start(NodeId node) {
+        world_.restart(node);
+        pass(2);
+    }
+
+    Offset offset_at(std::int64_t timestamp) {
+        Offset found = no_offset;
+        call<client::Admin>([&](client::Admin& admin, auto done) {
+            admin.list_offsets({{"t", PartitionIndex(0)}},
+                               timestamp,
+                               [&found, done](const auto& listed) {
+                                   if (listed) found = listed->at(0).offset;
+                                   done(listed);
+                               });
+        });
+        return found;
     }
 
     sim::History history_;
@@ -169,6 +200,83 @@ TEST_F(TwoBrokersTest, AFetchWithAnInventedBrokerEpochDoesNotLockTheFollowerOut)
     pass(1);
 
     produce(1);
+}
+
+TEST_F(TwoBrokersTest, AFetchInTheNameOfAFollowerCommitsNothing) {
+    create({b1, b2});
+    client::Producer producer(*runtime_, {.bootstrap = {{"b1", 9092}}}, {});
+    ASSERT_TRUE(producer.produce({.topic = "t"}, [](const auto&) {}));
+    pass(1);
+    world_.pause(b2);
+    bool is_acknowledged = false;
+    ASSERT_TRUE(producer.produce({.topic = "t"}, [&](const auto& result) {
+        is_acknowledged = result.has_value();
+    }));
+    pass(1);
+    protocol::FetchRequest request;
+    request.replica_id = b2;
+    request.replica_state = {b2, cluster_.latest_image()->find_broker(b2)->epoch};
+    request.topics.emplace_back().topic = "t";
+    request.topics[0].topic_id = cluster_.latest_image()->find_topic("t")->id;
+    request.topics[0].partitions.emplace_back().fetch_offset = Offset(2);
+    rpc::Client peer(*runtime_, {"b1", 9092}, {});
+    std::vector<protocol::WireError> errors;
+
+    for (const protocol::Version version : {protocol::Version(12), protocol::Version(17)}) {
+        peer.send<protocol::FetchResponse>(request, {.version_max = version}, [&](const auto& got) {
+            errors.push_back(got->response.responses.at(0).partitions.at(0).error_code);
+        });
+    }
+    pass(1);
+
+    EXPECT_EQ(errors, std::vector(2, protocol::WireError::not_leader_or_follower));
+    EXPECT_FALSE(is_acknowledged);
+    world_.resume(b2);
+    pass(1);
+    EXPECT_TRUE(is_acknowledged);
+}
+
+TEST(FetchProofTest, IsNotRequiredOfKafkasBrokers) {
+    EXPECT_TRUE(replication::may_be_sender(Uuid::version_4(UINT64_MAX, 1), ""));
+}
+
+TEST_F(TwoBrokersTest, AReplicaWhoseFilesWereRemovedAfterACleanShutdownDoesNotLead) {
+    create({b1, b2});
+    configure("min.insync.replicas", "2");
+    produce(2);
+    stop(b2);
+    stop(b1);
+    for (const std::string& file : world_.disk(b1).files()) {
+        if (!file.starts_with("data/t-0/")) continue;
+        ASSERT_TRUE(world_.disk(b1).remove(file));
+    }
+
+    start(b1);
+    start(b2);
+
+    EXPECT_EQ(offset_at(client::latest_timestamp), Offset(2));
+}
+
+TEST_F(TwoBrokersTest, KeepsRecordsBelowTheLogStartFromBeforeAnUncleanElection) {
+    create({b1, b2});
+    configure("unclean.leader.election.enable", "true");
+    stop(b2);
+    produce(3);
+    call<client::Admin>([](client::Admin& admin, auto done) {
+        admin.delete_records({"t", PartitionIndex(0)}, Offset(3), done);
+    });
+    stop(b1);
+    start(b2);
+    start(b1);
+    produce(1);
+    pass(2);
+    stop(b2);
+
+    world_.crash(b1);
+    start(b1);
+
+    EXPECT_EQ(offset_at(client::earliest_timestamp), Offset(0));
+    EXPECT_EQ(offset_at(client::latest_timestamp), Offset(1));
 }
 
 TEST_F(TwoBrokersTest, ANewControllerDoesNotFenceABrokerWithOneUnreachableListener) {
