@@ -191,6 +191,7 @@ void ReplicaSet::add(const Topic& topic,
         if (!was_clean) setup.how.shutdown = storage::Shutdown::unclean;
         setup.how.recovery_point = folder->recovery_point;
         setup.how.log_start = folder->log_start;
+        setup.how.is_compacted = settings.is_compacting;
         setup.high_watermark = folder->high_watermark;
     }
     auto replica = std::make_unique<Replica>(runtime_, listener_, std::move(setup));
@@ -262,9 +263,7 @@ void ReplicaSet::discard_old_folders() {
 
 void ReplicaSet::remove(const PartitionId& id) {
     removing_.insert(id);
-    auto taken = replicas_.extract(id);
-    closing_.push_back(std::move(taken.mapped()));
-    Replica& replica = *closing_.back();
+    Replica& replica = *closing_.insert(replicas_.extract(id)).position->second;
     replica.resign();
     // A log that is being opened is closed when it is open.
     auto close = gate_.wrap([this, &replica] {
@@ -283,8 +282,8 @@ void ReplicaSet::remove(const PartitionId& id) {
 // Called from inside a callback of the replica's log, so a later task destroys the replica. Then
 // its folder is deleted.
 void ReplicaSet::closed(const Replica& replica) {
-    runtime_.executor.post(gate_.wrap([this, &replica, id = replica.id(), name = replica.name()] {
-        std::erase_if(closing_, [&](const auto& one) { return one.get() == &replica; });
+    runtime_.executor.post(gate_.wrap([this, id = replica.id(), name = replica.name()] {
+        closing_.erase(id);
         remove_folder(id, name);
     }));
 }

@@ -37,6 +37,7 @@ struct OpenLog {
     Offset recovery_point{0};               // from the checkpoint, or 0
     Offset log_start{0};                    // from the checkpoint, or 0
     std::size_t producer_count_max = 20'000;
+    bool is_compacted = false;  // cleanup.policy: Kafka can have removed the ends of segments
 };
 
 // The result of recovery, for the log message, the trace and the tests.

@@ -204,11 +204,15 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
 }
 
 // A hole is what a crash leaves when this segment has lost its tail. But offsets that do not fit
-// into this segment are a gap between records: an append began the next segment there.
+// into this segment are a gap between records: an append began the next segment there. So are
+// those that compaction has removed: a later producer snapshot shows that this segment was synced.
 bool RecoveryJob::has_hole() const {
     if (is_last()) return false;
     const Offset next = found_[current_ + 1].base;
-    const bool is_gap = next > segment_.end && next - segment_.base > std::int64_t{INT32_MAX} + 1;
+    const bool is_far = next - segment_.base > std::int64_t{INT32_MAX} + 1;
+    const bool is_cleaned =
+        plan_.open.is_compacted && snapshots_.lower_bound(next) != snapshots_.end();
+    const bool is_gap = next > segment_.end && (is_far || is_cleaned);
     return next != segment_.end && !is_gap;
 }
 

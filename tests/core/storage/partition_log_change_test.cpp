@@ -205,5 +205,57 @@ TEST(PartitionLogChangeTest, AFailedTruncationFailsTheCallsThatWaitForIt) {
     EXPECT_TRUE(lab.log().failure().has_value());
 }
 
+TEST(PartitionLogChangeTest, AFreshRecordWithoutTimestampOutlivesAnOldOneWithTimestamp) {
+    LogConfig config;
+    config.retention.time = Duration::seconds(10);
+    StorageLab lab(config);
+    lab.must_open();
+    const WallTime begin = lab.lab().runtime().clock.wall();
+    ASSERT_TRUE(lab.append({.base = 0, .time = begin.milliseconds()}));
+    lab.lab().world().run_for(Duration::seconds(9));
+    ASSERT_TRUE(lab.append({.base = 1, .time = -1}));
+
+    lab.log().apply_retention(begin + Duration::seconds(11), Offset(2), [](const auto&) {});
+
+    EXPECT_EQ(lab.log().log_start(), Offset(1));
+}
+
+// Without recovery-point-offset-checkpoint, all segments are scanned.
+TEST(PartitionLogChangeTest, KeepsTheSegmentsBehindOneThatKafkaHasCompacted) {
+    StorageLab lab;
+    lab.must_open();
+    const std::string first = append_soon(lab, {.base = 0});
+    append_soon(lab, {.base = 1});
+    lab.log().roll([](const auto&) {});
+    const std::string last = append_soon(lab, {.base = 2});
+    ASSERT_TRUE(lab.close());
+    lab.put_file(lab.path(Offset(0), SegmentFile::log), as_bytes(first));
+
+    lab.must_open({.is_compacted = true});
+
+    EXPECT_EQ(lab.read_all(Offset(0)), first + last);
+}
+
+// Recovery does not scan the old segment, so it would not notice that its tail is lost.
+TEST(PartitionLogChangeTest, ARollBelowTheSavedRecoveryPointSyncsTheOldSegmentFirst) {
+    sim::DiskConfig disk;
+    disk.sync = {Duration::milliseconds(100), Duration::milliseconds(100)};
+    StorageLab lab({}, 1, disk);
+    lab.must_open();
+    ASSERT_TRUE(lab.append({.base = 0, .count = 5}));
+    ASSERT_TRUE(lab.close());
+    lab.must_open({.recovery_point = Offset(5)});
+    lab.log().truncate_to(Offset(0), [](const auto&) {});
+    const std::string kept = append_soon(lab, {.base = 0});
+    lab.log().roll([](const auto&) {});
+    ASSERT_TRUE(lab.append({.base = 1}));
+    ASSERT_TRUE(lab.lab().image().sync_directory(log_folder));
+
+    lab.crash(sim::CrashModel{});
+    lab.must_open({.recovery_point = Offset(5)});
+
+    EXPECT_EQ(lab.read_all(Offset(0)), kept);
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test
