@@ -57,6 +57,27 @@ Bytes bytes_of(const std::string& text) {
 
 }  // namespace
 
+std::optional<std::string> ownership_complaint(const MetaProperties& meta,
+                                               const OpenDirectory& how) {
+    if (meta.is_of_zookeeper_mode && how.format) {
+        return "the directory belongs to a cluster with ZooKeeper; first migrate the cluster to "
+               "KRaft with Apache Kafka 3.9";
+    }
+    if (how.owner.node_id != no_node && how.owner.node_id != meta.node_id) {
+        return fmt::format(
+            "the directory belongs to node {0}, but node.id is {1}; use another directory, or set "
+            "node.id={0}",
+            meta.node_id,
+            how.owner.node_id);
+    }
+    if (!how.owner.cluster_id || *how.owner.cluster_id == meta.cluster_id) return std::nullopt;
+    return fmt::format(
+        "the directory belongs to cluster {}, but this node is configured for cluster {}; use "
+        "another directory",
+        meta.cluster_id,
+        *how.owner.cluster_id);
+}
+
 class LogDirectory::State {
 public:
     State(const runtime::Runtime& runtime, std::string path);
@@ -71,6 +92,10 @@ public:
                           const OffsetCheckpoint& offsets,
                           runtime::IoDone<void> done);
     void close_clean(BrokerEpoch epoch, runtime::IoDone<void> done);
+
+    void set_file_delete_delay(Duration delay) {
+        if (std::exchange(file_delete_delay_, delay) != delay) arm_remover();
+    }
 
     std::string in(std::string_view name) const { return path_ + "/" + std::string(name); }
 
@@ -134,7 +159,7 @@ private:
     std::array<std::unique_ptr<AtomicFile>, 3> checkpoints_;
 
     struct Removal {
-        Instant at;
+        Instant deleted_at;
         std::string folder;
     };
 
@@ -230,27 +255,8 @@ void LogDirectory::State::read_meta() {
 }
 
 void LogDirectory::State::check_meta(const MetaProperties& meta) {
-    const DirectoryOwner& owner = opening_->how.owner;
-    if (meta.is_of_zookeeper_mode && opening_->how.format) {
-        return fail_open(unusable(meta_file,
-                                  "the directory belongs to a cluster with ZooKeeper; first "
-                                  "migrate the cluster to KRaft with Apache Kafka 3.9"));
-    }
-    if (owner.node_id != no_node && owner.node_id != meta.node_id) {
-        return fail_open(unusable(meta_file,
-                                  fmt::format("the directory belongs to node {}, but node.id is "
-                                              "{}; use another directory, or set node.id={}",
-                                              meta.node_id,
-                                              owner.node_id,
-                                              meta.node_id)));
-    }
-    if (owner.cluster_id && *owner.cluster_id != meta.cluster_id) {
-        return fail_open(unusable(meta_file,
-                                  fmt::format("the directory belongs to cluster {}, but this node "
-                                              "is configured for cluster {}; use another directory",
-                                              meta.cluster_id,
-                                              *owner.cluster_id)));
-    }
+    if (const auto complaint = ownership_complaint(meta, opening_->how))
+        return fail_open(unusable(meta_file, *complaint));
     opening_->result.meta = meta;
     read_clean_marker();
 }
@@ -285,11 +291,15 @@ void LogDirectory::State::read_clean_marker() {
     });
 }
 
-// A process that was killed may have created folders and files without syncing them.
+// A process that was killed may have created folders and files without syncing them. If a sync of
+// that process has failed, Linux reports the error once again here; recovery removes what was lost.
 void LogDirectory::State::sync_all() {
-    run(run_in_order({SyncTree{path_}}), [this](Expected<void, IoError> synced) {
-        if (!synced) return fail_open(synced.error());
-        read_checkpoint(CheckpointKind::recovery_point);
+    run(run_in_order({SyncTree{path_}}), [this](const Expected<void, IoError>& first) {
+        if (first) return read_checkpoint(CheckpointKind::recovery_point);
+        run(run_in_order({SyncTree{path_}}), [this](const Expected<void, IoError>& second) {
+            if (!second) return fail_open(second.error());
+            read_checkpoint(CheckpointKind::recovery_point);
+        });
     });
 }
 
@@ -457,13 +467,14 @@ void LogDirectory::State::delete_partition(const PartitionName& name, runtime::I
 }
 
 void LogDirectory::State::remove_later(const std::string& folder) {
-    to_remove_.push_back({runtime_.clock.now() + file_delete_delay_, folder});
+    to_remove_.push_back({runtime_.clock.now(), folder});
     if (to_remove_.size() == 1) arm_remover();
 }
 
 void LogDirectory::State::arm_remover() {
     if (to_remove_.empty()) return;
-    remove_timer_ = runtime_.executor.at(to_remove_.front().at, gate_.wrap([this] {
+    const Instant due = to_remove_.front().deleted_at + file_delete_delay_;
+    remove_timer_ = runtime_.executor.at(due, gate_.wrap([this] {
         const std::string folder = to_remove_.front().folder;
         to_remove_.pop_front();
         remove_folder(folder);
@@ -532,6 +543,10 @@ void LogDirectory::create_partition(const PartitionName& name,
 
 void LogDirectory::delete_partition(const PartitionName& name, runtime::IoDone<void> done) {
     state_->delete_partition(name, std::move(done));
+}
+
+void LogDirectory::set_file_delete_delay(Duration delay) {
+    state_->set_file_delete_delay(delay);
 }
 
 void LogDirectory::mark_stray(const PartitionName& name, runtime::IoDone<void> done) {

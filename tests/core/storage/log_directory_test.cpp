@@ -271,5 +271,16 @@ TEST_F(LogDirectoryTest, SurvivesAPowerLossAtEveryBoundary) {
     }
 }
 
+TEST_F(LogDirectoryTest, OpensAfterAFailedSyncOfTheLastProcess) {
+    must_open();
+    lab_.lab().world().inject(sim::FailSync{NodeId(1), "node/data"});
+    ASSERT_FALSE(checkpoint(CheckpointKind::log_start, {{orders, Offset(1)}}));
+    lab_.lab().crash(std::nullopt);
+    directory_.reset();
+    lab_.lab().reopen();
+
+    EXPECT_TRUE(open(how()).has_value());
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test
