@@ -11,6 +11,7 @@
 #include "core/shard/shard.hpp"
 #include "core/storage/job.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -21,6 +22,9 @@ namespace glasslog::metadata {
 namespace {
 
 using protocol::WireError;
+
+// A peer that never stops fetching a snapshot must not let the log grow without limit.
+constexpr Duration snapshot_delay_max = Duration::seconds(600);
 
 // The requested level of kraft.version, if any. If it is named twice, the last one counts.
 std::optional<std::int16_t> kraft_version_asked(const Request& request) {
@@ -270,8 +274,12 @@ private:
             bytes_since_snapshot_ >= options_.snapshot_after_bytes || is_snapshot_late();
         const bool is_busy = is_snapshotting_ || is_stopped_ || has_failed_;
         if (!is_due || is_busy || fold_.is_in_transaction()) return;
+        const Instant now = runtime_.clock.now();
+        snapshot_deadline_ = std::min(snapshot_deadline_, now + snapshot_delay_max);
+        if (log_.is_sending_snapshot() && now < snapshot_deadline_) return;
+        snapshot_deadline_ = Instant::never();
         is_snapshotting_ = true;
-        last_snapshot_ = runtime_.clock.now();
+        last_snapshot_ = now;
         bytes_since_snapshot_ = 0;
         log_.take_snapshot({.id = {applied_end_, applied_epoch_},
                             .time = applied_time_,
@@ -329,6 +337,7 @@ private:
     Offset traced_end_{0};
 
     Instant last_snapshot_;
+    Instant snapshot_deadline_ = Instant::never();  // of one that is due
     std::int64_t bytes_since_snapshot_ = 0;
     bool is_snapshotting_ = false;
 

@@ -49,7 +49,8 @@ ReplicatedLog::Driver::Driver(const runtime::Runtime& runtime,
       context_(wire_context(options_)),
       log_(runtime, directory, log_options(options_)),
       applier_(runtime, log_),
-      peers_(runtime, options_.machine.self.id, timeouts(options_.machine.timing)) {
+      peers_(runtime, options_.machine.self.id, timeouts(options_.machine.timing)),
+      read_queue_(runtime, options_.answer_bytes_left) {
     not_open_.self = options_.machine.self;
     not_open_.voter_history = {options_.configured};
     log_.on_failure([this](IoError error) { fail(std::move(error)); });

@@ -16,6 +16,7 @@
 #include "core/raft/metadata_log.hpp"
 #include "core/raft/peers.hpp"
 #include "core/raft/raft.hpp"
+#include "core/raft/read_queue.hpp"
 #include "core/raft/replicated_log.hpp"
 #include "core/raft/wire.hpp"
 #include "core/runtime/gate.hpp"
@@ -54,6 +55,8 @@ public:
 
     bool is_active() const { return applier_.is_active(); }
 
+    bool is_sending_snapshot() const { return runtime_.clock.now() < next_piece_deadline_; }
+
 private:
     // An event and its bytes, which the machine does not receive: the values of a Propose, the
     // batches of a Fetch response, or the range of a FetchSnapshot response.
@@ -68,6 +71,7 @@ private:
     struct PendingReply {
         Deliver deliver;
         std::size_t bytes_max = 0;
+        ReadQueue::Reader reader = ReadQueue::Reader::observer;
         std::optional<VoteRequest> vote;  // for the trace
     };
 
@@ -117,6 +121,11 @@ private:
     void reply_upgrade(RequestToken token, UpgradeReply answer);
     void reply_from_log(ReplyFromLog what);
     void reply_from_snapshot(ReplyFromSnapshot what);
+    template <typename Answering>
+    void queue_read(Answering what, const PendingReply& pending);
+    void start_read(ReplyFromLog what, std::size_t bytes_max);
+    void start_read(ReplyFromSnapshot what, std::size_t bytes_max);
+    void finish_read(RequestToken token, Response response, Payload bytes);
     void deliver(RequestToken token, Response response, Payload bytes);
     void post_in_order(runtime::Task task);
     void complete_confirmed_reads();
@@ -127,6 +136,8 @@ private:
     MetadataLog log_;
     Applier applier_;
     Peers peers_;
+    ReadQueue read_queue_;
+    Instant next_piece_deadline_;  // for the next request of a replica that fetches a snapshot
     std::optional<Raft> raft_;
     State not_open_;
 

@@ -142,7 +142,8 @@ void ReplicatedLog::Driver::warn_about_cluster_id(const runtime::Endpoint& at,
                trace::LogLevel::warning,
                "raft",
                fmt::format("the node at {}:{} belongs to a different cluster; this node was "
-                           "formatted for cluster {}",
+                           "formatted for cluster {}; correct the address, or format an empty "
+                           "directory with the id of that cluster",
                            at.host,
                            at.port,
                            context_.cluster_id));
@@ -206,6 +207,23 @@ void ReplicatedLog::Driver::deliver(RequestToken token, Response response, Paylo
                    bytes = std::move(bytes)]() mutable { deliver(response, std::move(bytes)); });
 }
 
+template <typename Answering>
+void ReplicatedLog::Driver::queue_read(Answering what, const PendingReply& pending) {
+    if (!read_queue_.has_room(pending.reader)) {
+        what.head.error = WireError::request_timed_out;
+        return deliver(what.token, std::move(what.head), {});
+    }
+    auto job = [this, what = std::move(what), asked = pending.bytes_max](std::size_t left) mutable {
+        // In a later epoch, the log can have other records at the same offsets.
+        if (is_alive() && state().epoch == what.head.view.epoch)
+            return start_read(std::move(what), std::min(asked, left));
+        what.head.error = WireError::fenced_leader_epoch;
+        finish_read(what.token, std::move(what.head), {});
+    };
+    read_queue_.add(pending.reader, std::move(job));
+}
+
+// The newest records need no memory of their own: all responses share them with the cache.
 void ReplicatedLog::Driver::reply_from_log(ReplyFromLog what) {
     const auto at = pending_replies_.find(what.token);
     if (at == pending_replies_.end()) return;
@@ -213,26 +231,40 @@ void ReplicatedLog::Driver::reply_from_log(ReplyFromLog what) {
     if (auto cached = log_.read_cached(wanted)) {
         return deliver(what.token, std::move(what.head), std::move(cached->batches));
     }
-    auto read = [this, token = what.token, head = std::move(what.head)](
-                    Expected<storage::ReadResult, IoError> result) mutable {
-        // After a read error the response has no records, and the replica fetches again.
-        deliver(token, std::move(head), result ? std::move(result->batches) : Payload());
-    };
-    log_.read(wanted, gate_.wrap(std::move(read)));
+    queue_read(std::move(what), at->second);
 }
 
 void ReplicatedLog::Driver::reply_from_snapshot(ReplyFromSnapshot what) {
     const auto at = pending_replies_.find(what.token);
-    if (at == pending_replies_.end()) return;
+    if (at != pending_replies_.end()) queue_read(std::move(what), at->second);
+}
+
+// If the records have been removed or cannot be read, the response has no records, and the replica
+// fetches again.
+void ReplicatedLog::Driver::start_read(ReplyFromLog what, std::size_t bytes_max) {
+    auto read = [this, token = what.token, head = std::move(what.head)](
+                    Expected<storage::ReadResult, IoError> result) mutable {
+        finish_read(token, std::move(head), result ? std::move(result->batches) : Payload());
+    };
+    log_.read({what.offset, what.upto, bytes_max}, gate_.wrap(std::move(read)));
+}
+
+void ReplicatedLog::Driver::start_read(ReplyFromSnapshot what, std::size_t bytes_max) {
     auto served = [this, token = what.token, head = std::move(what.head)](
                       SnapshotStore::Range range) mutable {
         head.error = range.error;
         head.size = range.size;
         head.byte_count = static_cast<std::int64_t>(range.bytes.size());
-        deliver(token, std::move(head), Payload(std::move(range.bytes)));
+        if (head.error == WireError::none && head.byte_count < head.size)
+            next_piece_deadline_ = runtime_.clock.now() + options_.machine.timing.fetch_timeout;
+        finish_read(token, std::move(head), Payload(std::move(range.bytes)));
     };
-    log_.snapshots().serve({what.id, what.position, at->second.bytes_max},
-                           gate_.wrap(std::move(served)));
+    log_.snapshots().serve({what.id, what.position, bytes_max}, gate_.wrap(std::move(served)));
+}
+
+void ReplicatedLog::Driver::finish_read(RequestToken token, Response response, Payload bytes) {
+    deliver(token, std::move(response), std::move(bytes));
+    post_in_order([this] { read_queue_.finished(); });
 }
 
 }  // namespace glasslog::raft

@@ -143,6 +143,8 @@ void Stepper::handle_request(RequestToken token, const UpdateVoterRequest& reque
     if (level < dynamic_voters || *voter == request.voter) {
         return reply_to_change(token, WireError::none);
     }
+    // With forged endpoints in the log, the voters could not reach each other. A voter retries.
+    if (distrusts_requests()) return reply_to_change(token, WireError::request_timed_out);
     VoterChange change;
     change.token = token;
     change.answers_when_committed = false;

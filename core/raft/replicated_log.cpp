@@ -130,6 +130,9 @@ void ReplicatedLog::Driver::handle(const WireRequest& request, Answer<WireRespon
     PendingReply pending;
     pending.bytes_max = bytes_max_of(request);
     if constexpr (std::is_same_v<WireRequest, protocol::VoteRequest>) pending.vote = *typed;
+    if constexpr (requires { typed->replica; }) {
+        if (state().voters().contains(typed->replica)) pending.reader = ReadQueue::Reader::voter;
+    }
     pending.deliver = [this, done = std::move(done)](const Response& response,
                                                      Payload bytes) mutable {
         done(to_wire_response<WireResponse>(response, {context_, std::move(bytes)}));
@@ -185,6 +188,10 @@ void ReplicatedLog::take_snapshot(NewSnapshot snapshot, runtime::IoDone<void> do
 
 bool ReplicatedLog::is_active() const {
     return driver_->is_active();
+}
+
+bool ReplicatedLog::is_sending_snapshot() const {
+    return driver_->is_sending_snapshot();
 }
 
 Offset ReplicatedLog::end() const {

@@ -32,6 +32,7 @@
 #include "core/storage/log_directory.hpp"
 #include "core/storage/recovery.hpp"
 
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -54,6 +55,8 @@ struct QuorumOptions {
     std::int32_t snapshot_bytes_max = 1 << 20;      // controller.quorum.fetch.snapshot.max.bytes
     Duration stop_wait_max = Duration::seconds(1);  // for responses to EndQuorumEpoch
     StepObserver on_step = {};                      // for the simulator
+    // Returns the unused memory for responses (read_queue.hpp).
+    std::function<std::size_t()> answer_bytes_left = [] { return SIZE_MAX; };
 };
 
 // One batch of the log, unchanged.
@@ -136,6 +139,10 @@ public:
 
     // True from on_leadership until this node is no longer leader of that epoch.
     bool is_active() const;
+
+    // True while a replica fetches a snapshot in several pieces. A new snapshot would remove that
+    // one, and the records that the replica needs next.
+    bool is_sending_snapshot() const;
 
     // The offset after the last record, committed or not.
     Offset end() const;

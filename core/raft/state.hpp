@@ -125,6 +125,7 @@ struct State {
     std::vector<NodeId> unnotified_voters;        // resigned: EndQuorumEpoch not acknowledged
     Instant voter_update_due = Instant::never();  // when to check the log's entry for this voter
     bool has_reported_itself = false;             // static quorum: this leader has our endpoints
+    Instant distrust_deadline;                    // until then, requests change no epoch or leader
     std::uint64_t request_count = 0;
     std::uint64_t draw_count = 0;
     Instant next_wake_up = Instant::never();  // the last Effects::wake_at

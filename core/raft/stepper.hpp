@@ -81,6 +81,12 @@ private:
     bool is_self(const ReplicaKey& voter) const;
     bool is_addressed_to_self(const ReplicaKey& voter) const;
 
+    // --- forged_requests.cpp
+    void detect_forgery(NodeId sender, LeaderEpoch epoch);
+    WireError verify_with(NodeId sender);
+
+    bool distrusts_requests() const { return now_ < state_.distrust_deadline; }
+
     // --- leader.cpp
     void on(const Propose& event);
     void on(const Read& event);

@@ -22,10 +22,12 @@ bool Stepper::is_self(const ReplicaKey& voter) const {
 }
 
 void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
+    detect_forgery(request.candidate.id, request.epoch);
     const WireError error = vote_error(request);
     if (error != WireError::none) return reply(token, VoteResponse{error, view(), false});
-    if (!request.is_pre_vote && enter_epoch_gradually(request.epoch)) {
-        return reply(token, VoteResponse{WireError::unknown_leader_epoch, view(), false});
+    if (!request.is_pre_vote && request.epoch > state_.epoch && distrusts_requests()) {
+        const WireError unverified = verify_with(request.candidate.id);
+        return reply(token, VoteResponse{unverified, view(), false});
     }
     if (!request.is_pre_vote && request.epoch > state_.epoch) become_unattached(request.epoch);
 
@@ -108,10 +110,11 @@ void Stepper::handle_request(RequestToken token, const BeginQuorumEpochRequest& 
     const auto respond = [&](WireError error) {
         reply(token, BeginQuorumEpochResponse{error, view()});
     };
+    detect_forgery(request.view.leader, request.view.epoch);
     if (request.view.epoch < state_.epoch) return respond(WireError::fenced_leader_epoch);
     if (!names_another_leader(request.view)) return respond(WireError::invalid_request);
     if (!is_addressed_to_self(request.voter)) return respond(WireError::invalid_voter_key);
-    if (enter_epoch_gradually(request.view.epoch)) return respond(WireError::unknown_leader_epoch);
+    if (distrusts_requests()) return respond(verify_with(request.view.leader));
     const bool is_known_leader = state_.role == Role::prospective &&
                                  request.view.epoch == state_.epoch &&
                                  request.view.leader == state_.leader;
@@ -147,9 +150,10 @@ void Stepper::handle_request(RequestToken token, const EndQuorumEpochRequest& re
     const auto respond = [&](WireError error) {
         reply(token, EndQuorumEpochResponse{error, view()});
     };
+    detect_forgery(request.view.leader, request.view.epoch);
     if (request.view.epoch < state_.epoch) return respond(WireError::fenced_leader_epoch);
     if (!names_another_leader(request.view)) return respond(WireError::invalid_request);
-    if (enter_epoch_gradually(request.view.epoch)) return respond(WireError::unknown_leader_epoch);
+    if (distrusts_requests()) return respond(verify_with(request.view.leader));
     maybe_transition(request.view);
     const bool is_from_leader = state_.role == Role::follower &&
                                 state_.epoch == request.view.epoch &&

@@ -31,14 +31,25 @@ auto& add_partition(Message& message) {
     return message.topics[0].partitions[0];
 }
 
-// The voter's endpoints, or an empty list if it has no endpoint for the controller listener.
+// Endpoints are stored and repeated in responses, so their number and size are limited.
+bool are_endpoints_small(const std::vector<Endpoint>& endpoints) {
+    constexpr std::size_t endpoint_count_max = 32;
+    constexpr std::size_t endpoint_bytes_max = 512;
+    return endpoints.size() <= endpoint_count_max &&
+           std::ranges::all_of(endpoints, [](const Endpoint& one) {
+               return one.name.size() + one.host.size() <= endpoint_bytes_max;
+           });
+}
+
+// The voter's endpoints, or an empty list if it has no endpoint for the controller listener, or if
+// they are too large.
 std::vector<Endpoint> reachable_endpoints(const std::vector<Endpoint>& listeners,
                                           const WireContext& context) {
     const bool has_listener =
         std::any_of(listeners.begin(), listeners.end(), [&](const Endpoint& one) {
             return one.name == context.listener;
         });
-    return has_listener ? listeners : std::vector<Endpoint>();
+    return has_listener && are_endpoints_small(listeners) ? listeners : std::vector<Endpoint>();
 }
 
 template <typename Response>
@@ -124,7 +135,8 @@ Parsed<BeginQuorumEpochRequest, protocol::BeginQuorumEpochResponse> from_wire(
         return refusal<Refusal>(WireError::inconsistent_cluster_id);
     }
     const auto* partition = metadata_partition(request);
-    if (partition == nullptr) return refusal<Refusal>(WireError::invalid_request);
+    if (partition == nullptr || !are_endpoints_small(request.leader_endpoints))
+        return refusal<Refusal>(WireError::invalid_request);
     return BeginQuorumEpochRequest{
         .view = {partition->leader_epoch, partition->leader_id, request.leader_endpoints},
         .voter = {request.voter_id, partition->voter_directory_id},
@@ -153,7 +165,8 @@ Parsed<EndQuorumEpochRequest, protocol::EndQuorumEpochResponse> from_wire(
         return refusal<Refusal>(WireError::inconsistent_cluster_id);
     }
     const auto* partition = metadata_partition(request);
-    if (partition == nullptr) return refusal<Refusal>(WireError::invalid_request);
+    if (partition == nullptr || !are_endpoints_small(request.leader_endpoints))
+        return refusal<Refusal>(WireError::invalid_request);
     EndQuorumEpochRequest typed;
     typed.view = {partition->leader_epoch, partition->leader_id, request.leader_endpoints};
     for (const auto& candidate : partition->preferred_candidates)

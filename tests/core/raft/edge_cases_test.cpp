@@ -396,5 +396,78 @@ TEST_F(EdgeCasesTest, AFollowerFetchesNoSnapshotOfALaterEpoch) {
     EXPECT_FALSE(raft.state().snapshot_fetch);
 }
 
+// Sends each node all requests for this epoch, in the name of each voter and of a stranger.
+void forge_requests(RaftLab& lab, LeaderEpoch epoch) {
+    for (const std::int32_t to : {1, 2, 3}) {
+        for (const std::int32_t sender : {99, 1, 2, 3}) {
+            const View view{epoch, NodeId(sender), voter(99).endpoints};
+            lab.send_request(to, VoteRequest{epoch, key_of(voter(sender)), {}, {}, {}, false});
+            lab.send_request(to, BeginQuorumEpochRequest{view, {}});
+            lab.send_request(to, EndQuorumEpochRequest{view, {}});
+        }
+    }
+}
+
+TEST(ForgedRequestsTest, ChangeNeitherEpochNorLeaderAfterAnImplausibleOne) {
+    RaftLab lab(3);
+    lab.run(Duration::seconds(5));
+    const std::int32_t leader = lab.leader();
+    const LeaderEpoch epoch = lab.state(leader).epoch;
+
+    for (int round = 0; round < 40; ++round) {
+        for (const LeaderEpoch forged : {epoch_max, epoch + 1, epoch})
+            forge_requests(lab, forged);
+        lab.run(Duration::milliseconds(100));
+    }
+
+    EXPECT_EQ(lab.leader(), leader);
+    for (const std::int32_t id : {1, 2, 3}) {
+        EXPECT_EQ(lab.state(id).epoch, epoch);
+        EXPECT_EQ(lab.state(id).leader_endpoints, voter(leader).endpoints);
+    }
+}
+
+TEST(ForgedRequestsTest, SmallStepsDoNotUseUpTheEpochs) {
+    RaftLab lab(3);
+    lab.run(Duration::seconds(5));
+
+    for (int round = 0; round < 100; ++round) {
+        forge_requests(lab, lab.state(1).epoch + 20);
+        lab.run(Duration::milliseconds(100));
+    }
+
+    EXPECT_NE(lab.leader(), 0);
+    EXPECT_LT(lab.state(1).epoch, LeaderEpoch(200));
+}
+
+TEST(ForgedRequestsTest, DoNotDelayTheNextElection) {
+    RaftLab lab(3);
+    lab.run(Duration::seconds(5));
+    const std::int32_t former = lab.leader();
+    ASSERT_NE(former, 0);
+    forge_requests(lab, epoch_max);
+
+    lab.crash(former);
+    for (const std::int32_t id : {1, 2, 3})
+        lab.step(NodeId(id), Refused{NodeId(former)});
+    lab.run(Duration::milliseconds(500));
+
+    ASSERT_NE(lab.leader(), 0);
+    EXPECT_TRUE(lab.state(lab.leader()).leading.has_committed);
+}
+
+TEST(ForgedRequestsTest, DoNotChangeTheEndpointsOfAVoter) {
+    RaftLab lab(3);
+    lab.run(Duration::seconds(5));
+    const std::int32_t leader = lab.leader();
+    lab.send_request(leader, BeginQuorumEpochRequest{{LeaderEpoch(1), NodeId(-5), {}}, {}});
+    Voter moved = voter(2);
+    moved.endpoints = voter(99).endpoints;
+
+    lab.send_request(leader, UpdateVoterRequest{lab.state(leader).epoch, moved});
+
+    EXPECT_EQ(*lab.state(leader).voters().find(NodeId(2)), voter(2));
+}
+
 }  // namespace
 }  // namespace glasslog::raft::test
