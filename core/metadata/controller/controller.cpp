@@ -34,7 +34,18 @@ bool is_validation(const Request& request) {
 
 Controller::Controller(ControllerOptions options, Image image)
     : options_(std::move(options)), image_(std::move(image)) {
-    by_broker_.update({}, image_.topics_by_id);
+    update_indexes({});
+}
+
+void Controller::update_indexes(const PartitionsByBroker::Topics& before) {
+    by_broker_.update(before, image_.topics_by_id);
+    PartitionsByBroker::Topics::for_each_change(
+        before,
+        image_.topics_by_id,
+        [this](const Uuid& /*id*/, const TopicPtr* old_topic, const TopicPtr* new_topic) {
+            if (old_topic == nullptr) names_.add((*new_topic)->name);
+            if (new_topic == nullptr) names_.remove((*old_topic)->name);
+        });
 }
 
 ConfigLayers Controller::layers() const {
@@ -155,7 +166,7 @@ void Controller::replay(std::span<const Record> records, Offset base, LeaderEpoc
     for (const Record& record : records)
         delta.apply(record);
     image_ = delta.finish();
-    by_broker_.update(topics, image_.topics_by_id);
+    update_indexes(topics);
     CHECK(image_.next_producer_id >= next_producer_id, "no producer id is handed out twice");
     image_.offset = base + static_cast<std::int64_t>(records.size()) - 1;
     image_.epoch = epoch;

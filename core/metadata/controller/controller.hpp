@@ -16,6 +16,7 @@
 #include "core/metadata/controller/requests.hpp"
 #include "core/metadata/controller/rules.hpp"
 #include "core/metadata/controller/soft_state.hpp"
+#include "core/metadata/controller/topic_name.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/metadata/image/records.hpp"
 
@@ -48,6 +49,7 @@ struct ControllerOptions {
     // metadata.max.idle.interval.ms; max() for a quorum with one voter, which has no followers.
     Duration no_op_interval = Duration::max();
     std::size_t elections_per_pass_max = 1'000;
+    std::size_t registrations_max = 2'000;  // of brokers, and of controllers
     // True: a restarted broker with the same directories can register as soon as the connection of
     // its previous incarnation has ended. In Kafka it must wait for the end of the session.
     bool notices_disconnects = false;
@@ -167,6 +169,7 @@ private:
         const protocol::UpdateFeaturesRequest::Update& update) const;
     void add_elr_records(Records& records) const;
 
+    void update_indexes(const PartitionsByBroker::Topics& before);
     ConfigLayers layers() const;
     ConfigLayers cluster_layers() const;  // without the configuration of one broker
     std::int64_t min_isr(const Topic& topic) const;
@@ -175,6 +178,7 @@ private:
     ControllerOptions options_;
     Image image_;
     PartitionsByBroker by_broker_;  // of image_
+    CollidingNames names_;          // of image_
     SoftState soft_;
 };
 

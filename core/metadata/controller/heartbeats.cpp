@@ -20,6 +20,13 @@ bool is_among(const std::vector<Uuid>& directories, const Uuid& directory) {
     return std::find(directories.begin(), directories.end(), directory) != directories.end();
 }
 
+// More than fit into a registration.
+bool has_too_many_directories(const BrokerHeartbeatRequest& request) {
+    constexpr std::size_t directory_count_max = 1'024;
+    const std::size_t cordoned = request.cordoned_log_dirs ? request.cordoned_log_dirs->size() : 0;
+    return std::max(cordoned, request.offline_log_dirs.size()) > directory_count_max;
+}
+
 bool has_news_of_offline(const Broker& broker, const BrokerHeartbeatRequest& request) {
     return std::any_of(broker.log_directories.begin(),
                        broker.log_directories.end(),
@@ -132,6 +139,10 @@ Response Controller::decide(const BrokerHeartbeatRequest& request,
     const NodeId id = request.broker_id;
     if (is_stale(id, request.broker_epoch)) {
         response.error_code = WireError::stale_broker_epoch;
+        return response;
+    }
+    if (has_too_many_directories(request)) {
+        response.error_code = WireError::invalid_request;
         return response;
     }
     CHECK(image_.find_broker(id) != nullptr, "a broker without registration has no session");

@@ -14,6 +14,12 @@ bool is_legal(char c) {
            c == '_' || c == '-';
 }
 
+std::string with_underscores(std::string_view name) {
+    std::string changed(name);
+    std::replace(changed.begin(), changed.end(), '.', '_');
+    return changed;
+}
+
 }  // namespace
 
 std::optional<std::string> topic_name_complaint(std::string_view name) {
@@ -28,6 +34,22 @@ std::optional<std::string> topic_name_complaint(std::string_view name) {
     return fmt::format(
         "invalid topic name '{}': only ASCII letters, digits, '.', '_' and '-' are allowed",
         name);
+}
+
+void CollidingNames::add(const std::string& name) {
+    by_metric_name_.emplace(with_underscores(name), name);
+}
+
+void CollidingNames::remove(const std::string& name) {
+    const auto [first, end] = by_metric_name_.equal_range(with_underscores(name));
+    const auto at = std::find_if(first, end, [&](const auto& one) { return one.second == name; });
+    if (at != end) by_metric_name_.erase(at);
+}
+
+const std::string* CollidingNames::find(std::string_view name) const {
+    const auto [first, end] = by_metric_name_.equal_range(with_underscores(name));
+    const auto at = std::find_if(first, end, [&](const auto& one) { return one.second != name; });
+    return at == end ? nullptr : &at->second;
 }
 
 }  // namespace glasslog::metadata

@@ -2,6 +2,7 @@
 
 // Checks the names of topics.
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,5 +12,19 @@ namespace glasslog::metadata {
 // nullopt if the name is valid: 1 to 249 of [a-zA-Z0-9._-], not "." or "..". Otherwise an error
 // message.
 std::optional<std::string> topic_name_complaint(std::string_view name);
+
+// An index of topic names. Names that differ only in '.' and '_' collide, because metrics replace
+// both by '_'.
+class CollidingNames {
+public:
+    void add(const std::string& name);
+    void remove(const std::string& name);
+
+    // Another name that collides with this one, or nullptr.
+    const std::string* find(std::string_view name) const;
+
+private:
+    std::multimap<std::string, std::string> by_metric_name_;
+};
 
 }  // namespace glasslog::metadata

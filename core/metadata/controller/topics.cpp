@@ -31,28 +31,6 @@ std::optional<Refusal> name_refusal(std::string_view name) {
     return Refusal{WireError::invalid_topic_exception, std::move(*complaint)};
 }
 
-std::string with_underscores(std::string_view name) {
-    std::string changed(name);
-    std::replace(changed.begin(), changed.end(), '.', '_');
-    return changed;
-}
-
-// Names that differ only in '.' and '_' collide, because metrics replace both by '_'.
-const Topic* find_collision(const Image& image, std::string_view name) {
-    if (name.find_first_of("._") == std::string_view::npos) return nullptr;
-    const std::string wanted = with_underscores(name);
-    const Topic* found = nullptr;
-    const std::size_t same = name.find_first_of("._");
-    // Colliding names are equal up to the first of these characters.
-    const std::string prefix(name.substr(0, same));
-    image.topics.for_each_from(prefix, [&](const std::string& other, const TopicPtr& topic) {
-        if (!other.starts_with(prefix)) return false;
-        if (other != name && with_underscores(other) == wanted) found = topic.get();
-        return found == nullptr;
-    });
-    return found;
-}
-
 // All its directories are cordoned: they take no new replicas.
 bool is_cordoned(const Broker& broker) {
     if (!broker.cordoned_directories || broker.log_directories.empty()) return false;
@@ -152,18 +130,18 @@ public:
         return std::max(wanted.num_partitions, 0);
     }
 
-    std::optional<Refusal> decide(std::uint64_t draw) {
+    std::optional<Refusal> decide(const CollidingNames& names, std::uint64_t draw) {
         if (auto refusal = name_refusal(wanted_.name)) return refusal;
         if (layers_.image.find_topic(wanted_.name) != nullptr) {
             return Refusal{WireError::topic_already_exists,
                            fmt::format("topic '{}' already exists", wanted_.name)};
         }
-        if (const Topic* other = find_collision(layers_.image, wanted_.name)) {
+        if (const std::string* other = names.find(wanted_.name)) {
             return Refusal{WireError::invalid_topic_exception,
                            fmt::format("topic '{}' collides with existing topic '{}': metric names "
                                        "replace '.' with '_'",
                                        wanted_.name,
-                                       other->name)};
+                                       *other)};
         }
         if (auto refusal = take_configs()) return refusal;
         return wanted_.assignments.empty() ? place_partitions(draw) : take_assignments();
@@ -344,7 +322,7 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
             TopicCreation creation(all,
                                    topics[at],
                                    by_id ? request.topic_ids[at] : id_of_name(name));
-            std::optional<Refusal> refusal = creation.decide(request.draw + at);
+            std::optional<Refusal> refusal = creation.decide(names_, request.draw + at);
             if (refusal) {
                 response.topics.push_back(refused_topic(name, std::move(*refusal)));
                 continue;

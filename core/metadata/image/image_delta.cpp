@@ -30,6 +30,11 @@ Image ImageDelta::finish() {
         image_.topics_by_id = image_.topics_by_id.with(id, done);
     }
     edited_.clear();
+    for (auto& [resource, values] : edited_configs_) {
+        const auto kept = std::make_shared<const ConfigValues>(std::move(values));
+        image_.configs =
+            kept->empty() ? image_.configs.without(resource) : image_.configs.with(resource, kept);
+    }
     return std::move(image_);
 }
 
@@ -115,6 +120,8 @@ void ImageDelta::apply_one(const protocol::RegisterControllerRecord& record) {
 
 // An empty name means all topics.
 void ImageDelta::apply_one(const protocol::ClearElrRecord& record) {
+    if (const Topic* named = image_.find_topic(record.topic_name)) return clear_elr(named->id);
+    // All topics, or one that this batch has created.
     std::vector<Uuid> meant;
     for (const auto& [id, topic] : edited_) {
         if (record.topic_name.empty() || topic->name == record.topic_name) meant.push_back(id);
@@ -183,7 +190,7 @@ void ImageDelta::apply_one(const protocol::PartitionChangeRecord& record) {
 void ImageDelta::apply_one(const protocol::RemoveTopicRecord& record) {
     const Topic* topic = edit(record.topic_id);
     if (topic == nullptr) return;
-    image_.configs = image_.configs.without({ConfigResourceType::topic, topic->name});
+    edited_configs_[{ConfigResourceType::topic, topic->name}].clear();
     // Another topic with the same name can exist already.
     const Topic* named = image_.find_topic(topic->name);
     if (named != nullptr && named->id == record.topic_id) {
@@ -195,14 +202,13 @@ void ImageDelta::apply_one(const protocol::RemoveTopicRecord& record) {
 
 void ImageDelta::apply_one(const protocol::ConfigRecord& record) {
     const ConfigResource resource{record.resource_type, record.resource_name};
-    auto values = std::make_shared<ConfigValues>(image_.configs_of(resource));
+    ConfigValues& values =
+        edited_configs_.try_emplace(resource, image_.configs_of(resource)).first->second;
     if (record.value) {
-        (*values)[record.name] = *record.value;
+        values[record.name] = *record.value;
     } else {
-        values->erase(record.name);
+        values.erase(record.name);
     }
-    image_.configs = values->empty() ? image_.configs.without(resource)
-                                     : image_.configs.with(resource, std::move(values));
 }
 
 void ImageDelta::apply_one(const protocol::FeatureLevelRecord& record) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// ImageDelta: applies the records of one batch to an image. Copies each changed topic once per
-// batch, and shares everything else with the previous image.
+// ImageDelta: applies the records of one batch to an image. Copies each changed topic and
+// configuration once per batch, and shares everything else with the previous image.
 
 #include "core/metadata/image/image.hpp"
 #include "core/metadata/image/records.hpp"
@@ -58,6 +58,7 @@ private:
 
     Image image_;
     std::map<Uuid, std::shared_ptr<Topic>> edited_;
+    std::map<ConfigResource, ConfigValues> edited_configs_;
 };
 
 // Applies a record. Raises the partition epoch, and the leader epoch if the record has a leader.

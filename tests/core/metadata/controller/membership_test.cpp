@@ -497,5 +497,37 @@ TEST(MembershipTest, WritesNoOpRecordsWhenIdle) {
     EXPECT_EQ(decision.wake_at, now + Duration::seconds(1));
 }
 
+TEST_F(ClusterOfThree, RejectsOversizedRegistrationsAndHeartbeats) {
+    auto broker = lab_.registration(4, 50);
+    broker.rack = std::string(20'000, 'r');
+    protocol::ControllerRegistrationRequest controller;
+    controller.controller_id = NodeId(5);
+    controller.listeners.push_back({"CONTROLLER", std::string(20'000, 'h'), 9093, 0});
+    controller.features = broker.features;
+    auto heartbeat = lab_.heartbeat(1);
+    heartbeat.cordoned_log_dirs = std::vector<Uuid>(2'000);
+
+    EXPECT_EQ(lab_.enroll(broker).error_code, WireError::invalid_registration);
+    EXPECT_EQ(lab_.ask<protocol::ControllerRegistrationResponse>(controller).error_code,
+              WireError::invalid_registration);
+    EXPECT_EQ(lab_.beat(heartbeat).error_code, WireError::invalid_request);
+}
+
+TEST_F(ClusterOfThree, AtTheLimitOnlyKnownNodesRegister) {
+    ControllerOptions options = ClusterLab::options({});
+    options.registrations_max = 3;
+    lab_.controller() = Controller(options, lab_.image());
+    protocol::ControllerRegistrationRequest controller;
+    controller.features = lab_.registration(1, 50).features;
+
+    EXPECT_EQ(lab_.enroll(lab_.registration(4, 50)).error_code, WireError::invalid_registration);
+    EXPECT_EQ(lab_.enroll(lab_.registration(3, 51)).error_code, WireError::none);
+    for (const int id : {1, 2, 3, 4, 3}) {
+        controller.controller_id = NodeId(id);
+        EXPECT_EQ(lab_.ask<protocol::ControllerRegistrationResponse>(controller).error_code,
+                  id == 4 ? WireError::invalid_registration : WireError::none);
+    }
+}
+
 }  // namespace
 }  // namespace glasslog::metadata::test

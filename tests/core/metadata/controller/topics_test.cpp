@@ -305,5 +305,16 @@ TEST(TopicsTest, CreatesPartitionsLikeKafka) {
     }
 }
 
+TEST(TopicsTest, ANameCollidesAfterAFailOverUntilItsTopicIsDeleted) {
+    ControllerLab lab;
+    ASSERT_EQ(lab.create("a.b_c"), WireError::none);
+
+    lab.controller() = Controller(ControllerLab::options(), lab.image());
+    EXPECT_EQ(lab.create("a_b.c"), WireError::invalid_topic_exception);
+
+    lab.replay({protocol::RemoveTopicRecord{lab.image().find_topic("a.b_c")->id}});
+    EXPECT_EQ(lab.create("a_b.c"), WireError::none);
+}
+
 }  // namespace
 }  // namespace glasslog::metadata::test
