@@ -41,33 +41,33 @@ std::optional<runtime::Endpoint> ControllerChannel::controller_endpoint() const 
     return std::nullopt;
 }
 
-rpc::Client* ControllerChannel::find_controller() {
+rpc::Client* ControllerChannel::find_controller(Link& link) {
     const auto endpoint = controller_endpoint();
     if (!endpoint) return nullptr;
-    leave_former_controller();
-    if (!client_) {
+    leave_former_controller(link);
+    if (!link) {
         rpc::ClientConfig config;
         config.client_id = fmt::format("broker-{}-to-controller", config_.node_id);
         config.in_flight_count_max = 16;
-        client_ = std::make_unique<rpc::Client>(runtime_, *endpoint, config);
+        link = std::make_unique<rpc::Client>(runtime_, *endpoint, config);
     }
-    return client_.get();
+    return link.get();
 }
 
 // A former controller may never respond. Disconnecting fails its pending requests, which are then
 // retried. The client is destroyed after it has reported these failures.
-void ControllerChannel::leave_former_controller() {
-    if (!client_ || service_.log().state().leader == no_node) return;
-    if (controller_endpoint() == client_->peer()) return;
-    std::unique_ptr<rpc::Client> former = std::move(client_);
+void ControllerChannel::leave_former_controller(Link& link) {
+    if (!link || service_.log().state().leader == no_node) return;
+    if (controller_endpoint() == link->peer()) return;
+    Link former = std::move(link);
     former->disconnect();
     later([former = std::move(former)] {});
 }
 
 // If the node is not the active controller, the next request connects again: the host name may have
 // led to another node, as with an old DNS entry or a reused address.
-void ControllerChannel::check_controller(WireError error) {
-    if (error == WireError::not_controller && client_) client_->disconnect();
+void ControllerChannel::check_controller(Link& link, WireError error) {
+    if (error == WireError::not_controller && link) link->disconnect();
 }
 
 void ControllerChannel::later(runtime::Task task) {
@@ -86,17 +86,14 @@ void ControllerChannel::forward_bytes(Forwarded request) {
 // Envelope, or waits if the active controller is unknown.
 void ControllerChannel::send(Forwarded request) {
     if (service_.is_active()) {
-        auto done =
-            std::make_shared<UniqueFunction<void(std::optional<Bytes>)>>(std::move(request.done));
-        const bool is_taken =
-            apis_.serve_forwarded(request.key,
-                                  request.version,
-                                  request.body,
-                                  [done](const Payload& body) { (*done)(body.flatten()); });
-        if (!is_taken) (*done)(std::nullopt);
+        const auto shared = std::make_shared<Forwarded>(std::move(request));
+        auto done = gate_.wrap(
+            [this, shared](const Payload& body) { complete(std::move(*shared), body.flatten()); });
+        if (!apis_.serve_forwarded(shared->key, shared->version, shared->body, std::move(done)))
+            shared->done(std::nullopt);
         return;
     }
-    rpc::Client* client = find_controller();
+    rpc::Client* client = find_controller(forwarding_);
     if (client == nullptr) return wait(std::move(request));
     protocol::RequestHeader header;
     header.request_api_key = request.key;
@@ -115,7 +112,7 @@ void ControllerChannel::send(Forwarded request) {
             [this, request = std::move(request)](
                 Expected<rpc::Answered<protocol::EnvelopeResponse>, rpc::RpcError> answer) mutable {
                 --sent_count_;
-                if (answer) check_controller(answer->response.error_code);
+                if (answer) check_controller(forwarding_, answer->response.error_code);
                 // Retry if the connection was lost or the node is not the active controller.
                 const bool is_over =
                     answer && answer->response.error_code != WireError::not_controller;
@@ -130,7 +127,12 @@ void ControllerChannel::answered(Forwarded request, std::optional<Bytes> body) {
     if (!body) return request.done(std::nullopt);
     auto frame = protocol::decode_response_frame(request.key, request.version, *body);
     if (!frame) return request.done(std::nullopt);
-    request.done(std::move(frame->body));
+    complete(std::move(request), std::move(frame->body));
+}
+
+void ControllerChannel::complete(Forwarded request, Bytes response) {
+    if (request.needs_retry(response, request.version)) return wait(std::move(request));
+    request.done(std::move(response));
 }
 
 void ControllerChannel::wait(Forwarded request) {
@@ -146,7 +148,8 @@ void ControllerChannel::retry() {
 }
 
 void ControllerChannel::controller_changed() {
-    leave_former_controller();
+    leave_former_controller(own_);
+    leave_former_controller(forwarding_);
     std::deque<Forwarded> waiting = std::exchange(waiting_, {});
     for (Forwarded& request : waiting) {
         if (runtime_.clock.now() >= request.deadline) {

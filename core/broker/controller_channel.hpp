@@ -38,7 +38,7 @@ public:
                 protocol::Version(Body::versions.last),
                 [done = std::move(done)](Response response) mutable { done(std::move(response)); });
         }
-        rpc::Client* client = find_controller();
+        rpc::Client* client = find_controller(own_);
         if (client == nullptr) {
             return later([done = std::move(done)]() mutable {
                 done(Unexpected{std::string("the active controller is unknown")});
@@ -51,7 +51,7 @@ public:
                            Expected<rpc::Answered<Response>, rpc::RpcError> answered) mutable {
                 if (!answered) return done(Unexpected{answered.error().text()});
                 if constexpr (requires { answered->response.error_code; })
-                    check_controller(answered->response.error_code);
+                    check_controller(own_, answered->response.error_code);
                 done(std::move(answered->response));
             }));
     }
@@ -63,23 +63,14 @@ public:
                  protocol::Version version,
                  metadata::Answer<typename Body::Response> done) {
         using Response = typename Body::Response;
-        if (service_.is_active()) {
-            return apis_.handle(std::move(body), version, std::move(done));
-        }
-        Payload bytes = protocol::encode(body, version);
-        forward_bytes({.key = Body::key,
-                       .version = version,
-                       .body = bytes.flatten(),
-                       .deadline = {},
-                       .done = [version, body = std::move(body), done = std::move(done)](
-                                   std::optional<Bytes> answer) mutable {
-                           auto response = answer ? protocol::decode<Response>(*answer, version)
-                                                  : Expected<Response, DecodeError>(
-                                                        Unexpected{DecodeError{"timed out", 0}});
-                           if (response) return done(std::move(*response));
-                           constexpr auto error = protocol::WireError::request_timed_out;
-                           done(metadata::refuse_all(body, error, protocol::name(error)));
-                       }});
+        if (!service_.is_active())
+            return forward_bytes(encoded(std::move(body), version, std::move(done)));
+        metadata::Answer<Response> decided =
+            gate_.wrap([this, body, version, done = std::move(done)](Response response) mutable {
+                if (!is_not_controller(response)) return done(std::move(response));
+                forward_bytes(encoded(std::move(body), version, std::move(done)));
+            });
+        apis_.handle(std::move(body), version, std::move(decided));
     }
 
     // The active controller has changed: retries the waiting requests.
@@ -89,11 +80,14 @@ public:
     std::optional<runtime::Endpoint> controller_endpoint() const;
 
 private:
+    using Link = std::unique_ptr<rpc::Client>;
+
     struct Forwarded {
         protocol::ApiKey key;
         protocol::Version version;
         Bytes body;
         Instant deadline;
+        bool (*needs_retry)(const Bytes& response, protocol::Version);
         UniqueFunction<void(std::optional<Bytes>)> done;  // empty: timed out, or rejected
     };
 
@@ -102,12 +96,54 @@ private:
     static constexpr Duration forward_timeout = Duration::seconds(30);
     static constexpr Duration retry_interval = Duration::milliseconds(50);
 
-    rpc::Client* find_controller();
-    void leave_former_controller();
-    void check_controller(protocol::WireError error);
+    // True if the controller was replaced while the request waited there. It then returns
+    // NOT_CONTROLLER for the whole request, or for each of its entries.
+    template <typename Part>
+    static bool is_not_controller(const Part& part) {
+        if constexpr (requires { part.error_code; }) {
+            return part.error_code == protocol::WireError::not_controller;
+        } else if constexpr (requires { part.front(); }) {
+            return !part.empty() && is_not_controller(part.front());
+        } else if constexpr (requires { part.topics; }) {
+            return is_not_controller(part.topics);
+        } else if constexpr (requires { part.results; }) {
+            return is_not_controller(part.results);
+        } else if constexpr (requires { part.entries; }) {
+            return is_not_controller(part.entries);
+        } else {
+            return is_not_controller(part.responses);
+        }
+    }
+
+    template <typename Body>
+    static Forwarded encoded(Body body,
+                             protocol::Version version,
+                             metadata::Answer<typename Body::Response> done) {
+        using Response = typename Body::Response;
+        Bytes bytes = protocol::encode(body, version).flatten();
+        const auto needs_retry = [](const Bytes& answer, protocol::Version of_answer) {
+            const auto response = protocol::decode<Response>(answer, of_answer);
+            return response && is_not_controller(*response);
+        };
+        auto finish = [version, body = std::move(body), done = std::move(done)](
+                          std::optional<Bytes> answer) mutable {
+            if (answer) {
+                auto response = protocol::decode<Response>(*answer, version);
+                if (response) return done(std::move(*response));
+            }
+            constexpr auto error = protocol::WireError::request_timed_out;
+            done(metadata::refuse_all(body, error, protocol::name(error)));
+        };
+        return {Body::key, version, std::move(bytes), {}, needs_retry, std::move(finish)};
+    }
+
+    rpc::Client* find_controller(Link& link);
+    void leave_former_controller(Link& link);
+    static void check_controller(Link& link, protocol::WireError error);
     void forward_bytes(Forwarded request);
     void send(Forwarded request);
     void answered(Forwarded request, std::optional<Bytes> body);
+    void complete(Forwarded request, Bytes response);
     void wait(Forwarded request);
     void retry();
     void later(runtime::Task task);
@@ -116,8 +152,11 @@ private:
     metadata::Service& service_;
     ControllerApis& apis_;
     const Config& config_;
-    std::unique_ptr<rpc::Client> client_;  // to the last active controller
-    std::deque<Forwarded> waiting_;        // requests that wait for a controller, in order
+    // To the last active controller. Responses arrive in order, so on one connection a slow request
+    // of a client would delay the heartbeats, and the broker would be fenced.
+    Link own_;
+    Link forwarding_;
+    std::deque<Forwarded> waiting_;  // requests that wait for a controller, in order
     std::size_t sent_count_ = 0;
     runtime::Timer retry_timer_;
     runtime::Gate gate_;

@@ -19,12 +19,12 @@ from suite.outcome import Failure, Skip, say
 
 def tests():
     """{name: function of a session}; imported late, since the clients may be absent."""
-    from suite import (case_admin, case_advertised, case_chaos, case_clients, case_digest,
-                       case_directory, case_disk, case_dump, case_failover, case_group_chaos,
-                       case_group_directory, case_group_size, case_group_tools, case_groups,
-                       case_guides, case_hostile, case_judge, case_kill9, case_mixed, case_quorum,
-                       case_replica_tools, case_replication, case_restarts, case_storage,
-                       case_suites)
+    from suite import (case_admin, case_advertised, case_chaos, case_clients, case_controller,
+                       case_digest, case_directory, case_disk, case_dump, case_failover,
+                       case_group_chaos, case_group_directory, case_group_size, case_group_tools,
+                       case_groups, case_guides, case_hostile, case_hostile_peer, case_judge,
+                       case_kill9, case_mixed, case_quorum, case_replica_tools, case_replication,
+                       case_restarts, case_storage, case_suites)
     return {
         "kcat": lambda s: case_clients.run_client(s, "kcat"),
         "confluent": lambda s: case_clients.run_client(s, "confluent"),
@@ -38,12 +38,14 @@ def tests():
         "kill9": case_kill9.run,
         "restarts": case_restarts.run,
         "hostile": case_hostile.run,
+        "hostile-peer": case_hostile_peer.run,
         "dump": case_dump.run,
         "directory": case_directory.run,
         "storage": case_storage.run,
         "disk": case_disk.run,
         "chaos": case_chaos.run,
         "chaos-cut": lambda s: case_chaos.run(s, ("cut",)),
+        "controller": case_controller.run,
         "quorum": case_quorum.run,
         "replication": case_replication.run,
         "replica-tools": case_replica_tools.run,
@@ -74,9 +76,10 @@ def parse(arguments):
     parser.add_argument("--full", action="store_true", default="GLASSLOG_FULL" in os.environ,
                         help="run the long form of the test; also set by GLASSLOG_FULL")
     parser.add_argument("--count", type=int, metavar="N",
-                        help="number of records, rounds or connections")
+                        help="number of records, rounds, connections or seconds")
     parser.add_argument("--only", metavar="NAME,...", type=lambda text: text.split(","),
-                        help="groups: these clients; the suites of clients: these tests")
+                        help="groups: these clients; the suites of clients: these tests; "
+                             "hostile-peer: these listeners")
     parser.add_argument("--faults", metavar="KIND,...",
                         help="chaos, replication: any of kill, pause, cut; cut needs root")
     parser.add_argument("--kafka", action="store_true",
