@@ -91,7 +91,7 @@ private:
     const ReplicaOptions& options_;
     metadata::ImagePtr image_;
     std::map<PartitionId, std::unique_ptr<Replica>> replicas_;
-    std::vector<std::unique_ptr<Replica>> closing_;
+    std::map<PartitionId, std::unique_ptr<Replica>> closing_;
     std::deque<PartitionId> to_open_;
     std::set<PartitionId> removing_;  // from remove() until the folder is deleted
     std::size_t opening_count_ = 0;
