@@ -23,6 +23,10 @@ class Glasslog(OwnBroker):
     def prepare(self):
         """Prepares the data directory before the first start; not measured."""
 
+    def set(self, key, value):
+        """For the next start."""
+        self.config = {**(self.config or {}), key: value}
+
 
 class TwoReactors(Glasslog):
     label = "2 reactors"
@@ -60,6 +64,9 @@ class Kafka(OwnBroker):
                                self.properties], capture_output=True, text=True, check=False)
         if done.returncode:
             raise Failure(f"{storage} format ended with {done.returncode}: {done.stderr[-500:]}")
+
+    def set(self, key, value):
+        self.properties.write_text(f"{self.properties.read_text()}{key}={value}\n")
 
     def command(self):
         return [str(self.binary), str(self.properties)]
