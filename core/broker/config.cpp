@@ -1,6 +1,8 @@
 #include "core/broker/config.hpp"
 
 #include "core/metadata/configs/configs.hpp"
+#include "core/metadata/configs/protections.hpp"
+#include "core/metadata/configs/values.hpp"
 
 #include <algorithm>
 #include <array>
@@ -30,6 +32,7 @@ struct FlagOption {
 
 constexpr std::array numbers{
     NumberOption{"socket.request.max.bytes", &Config::request_bytes_max, 1, INT32_MAX},
+    NumberOption{"max.connections.per.ip", &Config::connections_per_ip_max, 1, INT32_MAX},
     NumberOption{"max.connections", &Config::connection_count_max, 0, INT32_MAX},
     NumberOption{"queued.max.request.bytes", &Config::queued_request_bytes_max, -1, INT64_MAX},
     NumberOption{"quota.window.num", &Config::quota_window_count, 1, 10'000},
@@ -153,6 +156,8 @@ Expected<std::int64_t, InputError> number_in(const std::string& where,
 // reported only when a topic uses it.
 Expected<void, InputError> check_known_keys(const std::string& where, const Config& config) {
     for (const auto& [key, value] : config.properties) {
+        if (const auto refusal = metadata::protection_complaint(key, value))
+            return Unexpected{InputError{where, *refusal, {}, {}}};
         const metadata::ConfigDefinition* definition = metadata::find_broker_config(key);
         if (definition == nullptr) continue;
         if (const auto complaint = metadata::complaint(*definition, value)) {
@@ -164,6 +169,16 @@ Expected<void, InputError> check_known_keys(const std::string& where, const Conf
         }
     }
     return {};
+}
+
+void normalize_values(Properties& properties) {
+    metadata::ConfigDefinition own_flag;
+    own_flag.type = metadata::ConfigType::boolean;
+    for (auto& [key, value] : properties) {
+        const bool is_flag = std::ranges::count(flags, std::string_view(key), &FlagOption::key) > 0;
+        const auto* definition = is_flag ? &own_flag : metadata::find_broker_config(key);
+        if (definition != nullptr) value = metadata::normal_form(*definition, value);
+    }
 }
 
 Expected<void, InputError> read_plain_options(const std::string& where, Config& config) {
@@ -258,10 +273,65 @@ Expected<void, InputError> check_security(const std::string& where, const Config
     return {};
 }
 
-void advertise(std::vector<ListenerAddress>& listeners, const runtime::ListenerConfig& as) {
-    for (ListenerAddress& listener : listeners) {
-        if (listener.bind.name == as.name) listener.advertised = as.endpoint;
+ListenerAddress* find_listener(Config& config, const std::string& name) {
+    for (auto* group : {&config.listeners, &config.quorum.listeners}) {
+        for (ListenerAddress& listener : *group) {
+            if (listener.bind.name == name) return &listener;
+        }
     }
+    return nullptr;
+}
+
+Expected<void, InputError> read_advertised(const std::string& where, Config& config) {
+    const std::string* text = find(config.properties, "advertised.listeners");
+    if (text == nullptr) return {};
+    for (const std::string_view part : split_list(*text, ',')) {
+        const auto parsed = TRY(parse_listener(part, where + ": advertised.listeners"));
+        if (ListenerAddress* listener = find_listener(config, parsed.name)) {
+            listener->advertised = parsed.endpoint;
+        } else if (config.roles.is_broker && parsed.name != config.quorum.listener_name) {
+            return Unexpected{
+                InputError{where,
+                           fmt::format("advertised.listeners contains {}, but listeners does not",
+                                       parsed.name),
+                           {},
+                           "use the same names in both"}};
+        }
+    }
+    return {};
+}
+
+bool is_wildcard_host(std::string_view host) {
+    return host.empty() || host == "0.0.0.0" || host == "::";
+}
+
+// Every listener must be advertised with a host that others can connect to.
+Expected<void, InputError> complete_advertised(const std::string& where,
+                                               std::string_view own_host,
+                                               Config& config) {
+    const auto voter =
+        std::ranges::find(config.quorum.voters, config.node_id, &ConfiguredVoter::id);
+    for (ListenerAddress& listener : config.quorum.listeners) {
+        if (voter != config.quorum.voters.end() && is_wildcard_host(listener.advertised.host))
+            listener.advertised.host = voter->endpoint.host;
+    }
+    for (auto* group : {&config.listeners, &config.quorum.listeners}) {
+        for (auto& [bind, advertised] : *group) {
+            if (advertised.host.empty()) advertised.host = own_host;
+            if (!is_wildcard_host(advertised.host)) continue;
+            return Unexpected{InputError{
+                where,
+                fmt::format("listener {} would be advertised as {}, to which nobody can connect",
+                            bind.name,
+                            advertised.text()),
+                {},
+                fmt::format(
+                    "set advertised.listeners={}://HOST:{} with a name or address of this machine",
+                    bind.name,
+                    advertised.port)}};
+        }
+    }
+    return {};
 }
 
 // Kafka's class names; other selectors are code that this broker cannot load.
@@ -303,18 +373,15 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
     const auto controller_names = split_list(names == nullptr ? std::string_view() : *names, ',');
     for (const std::string_view part : split_list(value, ',')) {
         const auto bind = TRY(parse_listener(part, where + ": listeners"));
-        runtime::Endpoint advertised = bind.endpoint;
-        if (advertised.host.empty() || advertised.host == "0.0.0.0") advertised.host = "127.0.0.1";
         const bool is_controllers = std::ranges::count(controller_names, bind.name) > 0;
         auto& group = is_controllers ? config.quorum.listeners : config.listeners;
-        group.push_back({bind, advertised});
-    }
-    const std::string* advertised = find(config.properties, "advertised.listeners");
-    for (const std::string_view part :
-         split_list(advertised == nullptr ? std::string_view() : *advertised, ',')) {
-        const auto parsed = TRY(parse_listener(part, where + ": advertised.listeners"));
-        advertise(config.listeners, parsed);
-        advertise(config.quorum.listeners, parsed);
+        if (find_listener(config, bind.name) != nullptr) {
+            return Unexpected{InputError{where,
+                                         fmt::format("two listeners have the name {}", bind.name),
+                                         {},
+                                         "give each its own: NAME://HOST:PORT"}};
+        }
+        group.push_back({bind, bind.endpoint});
     }
     if (config.listeners.empty() && config.roles.is_broker) {
         return Unexpected{InputError{where,
@@ -336,12 +403,7 @@ Expected<void, InputError> check_roles(const std::string& where, const Config& c
     const auto refuse = [&](std::string what, std::string hint) {
         return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
     };
-    if (find(config.properties, "process.roles") == nullptr) {
-        if (find(config.properties, "zookeeper.connect") == nullptr) return {};
-        return refuse("zookeeper.connect is set, and process.roles is missing",
-                      "ZooKeeper mode is not supported; first migrate the cluster to KRaft with "
-                      "Apache Kafka 3.9, or remove the setting for a new single node");
-    }
+    if (find(config.properties, "process.roles") == nullptr) return {};
     if (config.quorum.listener_name.empty()) {
         return refuse("process.roles requires controller.listener.names",
                       "add controller.listener.names=CONTROLLER");
@@ -458,15 +520,20 @@ std::vector<std::string> unknown_keys(const Config& config) {
     return unknown;
 }
 
-Expected<Config, InputError> config_from(Properties properties, const std::string& where) {
+Expected<Config, InputError> config_from(Properties properties,
+                                         const std::string& where,
+                                         std::string_view own_host) {
     Config config;
     config.properties = std::move(properties);
+    normalize_values(config.properties);
     TRY(read_plain_options(where, config));
     TRY(read_identity(where, config));
     TRY(read_quorum(where, config));
     TRY(read_groups(where, config));
     TRY(read_listeners(where, config));
     TRY(check_roles(where, config));
+    TRY(read_advertised(where, config));
+    TRY(complete_advertised(where, own_host, config));
     return config;
 }
 

@@ -77,6 +77,7 @@ struct Config {
 
     std::int64_t request_bytes_max = 104'857'600;         // socket.request.max.bytes
     std::int64_t connection_count_max = 10'000;           // max.connections
+    std::int64_t connections_per_ip_max = INT32_MAX;      // max.connections.per.ip
     std::int64_t queued_request_bytes_max = 268'435'456;  // queued.max.request.bytes, per broker
     Duration connection_idle_max = Duration::milliseconds(600'000);  // connections.max.idle.ms
 
@@ -112,14 +113,17 @@ struct Config {
     Duration recovery_point_checkpoint_interval = Duration::milliseconds(60'000);
     Duration log_start_checkpoint_interval = Duration::milliseconds(60'000);
 
-    Properties properties;  // all settings of the file, with the defaults of topics
+    Properties properties;  // all settings of the file in normal form, with the defaults of topics
 };
 
 // Settings in config.properties that neither Kafka nor Glasslog has, sorted.
 std::vector<std::string> unknown_keys(const Config& config);
 
-// Checks types, ranges and combinations. where: the file name, for errors.
-Expected<Config, InputError> config_from(Properties properties, const std::string& where);
+// Checks types, ranges and combinations. where: the file name, for errors. own_host: advertised for
+// a listener without a host.
+Expected<Config, InputError> config_from(Properties properties,
+                                         const std::string& where,
+                                         std::string_view own_host = "127.0.0.1");
 
 // Splits at the separator, trims the parts and omits empty ones.
 std::vector<std::string_view> split_list(std::string_view text, char separator);

@@ -77,8 +77,7 @@ std::string_view setting(const Config& config, std::string_view key) {
 
 // How often the controller moves leaders back to the preferred replicas.
 Duration balance_interval(const Config& config) {
-    const std::string_view enabled = setting(config, "auto.leader.rebalance.enable");
-    if (enabled.starts_with('f') || enabled.starts_with('F')) return Duration::max();  // "False"
+    if (setting(config, "auto.leader.rebalance.enable") == "false") return Duration::max();
     const std::string_view text = setting(config, "leader.imbalance.check.interval.seconds");
     std::int64_t seconds = 0;
     std::from_chars(text.data(), text.data() + text.size(), seconds);

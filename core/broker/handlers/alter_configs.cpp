@@ -7,6 +7,7 @@
 #include "core/broker/handlers/forward.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/metadata/configs/protections.hpp"
 #include "core/metadata/configs/thread_pools.hpp"
 #include "core/protocol/messages/incremental_alter_configs.hpp"
 
@@ -42,6 +43,8 @@ std::optional<std::string> complaint_of(const metadata::ConfigLayers& layers,
             if (change.config_operation == protocol::ConfigOperation::remove) continue;
         }
         if (!change.value) continue;
+        if (auto sentence = metadata::protection_complaint(change.name, *change.value))
+            return sentence;
         if (auto sentence = metadata::pool_complaint(layers, change.name, *change.value))
             return sentence;
     }

@@ -112,8 +112,6 @@ TEST(ConfigTest, RejectsDirectoriesThatItWouldIgnore) {
     EXPECT_THAT(config_of("log.dirs=/a\nmetadata.log.dir=/b").error().text(),
                 testing::HasSubstr("move its folder __cluster_metadata-0 to log.dirs"));
     EXPECT_TRUE(config_of("log.dirs=/a\nmetadata.log.dir=/a"));
-    EXPECT_THAT(config_of("log.dirs=/a\nzookeeper.connect=localhost:2181").error().text(),
-                testing::HasSubstr("first migrate the cluster to KRaft"));
 }
 
 TEST(ConfigTest, ContinuesALineAfterABackslash) {

@@ -108,7 +108,11 @@ TEST_F(ConfigsTest, RejectsTheSameValuesAsKafka) {
     EXPECT_FALSE(is_refused("retention.ms", " 5 "));
     EXPECT_TRUE(is_refused("max.message.bytes", "2147483648"));
     EXPECT_TRUE(is_refused("cleanup.policy", "delete,shrink"));
-    EXPECT_TRUE(is_refused("cleanup.policy", "delete,delete"));
+    EXPECT_FALSE(is_refused("cleanup.policy", "delete,delete"));
+    EXPECT_FALSE(is_refused("compression.type", " gzip"));
+    EXPECT_FALSE(is_refused("min.cleanable.dirty.ratio", "10e-1"));
+    for (const char* ratio : {"11e-1", "1e1", "e1", ".e1", "1e", "-1e-1", "1e324", "1e999999999"})
+        EXPECT_TRUE(is_refused("min.cleanable.dirty.ratio", ratio)) << ratio;
     EXPECT_FALSE(is_refused("cleanup.policy", ""));
     EXPECT_TRUE(is_refused("min.cleanable.dirty.ratio", "1.01"));
     EXPECT_TRUE(is_refused("min.cleanable.dirty.ratio", "-0.1"));
