@@ -33,7 +33,7 @@ IoError listen_error(int errno_value, const runtime::Endpoint& endpoint) {
         error.code = IoCode::not_found;
         error.detail =
             "cannot listen: this machine does not have the address; use one of its addresses, or "
-            "0.0.0.0";
+            "only :PORT for all of them";
     } else if (errno_value == EACCES) {
         error.detail =
             "cannot listen: permission denied; ports below 1024 require root: use port 1024 or "
@@ -42,13 +42,19 @@ IoError listen_error(int errno_value, const runtime::Endpoint& endpoint) {
     return error;
 }
 
+// The address that stands for all addresses of both families, if the system has IPv6.
+const char* any_host() {
+    const Descriptor trial(::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    return trial ? "::" : "0.0.0.0";
+}
+
 // IPv4 first: "localhost" has both families, and most clients try 127.0.0.1.
 Expected<Addresses, IoError> addresses_of(const runtime::Endpoint& endpoint) {
     addrinfo hints{};
     hints.ai_socktype = SOCK_STREAM;
     hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
     addrinfo* list = nullptr;
-    const char* host = endpoint.host.empty() ? nullptr : endpoint.host.c_str();
+    const char* host = endpoint.host.empty() ? any_host() : endpoint.host.c_str();
     const std::string port = std::to_string(endpoint.port);
     int failure = 0;
     for (const int family : {AF_INET, AF_INET6}) {
@@ -69,6 +75,9 @@ Expected<Descriptor, IoError> bind_to(const addrinfo& address, const runtime::En
     // sockets still exclude each other.
     const int on = 1;
     ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+    const int off = 0;
+    if (address.ai_family == AF_INET6)
+        ::setsockopt(socket.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
     if (::bind(socket.get(), address.ai_addr, address.ai_addrlen) != 0 ||
         ::listen(socket.get(), backlog) != 0) {
         return Unexpected{listen_error(errno, endpoint)};

@@ -69,6 +69,12 @@ std::optional<bool> is_clock_synchronized() {
     return state != TIME_ERROR;
 }
 
+std::string host_name() {
+    std::array<char, 256> text{};
+    const bool is_named = ::gethostname(text.data(), text.size() - 1) == 0 && text[0] != '\0';
+    return is_named ? text.data() : "localhost";
+}
+
 std::int64_t processor_count() {
     cpu_set_t allowed;
     if (::sched_getaffinity(0, sizeof allowed, &allowed) == 0) return CPU_COUNT(&allowed);

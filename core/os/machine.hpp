@@ -27,6 +27,9 @@ Expected<DiskFacts, IoError> measure_disk(const std::string& directory);
 // True if a service such as NTP keeps the clock right. Empty if the kernel does not report it.
 std::optional<bool> is_clock_synchronized();
 
+// The name of this machine; "localhost" if it has none.
+std::string host_name();
+
 // The processors on which this process may run.
 std::int64_t processor_count();
 

@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 namespace glasslog::os {
@@ -35,8 +36,21 @@ int flags_of(runtime::OpenMode mode) {
     UNREACHABLE("open mode {}", static_cast<int>(mode));
 }
 
+// Only the owner has access to the files of a node: they contain records and SCRAM keys.
+constexpr mode_t private_file_mode = 0600;
+constexpr mode_t private_directory_mode = 0700;
+
+// Parents get the usual permissions, and a directory that exists keeps its own.
+Expected<void, IoError> make_private_directory(const std::string& path) {
+    if (::mkdir(path.c_str(), private_directory_mode) == 0) return {};
+    const bool is_new = errno == ENOENT;
+    TRY(make_directories(path));
+    if (!is_new || ::chmod(path.c_str(), private_directory_mode) == 0) return {};
+    return Unexpected{io_error(errno, path, "set the permissions")};
+}
+
 Expected<Descriptor, IoError> open_file(const std::string& path, runtime::OpenMode mode) {
-    Descriptor opened(::open(path.c_str(), flags_of(mode) | O_CLOEXEC, 0644));
+    Descriptor opened(::open(path.c_str(), flags_of(mode) | O_CLOEXEC, private_file_mode));
     if (!opened) return Unexpected{io_error(errno, path, "open")};
     return opened;
 }
@@ -118,8 +132,9 @@ void OsDisk::remove(const std::string& path, IoDone<void> done) {
 }
 
 void OsDisk::make_directory(const std::string& path, IoDone<void> done) {
-    run_job<Expected<void, IoError>>([full = absolute(path)] { return make_directories(full); },
-                                     std::move(done));
+    run_job<Expected<void, IoError>>(
+        [full = absolute(path)] { return make_private_directory(full); },
+        std::move(done));
 }
 
 void OsDisk::sync_directory(const std::string& path, IoDone<void> done) {
