@@ -13,6 +13,35 @@ bool may_need_member_id(const Request& request) {
            (join != nullptr && join->member_id.empty());
 }
 
+// Clients choose these texts, and their length.
+std::string_view for_log(std::string_view text) {
+    return text.substr(0, 300);
+}
+
+std::optional<std::string> log_line_of(const GroupEvent& event) {
+    if (const auto* joined = std::get_if<trace::kinds::MemberJoined>(&event)) {
+        return fmt::format("member {:?} of client {:?} joined group {:?}",
+                           for_log(joined->member),
+                           for_log(joined->client),
+                           for_log(joined->group));
+    }
+    if (const auto* removed = std::get_if<trace::kinds::MemberRemoved>(&event)) {
+        return fmt::format("removed member {:?} from group {:?}: {}",
+                           for_log(removed->member),
+                           for_log(removed->group),
+                           for_log(removed->reason));
+    }
+    const auto* changed = std::get_if<trace::kinds::GroupChanged>(&event);
+    if (changed == nullptr) return std::nullopt;
+    return fmt::format("group {:?} is {} (generation {}, members: {}){}{}",
+                       for_log(changed->group),
+                       changed->state,
+                       changed->generation,
+                       changed->members,
+                       changed->reason.empty() ? "" : ": ",
+                       for_log(changed->reason));
+}
+
 }  // namespace
 
 GroupShard::GroupShard(Surroundings& surroundings, StoredGroups loaded)
@@ -78,7 +107,8 @@ Context GroupShard::context(Instant now) {
     return {.now = now,
             .wall = surroundings_.wall_clock.read(now, surroundings_.runtime.clock.wall()).time,
             .image = *surroundings_.image,
-            .topics_version = surroundings_.topics_version};
+            .topics_version = surroundings_.topics_version,
+            .is_reactor_full = surroundings_.is_full};
 }
 
 GroupShard::Decision GroupShard::decide(Outcome outcome, const Context& input) {
@@ -97,30 +127,26 @@ GroupShard::Decision GroupShard::decide(Outcome outcome, const Context& input) {
 
 void GroupShard::emit_events() {
     runtime::Trace& sink = surroundings_.runtime.trace;
+    bool is_loading = false;  // the events of a loaded group report no change
     for (const GroupEvent& event : std::exchange(events_, {})) {
         std::visit([&](const auto& kind) { trace::emit(sink, kind); }, event);
-        const auto* removed = std::get_if<trace::kinds::MemberRemoved>(&event);
-        if (removed == nullptr) continue;
-        trace::log(sink,
-                   trace::LogLevel::info,
-                   "coordinator",
-                   fmt::format("removed member {:?} from group {:?}: {}",
-                               removed->member,
-                               removed->group,
-                               removed->reason));
+        is_loading = is_loading || std::holds_alternative<trace::kinds::GroupLoaded>(event);
+        if (is_loading) continue;
+        if (auto line = log_line_of(event))
+            trace::log(sink, trace::LogLevel::info, "coordinator", std::move(*line));
     }
 }
 
 void GroupShard::report_memory() {
     const std::int64_t limit = surroundings_.options.memory_bytes_max;
-    const bool is_full = coordinator_.state().memory_bytes >= limit;
+    const bool is_full = surroundings_.is_full || coordinator_.state().memory_bytes >= limit;
     if (std::exchange(is_full_, is_full) || !is_full) return;
     trace::log(surroundings_.runtime.trace,
                trace::LogLevel::warning,
                "coordinator",
                fmt::format("refusing new groups, members and offsets: the groups of a partition of "
-                           "__consumer_offsets use more than {} bytes; delete unused groups, or "
-                           "raise glasslog.groups.memory.bytes",
+                           "__consumer_offsets use more than {} bytes, or all together four times "
+                           "as much; delete unused groups, or raise glasslog.groups.memory.bytes",
                            limit));
 }
 
