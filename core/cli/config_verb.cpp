@@ -10,11 +10,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <cstdlib>
 #include <map>
 #include <memory>
+#include <set>
+#include <string_view>
 #include <utility>
 
 namespace glasslog::cli {
@@ -44,6 +47,9 @@ struct ShownSetting {
 
 using ShownSettings = std::map<std::string, ShownSetting>;
 using SettingChanges = std::map<std::string, std::optional<std::string>>;
+
+constexpr std::array<std::string_view, 4> client_quota_keys{
+    "producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"};
 
 const char* source_name(ConfigSource source) {
     switch (source) {
@@ -75,6 +81,19 @@ std::optional<protocol::Float64> parse_quota(const std::string& text) {
     return protocol::Float64(std::bit_cast<std::uint64_t>(number));
 }
 
+Expected<void, InputError> check_quotas(const SettingChanges& changes) {
+    for (const auto& [key, value] : changes) {
+        if (std::ranges::count(client_quota_keys, std::string_view(key)) == 0) {
+            const std::string known = fmt::format("one of {}", fmt::join(client_quota_keys, ", "));
+            return Unexpected{InputError{key, "unknown quota", known, {}}};
+        }
+        if (!value || parse_quota(*value)) continue;
+        return Unexpected{
+            InputError{key, fmt::format("'{}' is not a quota", *value), "a positive number", {}}};
+    }
+    return {};
+}
+
 class SettingsCommand {
 public:
     SettingsCommand(std::string verb, const SettingsFlags& flags, client::ClusterConfig config)
@@ -85,7 +104,7 @@ public:
           retries_(admin_.cluster()) {}
 
     ExitCode describe() {
-        const auto settings = is_quota() ? read_quotas() : read_configs();
+        const auto settings = read_settings();
         if (!settings) return fail(verb_, settings.error(), flags_.client);
         Json json = Json::array();
         TextRows rows{{"KEY", "SOURCE", "VALUE"}};
@@ -103,26 +122,59 @@ public:
     ExitCode set() {
         const auto values = parse_key_values(flags_.settings, "settings");
         if (!values) return complain(verb_, values.error());
-        for (const auto& [key, value] : *values) {
-            if (!is_quota() || parse_quota(value)) continue;
-            return complain(verb_,
-                            InputError{key,
-                                       fmt::format("'{}' is not a quota", value),
-                                       "a positive number",
-                                       {}});
-        }
-        return apply(SettingChanges(values->begin(), values->end()));
+        const SettingChanges changes(values->begin(), values->end());
+        if (const ExitCode code = apply(changes); code != ExitCode::done) return code;
+        if (!is_quota()) warn_of_ignored(verb_, resource_type(), *values);
+        for (const auto& [key, value] : changes)
+            fmt::print("set {}\n", key);
+        return ExitCode::done;
     }
 
+    // Brokers accept the removal of any key, so a mistyped name shows only in what was set before.
     ExitCode unset() {
+        const auto before = read_settings();
+        if (!before) return fail(verb_, before.error(), flags_.client);
         SettingChanges changes;
         for (const std::string& key : flags_.settings)
             changes.try_emplace(key);
-        return apply(changes);
+        ExitCode code = apply(changes);
+        if (code != ExitCode::done) return code;
+        std::set<std::string> own;
+        for (const auto& [key, shown] : *before) {
+            if (shown.source == own_source()) own.insert(key);
+        }
+        for (const auto& [key, value] : changes) {
+            if (own.contains(key)) {
+                fmt::print("unset {}\n", key);
+                continue;
+            }
+            fmt::print(stderr,
+                       "glasslog {}: {} was not set; --{} had {}{}\n",
+                       verb_,
+                       key,
+                       own_source(),
+                       own.empty() ? "no settings" : "",
+                       fmt::join(own, ", "));
+            code = ExitCode::failed;
+        }
+        return code;
     }
 
 private:
     bool is_quota() const { return flags_.client_id || flags_.is_for_all_clients; }
+
+    // The source of the settings that this command changes, which is also the name of its option.
+    const char* own_source() const {
+        if (is_quota()) return flags_.client_id ? "client" : "all-clients";
+        if (flags_.topic) return "topic";
+        if (flags_.group) return "group";
+        return flags_.broker ? "broker" : "all-brokers";
+    }
+
+    ConfigResourceType resource_type() const {
+        if (flags_.topic) return ConfigResourceType::topic;
+        return flags_.group ? ConfigResourceType::group : ConfigResourceType::broker;
+    }
 
     client::QuotaEntity entity() const { return {{"client-id", flags_.client_id}}; }
 
@@ -150,14 +202,25 @@ private:
         return settings;
     }
 
-    Expected<ShownSettings, ClientError> read_quotas() {
+    // Of a client id, or the defaults for all of them.
+    Expected<ShownSettings, ClientError> read_quotas(const std::optional<std::string>& id) {
+        const client::QuotaEntity owner{{"client-id", id}};
         const auto quotas = TRY(session_.wait<client::Quotas>(
-            [this](auto done) { client::describe_quotas(retries_, entity(), std::move(done)); }));
+            [&](auto done) { client::describe_quotas(retries_, owner, std::move(done)); }));
         ShownSettings settings;
         for (const auto& [key, bits] : quotas) {
             settings[key] = {fmt::format("{}", std::bit_cast<double>(bits.value())),
-                             flags_.client_id ? "client" : "all-clients"};
+                             id ? "client" : "all-clients"};
         }
+        return settings;
+    }
+
+    Expected<ShownSettings, ClientError> read_settings() {
+        if (!is_quota()) return read_configs();
+        auto settings = TRY(read_quotas(flags_.client_id));
+        if (flags_.client_id) settings.merge(TRY(read_quotas(std::nullopt)));
+        for (const std::string_view key : client_quota_keys)
+            settings.try_emplace(std::string(key), ShownSetting{std::nullopt, "default"});
         return settings;
     }
 
@@ -176,16 +239,16 @@ private:
     }
 
     ExitCode apply(const SettingChanges& changes) {
-        const auto written = is_quota() ? write_quotas(changes) : write_configs(changes);
-        if (!written) {
-            const ExitCode code = fail(verb_, written.error(), flags_.client);
-            if (written.error().code == protocol::WireError::invalid_config)
-                fmt::print(stderr, "  see all keys and their values with: describe --all\n");
-            return code;
+        if (is_quota()) {
+            if (const auto valid = check_quotas(changes); !valid)
+                return complain(verb_, valid.error());
         }
-        for (const auto& [key, value] : changes)
-            fmt::print("{} {}\n", value ? "set" : "unset", key);
-        return ExitCode::done;
+        const auto written = is_quota() ? write_quotas(changes) : write_configs(changes);
+        if (written) return ExitCode::done;
+        const ExitCode code = fail(verb_, written.error(), flags_.client);
+        if (written.error().code == protocol::WireError::invalid_config)
+            fmt::print(stderr, "  see all keys and their values with: describe --all\n");
+        return code;
     }
 
     std::string verb_;
@@ -250,7 +313,10 @@ void add_config_verb(CLI::App& app, Action& action) {
         "  glasslog config set --client importer producer_byte_rate=1048576");
 
     verb = config->add_subcommand("unset", "Return settings to their defaults");
-    verb->add_option("keys", flags->settings, "Names of the settings")->required();
+    verb->add_option("keys",
+                     flags->settings,
+                     "Names of the settings; exit code 1 if one was not set")
+        ->required();
     finish_config_verb(*verb, flags, &SettingsCommand::unset, action);
     verb->footer("Examples:\n  glasslog config unset --client importer producer_byte_rate");
 }

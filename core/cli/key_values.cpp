@@ -1,5 +1,6 @@
 #include "core/cli/key_values.hpp"
 
+#include "core/cli/doctor/settings_table.hpp"
 #include "core/protocol/limits.hpp"
 
 #include <fmt/format.h>
@@ -32,6 +33,15 @@ Expected<std::map<std::string, std::string>, InputError> parse_key_values(
         configs[text.substr(0, equals)] = std::move(value);
     }
     return configs;
+}
+
+void warn_of_ignored(const std::string& verb,
+                     protocol::ConfigResourceType type,
+                     const std::map<std::string, std::string>& settings) {
+    for (const auto& [key, value] : settings) {
+        if (const auto warning = dynamic_setting_warning(type, key, value))
+            fmt::print(stderr, "glasslog {}: warning: {}\n", verb, *warning);
+    }
 }
 
 }  // namespace glasslog::cli

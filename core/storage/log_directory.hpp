@@ -36,6 +36,10 @@ struct OpenDirectory {
     Duration file_delete_delay = Duration::seconds(60);
 };
 
+// Why a directory with this meta.properties cannot be opened in this way; nullopt if it can.
+std::optional<std::string> ownership_complaint(const MetaProperties& meta,
+                                               const OpenDirectory& how);
+
 struct FoundPartition {
     PartitionName name;
     std::string path;              // of the folder, for PartitionLog
@@ -80,6 +84,9 @@ public:
     // Renames the directory, durably, and removes it after file_delete_delay. The partition's log
     // must be closed. Succeeds if the directory does not exist.
     void delete_partition(const PartitionName& name, runtime::IoDone<void> done);
+
+    // Also applies to the directories that already wait for their removal.
+    void set_file_delete_delay(Duration delay);
 
     // Renames the directory to `…-stray`, durably. It is kept until an operator removes it.
     // Succeeds if the directory does not exist.

@@ -3,7 +3,7 @@
 #include "core/cli/doctor/settings_table.hpp"
 #include "core/cli/session.hpp"
 #include "core/metadata/configs/configs.hpp"
-#include "core/os/directory_work.hpp"
+#include "core/os/machine.hpp"
 #include "core/os/process.hpp"
 #include "sim/scenario/scenario_parser.hpp"
 
@@ -12,38 +12,23 @@
 namespace glasslog::cli {
 namespace {
 
-// Refuses a directory with foreign files. A directory without meta.properties is accepted if it is
-// empty, or if an earlier broker has left its lock file there.
-Expected<void, InputError> check_data_directory(const std::string& path) {
-    if (!os::path_exists(path) || os::path_exists(path + "/meta.properties")) return {};
-    const auto entries = os::list_directory(path);
-    if (!entries) return Unexpected{unreadable(entries.error(), "a directory")};
-    const bool is_usable = std::ranges::all_of(*entries, [](const runtime::DirectoryEntry& entry) {
-        return entry.name == "lost+found";
-    });
-    if (is_usable || os::path_exists(path + "/.lock")) return {};
-    return Unexpected{InputError{path,
-                                 fmt::format("contains other files, such as {}, and no "
-                                             "meta.properties",
-                                             entries->front().name),
-                                 "an empty directory, or the data directory of a broker",
-                                 "choose another one with --data"}};
-}
+// The defaults of these settings are no substitute for a misspelled line.
+constexpr std::string_view identity_keys[] = {"node.id",
+                                              "process.roles",
+                                              "log.dirs",
+                                              "listeners",
+                                              "controller.listener.names",
+                                              "controller.quorum.bootstrap.servers",
+                                              "controller.quorum.voters"};
 
-// `storage format` without a voter prepares a node of a cluster. Started without the settings for
-// the quorum, it would form a cluster of its own with the same id.
-Expected<void, InputError> check_cluster(const broker::Config& config) {
-    const std::string& path = config.log_directory;
-    const bool is_single = config.quorum.voters.empty() && config.quorum.bootstrap_servers.empty();
-    const bool is_for_cluster = os::path_exists(path + "/bootstrap.checkpoint") &&
-                                !os::path_exists(path + "/__cluster_metadata-0");
-    if (!is_single || !is_for_cluster) return {};
-    return Unexpected{InputError{path,
-                                 "was formatted for a node of a cluster",
-                                 {},
-                                 "start it with its configuration file, --config FILE, which "
-                                 "needs controller.quorum.bootstrap.servers or "
-                                 "controller.quorum.voters"}};
+// Empty if no setting has a similar name.
+std::string nearest_setting(const std::string& key) {
+    std::vector<std::string> known;
+    for (const metadata::ConfigDefinition& definition : metadata::broker_config_table())
+        known.emplace_back(definition.name);
+    for (const DescribedSetting& setting : own_settings().settings)
+        known.emplace_back(setting.key);
+    return sim::nearest_word(key, known);
 }
 
 }  // namespace
@@ -75,6 +60,7 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
             return Unexpected{InputError{"--config", text.error().text(), "a readable file", {}}};
         properties = TRY(broker::parse_properties(as_text(text->view()), flags.config_file));
     }
+    if (!flags.listen.empty()) properties.erase("advertised.listeners");
     for (const std::string& property : flags.properties) {
         for (auto& [key, value] : TRY(broker::parse_properties(property, "--set")))
             properties[key] = value;
@@ -86,10 +72,11 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
     if (!flags.listen.empty()) {
         const auto listener = TRY(broker::parse_listener(flags.listen, "--listen"));
         properties["listeners"] = fmt::format("{}://{}", listener.name, listener.endpoint.text());
-        properties.erase("advertised.listeners");
     }
     if (!flags.metrics.empty()) properties["glasslog.metrics.listener"] = flags.metrics;
     if (flags.reactors > 0) properties["glasslog.reactors"] = fmt::format("{}", flags.reactors);
+    const std::string where = flags.config_file.empty() ? "command line" : flags.config_file;
+    TRY(check_identity(properties, where));
     const bool has_directory = properties.contains("log.dirs") || properties.contains("log.dir");
     if (!has_directory) {
         return Unexpected{InputError{"--data",
@@ -97,24 +84,46 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
                                      "--data DIR, or log.dirs in --config FILE",
                                      {}}};
     }
-    return broker::config_from(std::move(properties),
-                               flags.config_file.empty() ? "command line" : flags.config_file);
+    return broker::config_from(std::move(properties), where, os::host_name());
 }
 
-Expected<void, InputError> check_node_directory(const broker::Config& config) {
-    TRY(check_data_directory(config.log_directory));
-    return check_cluster(config);
+Expected<void, InputError> check_identity(const broker::Properties& properties,
+                                          const std::string& where) {
+    const auto reject = [&](std::string what, std::string hint) {
+        return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
+    };
+    const auto has = [&](const std::string& key) {
+        return properties.contains(key) && !properties.at(key).empty();
+    };
+    if (has("zookeeper.connect")) {
+        return reject("zookeeper.connect is set, but ZooKeeper mode is not supported",
+                      "first migrate the cluster to KRaft with Apache Kafka 3.9, or remove the "
+                      "setting if the cluster is new or migrated");
+    }
+    for (const std::string& key : broker::unknown_keys({.properties = properties})) {
+        const std::string nearest = nearest_setting(key);
+        if (has(nearest) || std::ranges::count(identity_keys, std::string_view(nearest)) == 0)
+            continue;
+        return reject(fmt::format("unknown broker setting '{}'", key),
+                      fmt::format("did you mean '{}'?", nearest));
+    }
+    if (has("node.id") && has("broker.id") &&
+        properties.at("node.id") != properties.at("broker.id"))
+        return reject("node.id and its older name broker.id differ", "remove one of them");
+    if (has("process.roles") && !has("node.id") && !has("broker.id"))
+        return reject("node.id is missing", "add it, with a number that no other node has");
+    const bool names_controllers =
+        has("controller.quorum.voters") || has("controller.quorum.bootstrap.servers");
+    if (names_controllers && !has("process.roles"))
+        return reject("process.roles is missing",
+                      "set it to broker, controller or broker,controller");
+    return {};
 }
 
 std::vector<std::string> unknown_setting_warnings(const broker::Config& config) {
-    std::vector<std::string> known;
-    for (const metadata::ConfigDefinition& definition : metadata::broker_config_table())
-        known.emplace_back(definition.name);
-    for (const DescribedSetting& setting : own_settings().settings)
-        known.emplace_back(setting.key);
     std::vector<std::string> warnings;
     for (const std::string& key : broker::unknown_keys(config)) {
-        const std::string nearest = sim::nearest_word(key, known);
+        const std::string nearest = nearest_setting(key);
         warnings.push_back(
             fmt::format("unknown broker setting '{}' is ignored{}",
                         key,

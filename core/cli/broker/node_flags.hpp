@@ -25,9 +25,10 @@ void add_node_flags(options::App& verb, NodeFlags& flags);
 // Options override the configuration file, which overrides the defaults.
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags);
 
-// Fails if the data directory has foreign files, or was formatted for a cluster that the
-// configuration does not name.
-Expected<void, InputError> check_node_directory(const broker::Config& config);
+// Rejects settings that would let a node run as another node or cluster than the intended one: a
+// line is missing or misspelled, or names a ZooKeeper. where: the file name, for errors.
+Expected<void, InputError> check_identity(const broker::Properties& properties,
+                                          const std::string& where);
 
 // One message for each setting that neither Kafka nor Glasslog has.
 std::vector<std::string> unknown_setting_warnings(const broker::Config& config);

@@ -2,13 +2,17 @@
 
 #include "core/broker/broker.hpp"
 #include "core/cli/broker/broker_trace.hpp"
+#include "core/cli/broker/cluster_check.hpp"
 #include "core/cli/broker/log_line.hpp"
 #include "core/cli/broker/monitor.hpp"
 #include "core/cli/broker/node_flags.hpp"
+#include "core/cli/broker/setting_warnings.hpp"
+#include "core/cli/broker/start_checks.hpp"
 #include "core/cli/broker/trace_output.hpp"
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/verbs.hpp"
+#include "core/metadata/service.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/process.hpp"
@@ -160,7 +164,10 @@ ExitCode conclude(const broker::Config& config,
 }
 
 // `parent` is the process that a temporary broker runs for.
-ExitCode serve(broker::Config config, TraceOutput& output, std::optional<int> parent) {
+ExitCode serve(broker::Config config,
+               const NodeDirectory& directory,
+               TraceOutput& output,
+               std::optional<int> parent) {
     config.creating_logs_max = creating_logs_max(config);
     std::vector<BrokerTrace*> traces;
     const auto count = static_cast<std::int32_t>(config.reactor_count);
@@ -188,10 +195,11 @@ ExitCode serve(broker::Config config, TraceOutput& output, std::optional<int> pa
             flushers.push_back(std::make_unique<Flusher>(runtime, *traces.at(index)));
         }
         broker::Broker broker(node.runtimes(), config);
-        broker.on_failure([&](IoError error) {
+        const auto abandon = [&](IoError error) {
             failure = std::move(error);
             node.stop();
-        });
+        };
+        broker.on_failure(abandon);
         bool is_stopping = false;
         const auto stop_once = [&] {
             if (!std::exchange(is_stopping, true)) broker.stop([&] { node.stop(); });
@@ -204,11 +212,16 @@ ExitCode serve(broker::Config config, TraceOutput& output, std::optional<int> pa
             const auto listening = monitor.listen(*config.metrics_endpoint);
             if (!listening) return conclude(config, output, listening.error());
         }
-        broker.start([&](const Expected<broker::Started, IoError>& started) {
-            if (started && parent) print_address(*started);
-            if (started) return offer(config, *started, output.feed());
-            failure = started.error();
-            node.stop();
+        const auto on_started = [&](const Expected<broker::Started, IoError>& started) {
+            if (!started) return abandon(started.error());
+            if (parent) print_address(*started);
+            offer(config, *started, output.feed());
+            broker.metadata()->subscribe(ReactorId(0), dynamic_setting_watch(*traces.front()));
+        };
+        ClusterCheck cluster_check(node.runtimes().front(), config, directory);
+        cluster_check.start([&](const Expected<void, IoError>& passed) {
+            if (!passed) return abandon(passed.error());
+            if (!is_stopping) broker.start(on_started);
         });
         node.run();
     }
@@ -231,22 +244,34 @@ void limit_connections(broker::Config& config) {
                            os::descriptors_max()));
 }
 
+Expected<void, IoError> check_lock_and_ports(const broker::Config& config) {
+    TRY(check_lock(config));
+    for (const TriedPort& port : try_ports(config)) {
+        if (port.error) return Unexpected{*port.error};
+    }
+    return {};
+}
+
 ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     // `glasslog broker … 2>&1 | head` closes its output.
     os::survive_closed_output();
     auto config = config_of(flags.node);
     if (!config) return complain("broker", config.error());
-    if (const auto usable = check_node_directory(*config); !usable)
-        return complain("broker", usable.error());
+    const auto directory = check_node_directory(*config);
+    if (!directory) return complain("broker", directory.error());
     if (flags.logs_json) config->logs_json = true;
+    if (const auto unused = check_lock_and_ports(*config); !unused) {
+        print_line(*config, trace::LogLevel::error, unused.error().text());
+        return ExitCode::failed;
+    }
     limit_connections(*config);
-    for (const std::string& warning : unknown_setting_warnings(*config))
+    for (const std::string& warning : static_setting_warnings(*config))
         print_line(*config, trace::LogLevel::warning, warning);
     auto output = TraceOutput::open(flags.trace, *config, os::OsClock().origin());
     if (!output) return complain("broker", output.error());
     if ((*output)->is_ring() && config->reactor_count > 1)
         return complain("broker", ring_needs_one);
-    return serve(*config, **output, parent);
+    return serve(*config, *directory, **output, parent);
 }
 
 // A broker for the tests of an application: docs/testing-your-application.md.

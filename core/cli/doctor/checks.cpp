@@ -104,7 +104,11 @@ void diagnose_clock(const ClockFacts& facts, Diagnoses& out) {
 void diagnose_unused_settings(const broker::Config& config, Diagnoses& out) {
     std::vector<std::string> unused;
     for (const auto& [key, value] : config.properties) {
-        if (metadata::find_broker_config(key) != nullptr && !has_effect(key)) unused.push_back(key);
+        const bool is_of_kafka =
+            metadata::find_broker_config(key) != nullptr || key.starts_with("listener.name.");
+        if (is_of_kafka && !has_effect(key)) unused.push_back(key);
+        if (key == "log.cleanup.policy" && value.find("compact") != std::string::npos)
+            unused.emplace_back("compaction (log.cleanup.policy)");
     }
     if (unused.empty()) return;
     out.push_back({Severity::warning,

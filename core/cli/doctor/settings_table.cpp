@@ -2,6 +2,8 @@
 
 #include "core/metadata/configs/configs.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace glasslog::cli {
@@ -18,15 +20,20 @@ constexpr DescribedSetting node_setting_rows[] = {
 };
 
 constexpr DescribedSetting network_setting_rows[] = {
-    {"listeners", "Addresses to listen on, each NAME://HOST:PORT.", "PLAINTEXT://127.0.0.1:9092"},
+    {"listeners",
+     "Addresses to listen on, each NAME://HOST:PORT. Without HOST: all addresses, advertised by "
+     "the name of the machine.",
+     "PLAINTEXT://127.0.0.1:9092"},
     {"advertised.listeners",
-     "The addresses that clients and other nodes get; by default those of listeners."},
+     "The addresses that clients and other nodes get; by default those of listeners. Required for "
+     "0.0.0.0 and [::]."},
     {"listener.security.protocol.map",
      "The protocol of each listener; only PLAINTEXT is supported.",
      "none"},
     {"max.connections",
      "Further connections are closed. A dynamic value can only lower it.",
      "10000"},
+    {"max.connections.per.ip", "The same for each address. Divided among the reactors."},
     {"connections.max.idle.ms",
      "Closes a connection without traffic. Also the longest wait of a Fetch."},
     {"socket.request.max.bytes", "A larger request closes its connection."},
@@ -163,7 +170,9 @@ constexpr DescribedSetting topic_setting_rows[] = {
     {"segment.jitter.ms", "Shortens that time by a random part of this one."},
     {"segment.index.bytes", "Begins a new segment when an index has this size."},
     {"index.interval.bytes", "Bytes of the log between two entries of its index."},
-    {"file.delete.delay.ms", "How long the files of a deleted segment stay on the disk."},
+    {"file.delete.delay.ms",
+     "How long the files of a deleted segment stay on the disk. The default of brokers also "
+     "applies to deleted partitions."},
     {"flush.messages", "Syncs the log after this many records."},
     {"flush.ms", "Syncs the log when a record is unsynced for this time."},
     {"max.message.bytes", "Rejects a larger batch."},
@@ -190,6 +199,26 @@ constexpr SettingSection setting_sections[] = {
     {"Settings that Kafka does not have", glasslog_setting_rows},
 };
 
+// Besides the defaults of topics.
+constexpr std::string_view dynamic_broker_keys[] = {"max.connections",
+                                                    "max.connections.per.ip",
+                                                    "leader.replication.throttled.rate",
+                                                    "follower.replication.throttled.rate"};
+
+bool is_default_of_topics(std::string_view key) {
+    return std::ranges::any_of(topic_setting_rows, [key](const DescribedSetting& setting) {
+        return std::ranges::count(metadata::find_topic_config(setting.key)->synonyms, key) > 0;
+    });
+}
+
+bool applies_at_once(protocol::ConfigResourceType type, std::string_view key) {
+    if (type == protocol::ConfigResourceType::topic)
+        return std::ranges::count(topic_setting_rows, key, &DescribedSetting::key) > 0;
+    if (type == protocol::ConfigResourceType::broker)
+        return is_default_of_topics(key) || std::ranges::count(dynamic_broker_keys, key) > 0;
+    return type == protocol::ConfigResourceType::group && key.starts_with("consumer.");
+}
+
 }  // namespace
 
 std::span<const SettingSection> broker_setting_sections() {
@@ -208,9 +237,26 @@ bool has_effect(std::string_view key) {
     for (const SettingSection& section : setting_sections) {
         if (std::ranges::count(section.settings, key, &DescribedSetting::key) > 0) return true;
     }
-    return std::ranges::any_of(topic_setting_rows, [key](const DescribedSetting& setting) {
-        return std::ranges::count(metadata::find_topic_config(setting.key)->synonyms, key) > 0;
-    });
+    return is_default_of_topics(key);
+}
+
+std::optional<std::string> dynamic_setting_warning(protocol::ConfigResourceType type,
+                                                   const std::string& key,
+                                                   std::string_view value) {
+    if (key.ends_with("cleanup.policy") && value.find("compact") != std::string_view::npos) {
+        const bool has_retention = value.find("delete") != std::string_view::npos;
+        return fmt::format(
+            "Glasslog brokers do not compact logs yet; with {:.200}={:.200}, {}",
+            key,
+            value,
+            has_retention ? "only retention removes records" : "logs grow without limit");
+    }
+    if (applies_at_once(type, key)) return std::nullopt;
+    const bool is_static = type == protocol::ConfigResourceType::broker && has_effect(key);
+    return fmt::format(
+        "{:.200} is stored, but has no effect in Glasslog; {}",
+        key,
+        is_static ? "set it in server.properties, and restart the node" : "see docs/config.md");
 }
 
 }  // namespace glasslog::cli

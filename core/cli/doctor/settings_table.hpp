@@ -1,9 +1,13 @@
 #pragma once
 
-// The settings that have an effect, with their meaning. `glasslog doctor` reports all others, and
+// The settings that have an effect, with their meaning. A node warns of all others, and
 // docs/config.md is generated from this table and core/metadata/configs/config_table.cpp.
 
+#include "core/protocol/config_enums.hpp"
+
+#include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace glasslog::cli {
@@ -30,5 +34,10 @@ std::span<const DescribedSetting> described_topic_settings();
 // True for a key of server.properties that is described, or is the default of a described topic
 // setting.
 bool has_effect(std::string_view key);
+
+// A warning if a running cluster stores this setting, but does not apply it.
+std::optional<std::string> dynamic_setting_warning(protocol::ConfigResourceType type,
+                                                   const std::string& key,
+                                                   std::string_view value);
 
 }  // namespace glasslog::cli

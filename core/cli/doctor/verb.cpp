@@ -1,12 +1,12 @@
 // glasslog doctor: checks whether this machine can run a node with a given configuration.
 
 #include "core/cli/broker/node_flags.hpp"
+#include "core/cli/broker/start_checks.hpp"
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/json.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/os/directory_work.hpp"
-#include "core/os/listening_sockets.hpp"
 #include "core/os/os_clock.hpp"
 
 #include <algorithm>
@@ -27,27 +27,12 @@ constexpr const char* doctor_examples =
     "Run it before the node starts, with the options of 'glasslog broker'. Without --data and\n"
     "--config it checks /tmp/glasslog. Exit code 1 if a check fails; warnings do not count.";
 
-// All ports stay bound until the end, so that two listeners with the same port are found.
 void examine_ports(const broker::Config& config, Diagnoses& out) {
-    std::vector<runtime::ListenerConfig> listeners;
-    for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
-        for (const broker::ListenerAddress& listener : *group)
-            listeners.push_back(listener.bind);
-    }
-    if (config.metrics_endpoint) listeners.push_back({"HTTP", *config.metrics_endpoint});
-    os::ListeningSockets sockets;
-    std::vector<os::ListeningSockets::Opened> bound;
-    for (const runtime::ListenerConfig& listener : listeners) {
-        auto opened = sockets.open(ReactorId(0), listener.endpoint);
-        if (!opened) {
-            out.push_back({Severity::failure, "ports", opened.error().text()});
-            continue;
-        }
-        bound.push_back(std::move(*opened));
-        out.push_back(
-            {Severity::ok,
-             "ports",
-             fmt::format("{} can listen on {}", listener.name, listener.endpoint.text())});
+    for (const auto& [listener, error] : try_ports(config)) {
+        const std::string text =
+            error ? error->text()
+                  : fmt::format("{} can listen on {}", listener.name, listener.endpoint.text());
+        out.push_back({error ? Severity::failure : Severity::ok, "ports", text});
     }
     diagnose_advertised(config, out);
 }
@@ -55,10 +40,8 @@ void examine_ports(const broker::Config& config, Diagnoses& out) {
 void examine_disk(const broker::Config& config, Diagnoses& out) {
     if (const auto usable = check_node_directory(config); !usable)
         out.push_back({Severity::failure, "disk", usable.error().text()});
-    if (const std::string path = config.log_directory + "/.lock"; os::path_exists(path)) {
-        if (const auto lock = os::lock_file(path); !lock)
-            out.push_back({Severity::failure, "disk", lock.error().text()});
-    }
+    if (const auto unlocked = check_lock(config); !unlocked)
+        out.push_back({Severity::failure, "disk", unlocked.error().text()});
     const auto facts = os::measure_disk(config.log_directory);
     if (!facts) return out.push_back({Severity::failure, "disk", facts.error().text()});
     diagnose_disk(*facts, out);

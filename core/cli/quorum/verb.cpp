@@ -6,6 +6,7 @@
 #include "core/cli/session.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/client/quorum.hpp"
+#include "core/os/machine.hpp"
 #include "core/os/process.hpp"
 #include "core/storage/checkpoints.hpp"
 
@@ -203,7 +204,7 @@ Expected<NewVoter, InputError> voter_from_config(const std::string& file) {
     const auto metadata_directory = properties.find("metadata.log.dir");
     const std::string named =
         metadata_directory == properties.end() ? std::string() : metadata_directory->second;
-    const auto config = TRY(broker::config_from(std::move(properties), file));
+    const auto config = TRY(broker::config_from(std::move(properties), file, os::host_name()));
     if (!config.roles.is_controller || config.quorum.listeners.empty()) {
         return Unexpected{InputError{file,
                                      fmt::format("node {} is not a controller", config.node_id),
@@ -282,6 +283,11 @@ ExitCode add(const QuorumFlags& flags) {
         asked.is_change = true;
         const auto added =
             session.wait<void>([&](auto done) { admin.add_voter(*voter, std::move(done)); });
+        if (!added && added.error().code == protocol::WireError::invalid_request) {
+            return Unexpected{client::refused(
+                added.error().code,
+                fmt::format("the leader cannot request votes from {}", text_of(*voter)))};
+        }
         // A retry fails with DUPLICATE_VOTER if the first attempt succeeded after its timeout.
         const bool may_be_ours = !added && before.find_voter(voter->id) == nullptr &&
                                  added.error().code == protocol::WireError::duplicate_voter;

@@ -1,6 +1,7 @@
 // glasslog storage: formats the directories of a node, and shows how they are formatted. Has the
 // options of kafka-storage.
 
+#include "core/cli/broker/node_flags.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/storage/config.hpp"
 #include "core/cli/storage/info.hpp"
@@ -52,6 +53,7 @@ Expected<StorageConfig, InputError> read_config(const StorageFlags& flags) {
         return Unexpected{InputError{"--config", text.error().text(), "a readable file", {}}};
     }
     const auto properties = TRY(broker::parse_properties(as_text(text->view()), flags.config_file));
+    TRY(check_identity(properties, flags.config_file));
     return storage_config_from(properties, flags.config_file);
 }
 

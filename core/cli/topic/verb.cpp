@@ -96,6 +96,7 @@ ExitCode create(const TopicFlags& flags) {
             return ExitCode::done;
         }
         if (!created) return fail_change("topic create", created.error(), flags);
+        warn_of_ignored("topic create", protocol::ConfigResourceType::topic, *configs);
         fmt::print("created topic {}: {} partitions, replication factor {}, id {}\n",
                    created->name,
                    created->partition_count,

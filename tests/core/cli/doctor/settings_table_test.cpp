@@ -4,6 +4,7 @@
 
 #include "core/broker/config.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/metadata/configs/protections.hpp"
 #include "core/os/directory_work.hpp"
 #include "core/os/process.hpp"
 
@@ -21,7 +22,8 @@ To update it, run `cli_operations_test` with `GLASSLOG_UPDATE=1`.
 
 A node reads Kafka's `server.properties` (`glasslog broker --config FILE`); `--set KEY=VALUE`
 overrides the file. Names and defaults are those of Apache Kafka 4.3, except for defaults in bold.
-A change of the file needs a restart.
+A change of the file needs a restart. Blanks around values, repeated words in a list, and the case
+of `true` and `false` do not count.
 )";
 
 constexpr const char* topics_introduction = R"(
@@ -33,11 +35,22 @@ These can change while the cluster runs, for one topic or as the default of brok
 |---|---|---|---|---|
 )";
 
+constexpr const char* rejected_introduction = R"(
+## Rejected
+
+These settings protect a cluster of Kafka, and are not implemented. With a value other than the
+default a node does not start, and a broker rejects the change. The same holds for the connection
+limits of one listener (`listener.name.NAME.max.connections`).
+
+| setting | if it were ignored | instead |
+|---|---|---|
+)";
+
 constexpr const char* unused_introduction = R"(
 ## Accepted without effect
 
-These settings of Kafka are checked, stored and described, and do nothing. `glasslog doctor` lists
-those that the file of a node has.
+These settings of Kafka are checked, stored and described, and do nothing. A node logs a warning
+for those in its file, and for those that are set while it runs.
 )";
 
 std::string text_of_file(const std::string& path) {
@@ -90,6 +103,13 @@ std::string topic_table() {
     return page;
 }
 
+std::string rejected_table() {
+    std::string page = rejected_introduction;
+    for (const metadata::Protection& one : metadata::unsupported_protections())
+        page += fmt::format("| `{}` | {} | {} |\n", one.key, one.consequence, one.alternative);
+    return page;
+}
+
 std::string unused_lists() {
     std::string page = unused_introduction;
     page += "\nOf a topic:\n";
@@ -99,6 +119,7 @@ std::string unused_lists() {
     }
     page += "\nOf a node:\n";
     for (const ConfigDefinition& one : metadata::broker_config_table()) {
+        if (metadata::protection_complaint(std::string(one.name), "any")) continue;
         if (!has_effect(one.name)) page += fmt::format("`{}`\n", one.name);
     }
     return page;
@@ -107,10 +128,11 @@ std::string unused_lists() {
 TEST(SettingsTableTest, TheDocumentIsCurrent) {
     const std::string path = GLASSLOG_SOURCE_DIR "/docs/config.md";
 
-    const std::string page = fmt::format("{}{}{}{}",
+    const std::string page = fmt::format("{}{}{}{}{}",
                                          config_introduction,
                                          broker_tables(),
                                          topic_table(),
+                                         rejected_table(),
                                          unused_lists());
 
     if (!os::environment("GLASSLOG_UPDATE").empty()) {
