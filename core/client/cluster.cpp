@@ -31,11 +31,34 @@ rpc::Client& Cluster::connection_at(const runtime::Endpoint& endpoint) {
     return *connections_.emplace(endpoint, std::move(client)).first->second;
 }
 
-bool Cluster::is_connected(NodeId node) const {
+rpc::Client* Cluster::find_connection(NodeId node) const {
     const runtime::Endpoint* const endpoint = view_.find_broker(node);
-    if (endpoint == nullptr) return false;
+    if (endpoint == nullptr) return nullptr;
     const auto found = connections_.find(*endpoint);
-    return found != connections_.end() && found->second->is_connected();
+    return found == connections_.end() ? nullptr : found->second.get();
+}
+
+bool Cluster::is_connected(NodeId node) const {
+    const rpc::Client* const connection = find_connection(node);
+    return connection != nullptr && connection->is_connected();
+}
+
+std::optional<std::string> Cluster::outage_of(const TopicPartition& partition) const {
+    if (view_.find_partition(partition) == nullptr) return std::nullopt;
+    const std::optional<NodeId> leader = view_.leader_of(partition);
+    if (!leader) return view_.missing_leader_text(partition);
+    if (find_connection(*leader) == nullptr || is_connected(*leader)) return std::nullopt;
+    return view_.silent_leader_text(partition);
+}
+
+void Cluster::throttle(NodeId node, Duration time) {
+    if (time <= Duration()) return;
+    if (rpc::Client* const connection = find_connection(node)) connection->throttle(time);
+}
+
+Instant Cluster::throttled_until(NodeId node) const {
+    const rpc::Client* const connection = find_connection(node);
+    return connection == nullptr ? Instant() : connection->throttled_until();
 }
 
 rpc::Client& Cluster::connection_to(NodeId node) {

@@ -56,6 +56,14 @@ public:
 
     bool is_connected(NodeId node) const;
 
+    // A sentence if the partition has no leader, or if the connection to its leader is down.
+    std::optional<std::string> outage_of(const TopicPartition& partition) const;
+
+    // Records the throttle_time_ms of a response. Callers send no Produce or Fetch to that broker
+    // before throttled_until(), and requests do not time out meanwhile. Source: KIP-219.
+    void throttle(NodeId node, Duration time);
+    Instant throttled_until(NodeId node) const;
+
     // Sends to a known broker.
     template <typename Response, typename Request>
     void send(NodeId node,
@@ -84,6 +92,7 @@ private:
         std::vector<ClientDone<void>> waiting;
     };
 
+    rpc::Client* find_connection(NodeId node) const;
     rpc::Client& connection_to(NodeId node);
     rpc::Client& any_connection();
     rpc::Client& connection_at(const runtime::Endpoint& endpoint);

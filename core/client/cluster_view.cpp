@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::client {
@@ -97,16 +98,13 @@ std::string ClusterView::missing_leader_text(const TopicPartition& partition) co
     std::string text = fmt::format("{} has no leader", partition.text());
     const PartitionView* const found = find_partition(partition);
     if (found == nullptr || found->replicas.empty()) return text;
-    std::vector<NodeId> missing;
-    for (const NodeId replica : found->replicas) {
-        if (!brokers_.contains(replica)) missing.push_back(replica);
-    }
-    if (missing.size() < found->replicas.size()) return text;
-    return fmt::format("{}; its replica{} on node {}, which {} not available",
-                       text,
-                       missing.size() == 1 ? " is" : "s are",
-                       fmt::join(missing, ", "),
-                       missing.size() == 1 ? "is" : "are");
+    const bool is_one = found->replicas.size() == 1;
+    text += fmt::format("; its {} on node {}",
+                        is_one ? "replica is" : "replicas are",
+                        fmt::join(found->replicas, ", "));
+    const auto is_running = [this](NodeId replica) { return brokers_.contains(replica); };
+    if (std::ranges::any_of(found->replicas, is_running)) return text;
+    return fmt::format("{}, which {} not available", text, is_one ? "is" : "are");
 }
 
 std::string ClusterView::silent_leader_text(const TopicPartition& partition) const {

@@ -47,6 +47,10 @@ std::optional<Offset> Consumer::high_watermark(const TopicPartition& partition) 
     return fetcher_->high_watermark(partition);
 }
 
+std::optional<std::string> Consumer::outage() const {
+    return fetcher_->outage();
+}
+
 void Consumer::seek(const TopicPartition& partition, StartAt start) {
     fetcher_->seek(partition, start);
 }

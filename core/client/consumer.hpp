@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -85,6 +86,9 @@ public:
 
     // From the last Fetch response.
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
+
+    // Cluster::outage_of the first assigned partition that has one; poll() only retries.
+    std::optional<std::string> outage() const;
 
     // The last error of a Fetch, even if a retry has succeeded.
     const std::optional<ClientError>& last_refusal() const;

@@ -83,6 +83,13 @@ std::optional<Offset> Consumer::Fetcher::high_watermark(const TopicPartition& pa
     return found == positions_.end() ? std::nullopt : found->second.high_watermark;
 }
 
+std::optional<std::string> Consumer::Fetcher::outage() const {
+    for (const auto& entry : positions_) {
+        if (auto text = cluster_.outage_of(entry.first)) return text;
+    }
+    return std::nullopt;
+}
+
 Consumer::Fetcher::Position* Consumer::Fetcher::find(const Asked& asked) {
     const auto found = positions_.find(asked.partition);
     if (found == positions_.end() || found->second.generation != asked.generation) return nullptr;
@@ -124,8 +131,10 @@ void Consumer::Fetcher::pump() {
             wanted[*leader].push_back(entry);
         }
     }
-    for (const auto& [leader, partitions] : wanted)
-        fetch(leader, partitions);
+    for (const auto& [leader, partitions] : wanted) {
+        const Instant until = cluster_.throttled_until(leader);
+        until > now ? wake_at(until) : fetch(leader, partitions);
+    }
     serve_poll();
 }
 
@@ -248,6 +257,7 @@ void Consumer::Fetcher::fetched(NodeId leader,
         open.emplace(one.partition, one);
     }
     if (answer) {
+        cluster_.throttle(leader, Duration::milliseconds(answer->response.throttle_time_ms));
         for (const auto& topic : answer->response.responses)
             take_topic(topic, open);
     }

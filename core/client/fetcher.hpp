@@ -13,6 +13,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 namespace glasslog::client {
@@ -56,6 +57,7 @@ public:
     std::optional<Offset> position(const TopicPartition& partition) const;
     LeaderEpoch leader_epoch(const TopicPartition& partition) const;
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
+    std::optional<std::string> outage() const;
 
     const std::optional<ClientError>& last_refusal() const { return last_refusal_; }
 

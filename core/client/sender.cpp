@@ -215,6 +215,10 @@ void Producer::Sender::send_ready() {
         }
     }
     for (const auto& [leader, queues] : ready) {
+        if (const Instant until = cluster_.throttled_until(leader); until > now) {
+            wake_at(until);
+            continue;
+        }
         for (std::vector<Sent> sent = collect(queues); !sent.empty(); sent = collect(queues)) {
             send_request(leader, std::move(sent));
         }
@@ -271,14 +275,19 @@ void Producer::Sender::send_request(NodeId leader, std::vector<Sent> sent) {
         leader,
         std::move(request),
         options,
-        gate_.wrap([this, sent = std::move(sent)](const Answer& answer) mutable {
-            answered(std::move(sent), answer);
+        gate_.wrap([this, leader, sent = std::move(sent)](const Answer& answer) mutable {
+            answered(leader, std::move(sent), answer);
         }));
 }
 
 // --- handling responses -------------------------------------------------------------------------
 
-void Producer::Sender::answered(std::vector<Sent> sent, const Answer& answer) {
+void Producer::Sender::answered(NodeId leader, std::vector<Sent> sent, const Answer& answer) {
+    if (answer) {
+        // Limited, because a batch in flight cannot expire before its request has timed out.
+        const Duration delay = Duration::milliseconds(answer->response.throttle_time_ms);
+        cluster_.throttle(leader, std::min(delay, config_.delivery_timeout));
+    }
     for (const Sent& one : sent) {
         if (!answer) {
             const ClientError error = unanswered(one.partition, answer.error());
@@ -299,6 +308,7 @@ ClientError Producer::Sender::unanswered(const TopicPartition& partition,
     ClientError error = from_rpc(failure);
     const bool is_silent = error.cause == Cause::timed_out || error.cause == Cause::unreachable;
     if (!is_silent || !cluster_.view().leader_of(partition)) return error;
+    if (error.cause == Cause::unreachable) error.code = protocol::WireError::leader_not_available;
     error.detail = cluster_.view().silent_leader_text(partition);
     return error;
 }
@@ -442,13 +452,16 @@ ClientError Producer::Sender::delivery_timeout_of(const TopicPartition& partitio
         .cause = Cause::timed_out,
         .detail =
             fmt::format("{} not delivered within {}", partition.text(), config_.delivery_timeout)};
-    if (const auto leader = cluster_.view().leader_of(partition)) {
-        if (!cluster_.is_connected(*leader))
-            error.detail += ": " + cluster_.view().silent_leader_text(partition);
-        return error;
+    const std::optional<NodeId> leader = cluster_.view().leader_of(partition);
+    if (leader && cluster_.throttled_until(*leader) > runtime_.clock.now()) {
+        error.code = protocol::WireError::throttling_quota_exceeded;
+        error.detail += fmt::format(": client {} is over its quota", cluster_.config().client_id);
+    } else if (!leader || !cluster_.is_connected(*leader)) {
+        error.code = protocol::WireError::leader_not_available;
+        error.detail += ": ";
+        error.detail += leader ? cluster_.view().silent_leader_text(partition)
+                               : cluster_.view().missing_leader_text(partition);
     }
-    error.code = protocol::WireError::leader_not_available;
-    error.detail += ": " + cluster_.view().missing_leader_text(partition);
     return error;
 }
 
@@ -523,7 +536,7 @@ Instant Producer::Sender::next_wake() const {
     Instant next = Instant::never();
     for (const auto& [partition, queue] : queues_) {
         next = std::min(next, queue.first_deadline());
-        // Ready batches wait for a leader or a new epoch; both events call pump().
+        // Ready batches wait for a leader, a new epoch or a quota; each of them calls pump().
         const Instant ready = queue.ready_at();
         if (ready > now) next = std::min(next, ready);
     }

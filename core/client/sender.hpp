@@ -83,7 +83,7 @@ private:
     void send_request(NodeId leader, std::vector<Sent> sent);
 
     // Handling responses.
-    void answered(std::vector<Sent> sent, const Answer& answer);
+    void answered(NodeId leader, std::vector<Sent> sent, const Answer& answer);
     const PartitionAnswer* find_answer(const protocol::ProduceResponse& response,
                                        const TopicPartition& partition) const;
     void judge(const Sent& sent, const PartitionAnswer* answer);

@@ -43,6 +43,14 @@ void Client::disconnect() {
     link_->drop(RpcError{RpcFailure::lost, "closed by this client"});
 }
 
+void Client::throttle(Duration time) {
+    link_->throttle(time);
+}
+
+Instant Client::throttled_until() const {
+    return link_->throttled_until();
+}
+
 bool Client::is_connected() const {
     return link_->is_ready();
 }

@@ -111,6 +111,11 @@ public:
     // Closes the connection. All queued and unanswered requests fail with RpcFailure::lost.
     void disconnect();
 
+    // The peer reads no request for this long because of a quota (KIP-219). That time does not
+    // count for the timeout of any request: a new connection would evade the quota.
+    void throttle(Duration time);
+
+    Instant throttled_until() const;
     bool is_connected() const;
     std::size_t in_flight_count() const;
     std::size_t queued_count() const;

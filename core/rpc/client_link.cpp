@@ -24,7 +24,7 @@ bool is_version_refused(const Bytes& body) {
 }  // namespace
 
 void Client::Link::enqueue(Call call) {
-    call.deadline = runtime_.clock.now() + call.options.timeout;
+    call.deadline = std::max(runtime_.clock.now(), throttled_until_) + call.options.timeout;
     if (queued_.size() >= config_.queued_count_max) {
         return fail_later(
             std::move(call),
@@ -35,6 +35,17 @@ void Client::Link::enqueue(Call call) {
     queued_.push_back(std::move(call));
     arm();
     advance();
+}
+
+void Client::Link::throttle(Duration time) {
+    const Instant now = runtime_.clock.now();
+    const Duration added = (now + time) - std::max(now, throttled_until_);
+    if (added <= Duration()) return;
+    throttled_until_ = now + time;
+    for (InFlight& sent : in_flight_)
+        sent.deadline = sent.deadline + added;
+    for (Call& call : queued_)
+        call.deadline = call.deadline + added;
 }
 
 // Reports the error after the current call has returned.

@@ -21,6 +21,9 @@ public:
 
     void enqueue(Call call);
     void drop(const RpcError& error);
+    void throttle(Duration time);
+
+    Instant throttled_until() const { return throttled_until_; }
 
     bool is_ready() const { return state_ == State::ready; }
 
@@ -79,6 +82,7 @@ private:
     std::int32_t last_correlation_ = 0;
     std::deque<InFlight> in_flight_;
     std::deque<Call> queued_;
+    Instant throttled_until_;
 
     Instant not_before_;  // of the next connect
     std::int64_t failure_count_ = 0;

@@ -11,11 +11,12 @@ namespace {
 using protocol::FindCoordinatorResponse;
 
 template <typename Found>
-Expected<runtime::Endpoint, ClientError> coordinator_in(const Found& found,
-                                                        const std::string& group_id) {
+Expected<CoordinatorAddress, ClientError> coordinator_in(const Found& found,
+                                                         const std::string& group_id) {
     if (found.error_code != protocol::WireError::none)
         return Unexpected{refused(found.error_code, "group " + group_id)};
-    return runtime::Endpoint{.host = found.host, .port = static_cast<std::uint16_t>(found.port)};
+    return CoordinatorAddress{found.node_id,
+                              {.host = found.host, .port = static_cast<std::uint16_t>(found.port)}};
 }
 
 }  // namespace
@@ -47,10 +48,10 @@ void CoordinatorLink::connect(ClientDone<rpc::Client*> done) {
         if (waiting_.size() == 1) find_coordinator();
         return;
     }
-    std::unique_ptr<rpc::Client>& client = connections_[*coordinator_];
+    std::unique_ptr<rpc::Client>& client = connections_[coordinator_->endpoint];
     if (client == nullptr) {
         const rpc::ClientConfig config{.client_id = cluster_.config().client_id};
-        client = std::make_unique<rpc::Client>(cluster_.runtime(), *coordinator_, config);
+        client = std::make_unique<rpc::Client>(cluster_.runtime(), coordinator_->endpoint, config);
     }
     done(client.get());
 }
@@ -74,7 +75,7 @@ void CoordinatorLink::find_coordinator() {
             }));
 }
 
-void CoordinatorLink::finish_search(const Expected<runtime::Endpoint, ClientError>& found) {
+void CoordinatorLink::finish_search(const Expected<CoordinatorAddress, ClientError>& found) {
     if (found) coordinator_ = *found;
     for (ClientDone<rpc::Client*>& done : std::exchange(waiting_, {}))
         found ? connect(std::move(done)) : done(Unexpected{found.error()});

@@ -15,6 +15,12 @@
 
 namespace glasslog::client {
 
+// The result of FindCoordinator.
+struct CoordinatorAddress {
+    NodeId node = no_node;
+    runtime::Endpoint endpoint;
+};
+
 class CoordinatorLink {
 public:
     CoordinatorLink(Cluster& cluster, std::string group_id)
@@ -67,17 +73,19 @@ public:
 
     bool is_confirmed() const { return is_confirmed_; }
 
+    const std::optional<CoordinatorAddress>& coordinator() const { return coordinator_; }
+
     const std::string& group_id() const { return group_id_; }
 
 private:
     void connect(ClientDone<rpc::Client*> done);
     void find_coordinator();
-    void finish_search(const Expected<runtime::Endpoint, ClientError>& found);
+    void finish_search(const Expected<CoordinatorAddress, ClientError>& found);
     void discard_coordinator();
 
     Cluster& cluster_;
     std::string group_id_;
-    std::optional<runtime::Endpoint> coordinator_;
+    std::optional<CoordinatorAddress> coordinator_;
     bool is_confirmed_ = false;
     std::size_t search_count_ = 0;
     std::vector<ClientDone<rpc::Client*>> waiting_;  // for the response to FindCoordinator

@@ -29,6 +29,7 @@ Expected<GroupDescription, ClientError> group_result(
     GroupDescription found{{group.group_id, "consumer", group.group_state},
                            group.assignor_name,
                            {}};
+    found.coordinator = link.coordinator().value_or(CoordinatorAddress{});
     for (const auto& member : group.members) {
         found.members.push_back(
             {member.member_id, member.instance_id, member.client_id, member.client_host, {}});
@@ -47,6 +48,7 @@ Expected<GroupDescription, ClientError> group_result(
     // Before version 6 this state stands for the error.
     if (group.group_state == "Dead") TRY(link.check(WireError::group_id_not_found));
     GroupDescription found{{group.group_id, "classic", group.group_state}, group.protocol_data, {}};
+    found.coordinator = link.coordinator().value_or(CoordinatorAddress{});
     for (const auto& member : group.members) {
         found.members.push_back(
             {member.member_id, member.group_instance_id, member.client_id, member.client_host, {}});

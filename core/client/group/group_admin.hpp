@@ -30,6 +30,7 @@ struct GroupDescription {
     GroupSummary summary;
     std::string assignor;
     std::vector<MemberDescription> members;
+    CoordinatorAddress coordinator = {};
 };
 
 // The groups that one broker coordinates. The broker must be in the view of the cluster.

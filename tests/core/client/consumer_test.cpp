@@ -259,5 +259,17 @@ TEST_F(ConsumerTest, ReturnsRecordsOfAllPartitions) {
     EXPECT_EQ(consumer_->position(other), Offset{10});
 }
 
+TEST_F(ConsumerTest, FetchesNothingWhileItIsThrottled) {
+    broker_.throttle_time = Duration::seconds(60);
+    make({});
+
+    consumer_->assign({{partition_, Earliest{}}});
+    world_.run_for(Duration::seconds(59));
+
+    EXPECT_EQ(consumer_->counters().fetch_count, 1U);
+    world_.run_for(Duration::seconds(2));
+    EXPECT_EQ(broker_.fetched.size(), 2U);
+}
+
 }  // namespace
 }  // namespace glasslog::client

@@ -88,7 +88,7 @@ void FakeBroker::produce(rpc::Request request) {
     if (order.fate == Fate::drop) return request.responder.close_connection();
     if (order.fate == Fate::garble) return request.responder.respond(Payload());
     if (!wants_answer) return request.responder.no_answer();
-    answer(request, response);
+    answer_throttled(request, response);
 }
 
 // Appends the batch if its sequence is valid. For a duplicate, returns the offset of the original.
@@ -169,7 +169,7 @@ void FakeBroker::fetch(rpc::Request request) {
         }
         response.responses.push_back(std::move(answered));
     }
-    answer(request, response);
+    answer_throttled(request, response);
 }
 
 void FakeBroker::list_offsets(rpc::Request request) {

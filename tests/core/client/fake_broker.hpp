@@ -57,6 +57,7 @@ public:
     std::vector<protocol::ProduceRequest> produced;  // without the records
     std::vector<protocol::FetchRequest> fetched;
     std::int64_t next_producer_id = 1000;
+    Duration throttle_time;  // of each Produce and Fetch
     int metadata_count = 0;
     bool is_silent = false;  // keeps produce requests without an answer
     std::vector<rpc::Request> unanswered;
@@ -65,6 +66,13 @@ private:
     template <typename Request>
     Request body_of(const rpc::Request& request) const {
         return protocol::decode<Request>(request.body, request.header.request_api_version).value();
+    }
+
+    template <typename Response>
+    void answer_throttled(rpc::Request& request, Response& response) const {
+        response.throttle_time_ms = static_cast<std::int32_t>(throttle_time.milliseconds());
+        request.responder.throttle(throttle_time);
+        answer(request, response);
     }
 
     template <typename Response>

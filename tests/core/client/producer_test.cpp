@@ -402,5 +402,29 @@ TEST_F(ProducerTest, ReturnsNoOffsetWithAcksZero) {
     EXPECT_EQ((*results_[0])->offset, no_offset);
 }
 
+TEST_F(ProducerTest, KeepsItsRequestsInFlightWhileItIsThrottled) {
+    request_timeout_ = Duration::seconds(1);
+    make_warm(eager);
+    broker_.throttle_time = Duration::seconds(5);
+
+    produce_apart(10);
+
+    ASSERT_TRUE(await_all());
+    EXPECT_EQ(values(), numbers(10));
+    EXPECT_EQ(producer_->counters().retry_count, 0U);
+}
+
+TEST_F(ProducerTest, SendsNothingWhileItIsThrottled) {
+    broker_.throttle_time = Duration::seconds(5);
+    make_warm(eager);
+
+    ASSERT_TRUE(produce("A"));
+    world_.run_for(Duration::seconds(4));
+
+    EXPECT_EQ(producer_->counters().request_count, 1U);
+    world_.run_for(Duration::seconds(2));
+    EXPECT_EQ(values(), std::vector<std::string>{"A"});
+}
+
 }  // namespace
 }  // namespace glasslog::client
