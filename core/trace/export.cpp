@@ -70,7 +70,7 @@ std::string show_text(const TraceFile& file, const Selection& selection) {
     }
     const std::string part = shown < file.events.size() ? fmt::format("{} of ", shown) : "";
     out += fmt::format("{}{} events, hash {:016x}\n", part, file.events.size(), hash.value());
-    if (file.torn_bytes > 0)
+    if (file.torn_bytes > 0 && !file.error)
         out += fmt::format("skipped {} bytes at the end: the last block is incomplete\n",
                            file.torn_bytes);
     if (file.error) out += fmt::format("reading stopped: {}\n", file.error->text());

@@ -140,6 +140,17 @@ const KindType* find(std::uint16_t number) {
     return number < by_number.size() ? by_number[number] : nullptr;
 }
 
+// Readers add and subtract offsets, which must not overflow.
+bool has_plausible_offsets(const protocol::FieldTable& table, const void* fields) {
+    return std::ranges::all_of(table.fields, [fields](const protocol::Field& field) {
+        constexpr std::int64_t limit = std::int64_t{1} << 60;
+        if (field.type != &protocol::type_of<Offset>) return true;
+        const std::int64_t offset =
+            protocol::load_number(*field.type, protocol::at(fields, field.at));
+        return offset > -limit && offset < limit;
+    });
+}
+
 // Kinds have numbers, ids, booleans and strings.
 std::string text_of(const protocol::Type& type, const void* value) {
     if (type.shape == protocol::Shape::text) return *static_cast<const std::string*>(value);
@@ -168,7 +179,7 @@ Bytes encode_fields(const KindType& type, const void* fields) {
 bool decode_fields(const KindType& type, const Bytes& bytes, void* fields) {
     protocol::Reader reader(bytes, only_version, is_flexible);
     reader.structure(type.table(), fields);
-    return reader.ok();
+    return reader.ok() && has_plausible_offsets(type.table(), fields);
 }
 
 AnyKind decode_kind(std::uint16_t number, const Bytes& bytes) {

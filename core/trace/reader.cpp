@@ -12,6 +12,11 @@
 namespace glasslog::trace {
 namespace {
 
+// Limits for the memory of all events. Real traces expand to far less than expansion_max.
+constexpr std::uint64_t expanded_bytes_free = std::uint64_t{32} << 20;
+constexpr std::uint64_t expansion_max = 256;
+constexpr std::uint64_t expanded_bytes_max = std::uint64_t{2} << 30;
+
 struct FrameHead {
     FrameType type;
     std::size_t size;
@@ -215,6 +220,15 @@ Expected<void, DecodeError> TraceReader::open_frame(std::uint8_t type, ByteView 
         block_at_ = 0;
         block_left_ = block_facts(body, consumed_).count;
         previous_ = {};
+        expanded_ += block_.size() + std::uint64_t{block_left_} * sizeof(Event);
+        const std::uint64_t limit =
+            std::min(expanded_bytes_free + consumed_ * expansion_max, expanded_bytes_max);
+        if (expanded_ > limit) {
+            return Unexpected{DecodeError{
+                fmt::format("the events need more than {} MiB, the limit for a trace of this size",
+                            limit >> 20),
+                0}};
+        }
     }
     return {};
 }

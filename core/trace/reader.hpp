@@ -2,6 +2,7 @@
 
 // Reads a trace from bytes as they arrive: from a pipe, a growing file or a complete file. Invalid
 // bytes are rejected. Memory use is at most a small multiple of the bytes received, plus one block.
+// Callers keep the events, so their total size is limited too: see docs/trace.md.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -42,6 +43,7 @@ private:
     std::vector<std::uint8_t> buffer_;
     std::size_t at_ = 0;          // first byte of buffer_ not consumed
     std::uint64_t consumed_ = 0;  // bytes of the stream before at_
+    std::uint64_t expanded_ = 0;  // memory of the events of all blocks so far
     bool has_magic_ = false;
     bool is_finished_ = false;
     std::optional<TraceHeader> header_;

@@ -12,6 +12,16 @@ bool is_earlier(const Event& a, const Event& b) {
     return a.time < b.time;
 }
 
+// A keyframe can hold its own copy of each map. With at least as many events between keyframes as
+// the maps have entries, memory grows only in proportion to the events.
+std::size_t keyframe_distance(const Snapshot& snapshot) {
+    return std::max(Timeline::keyframe_events,
+                    snapshot.nodes->size() + snapshot.replicas->size() + snapshot.clients->size() +
+                        snapshot.connections->size() + snapshot.requests->size() +
+                        snapshot.links->size() + snapshot.in_flight->size() +
+                        snapshot.groups->size());
+}
+
 }  // namespace
 
 bool Timeline::append(Event event) {
@@ -53,22 +63,23 @@ bool Timeline::append(std::vector<Event> batch) {
 void Timeline::fold_from(std::size_t position) {
     if (keyframes_.empty()) keyframes_.emplace_back();
     if (tip_.event_count != position) {
-        const std::size_t keyframe = position / keyframe_events;
-        keyframes_.resize(std::min(keyframes_.size(), keyframe + 1));
+        while (keyframes_.back().event_count > position)
+            keyframes_.pop_back();
         tip_ = keyframes_.back();
     }
     for (auto at = static_cast<std::size_t>(tip_.event_count); at < events_.size(); ++at) {
         apply(tip_, events_[at]);
-        if ((at + 1) % keyframe_events == 0) keyframes_.push_back(tip_);
+        if (tip_.event_count - keyframes_.back().event_count >= keyframe_distance(tip_))
+            keyframes_.push_back(tip_);
     }
 }
 
 Snapshot Timeline::after(std::size_t count) const {
     CHECK(count <= events_.size(), "{} of {}", count, events_.size());
     if (count == events_.size()) return tip_;
-    const std::size_t keyframe = count / keyframe_events;
-    Snapshot snapshot = keyframes_[keyframe];
-    for (std::size_t at = keyframe * keyframe_events; at < count; ++at)
+    Snapshot snapshot =
+        *(std::ranges::upper_bound(keyframes_, count, {}, &Snapshot::event_count) - 1);
+    for (auto at = static_cast<std::size_t>(snapshot.event_count); at < count; ++at)
         apply(snapshot, events_[at]);
     return snapshot;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 // The events of a run with a snapshot every 1024 events, so that any moment can be shown quickly.
+// Snapshots with more than 1024 entries are that many events apart.
 
 #include "core/trace/snapshot.hpp"
 
@@ -22,7 +23,7 @@ public:
 
     const std::vector<Event>& events() const { return events_; }
 
-    // After the first `count` events, 0 <= count <= events().size(). Folds at most 1024 events.
+    // After the first `count` events, 0 <= count <= events().size().
     Snapshot after(std::size_t count) const;
 
     // Events with time <= `when`.
@@ -38,7 +39,7 @@ private:
     void fold_from(std::size_t position);
 
     std::vector<Event> events_;
-    std::vector<Snapshot> keyframes_;                 // [i]: after i * keyframe_events events
+    std::vector<Snapshot> keyframes_;                 // by event_count; the first is empty
     Snapshot tip_;                                    // after all events
     std::vector<std::pair<EventId, Instant>> times_;  // of each event, by id
 };

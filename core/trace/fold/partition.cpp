@@ -77,8 +77,12 @@ void recovery_finished(const Step& step, const kinds::RecoveryFinished& k) {
     cut_at(step, replica(step, k), k.log_end);
 }
 
+// Whatever the trace contains, the recent batches ascend and end below the log end.
 void batch_appended(const Step& step, const kinds::BatchAppended& k) {
+    if (k.last < k.base) return;
     ReplicaPicture& log = replica(step, k);
+    while (!log.recent.empty() && log.recent.back().last >= k.base)
+        log.recent.pop_back();
     log.recent.push_back({.base = k.base,
                           .last = k.last,
                           .leader_epoch = k.leader_epoch,

@@ -370,5 +370,36 @@ TEST(EventIndexTest, FindsEventsByKindNodePartitionAndCause) {
     EXPECT_TRUE(index.of_node(NodeId(55)).empty());
 }
 
+TEST(FoldTest, KeepsBatchesBelowTheLogEndWhateverTheirOffsets) {
+    EventScript script;
+    const auto append = [&script](std::int64_t base, std::int64_t last) {
+        script.add(1,
+                   broker,
+                   kinds::BatchAppended{"orders", PartitionIndex(0), Offset(base), Offset(last)});
+    };
+    append(1'000'000'000'000, 1'000'000'000'000);
+    append(5, 5);
+    append(1'000'000'000'000, 7);
+    append(6, INT64_MAX);
+
+    const Snapshot snapshot = at_ms(timeline_of(script.events()), 1);
+
+    EXPECT_EQ(snapshot.replicas->at(orders)->recent.size(), 1U);
+    EXPECT_EQ(snapshot.replicas->at(orders)->log_end, Offset(6));
+}
+
+TEST(TimelineTest, StoresNoCopiesOfASnapshotThatGrowsWithEveryEvent) {
+    EventScript script;
+    for (std::int32_t i = 0; i < 3000; ++i)
+        script.add(i, NodeId(i), kinds::NodeStopped{});
+    const Timeline timeline = timeline_of(script.events());
+
+    const Snapshot first = timeline.after(2048);
+    const Snapshot second = timeline.after(2048);
+
+    EXPECT_EQ(first.nodes->size(), 2048U);
+    EXPECT_NE(&*first.nodes, &*second.nodes) << "both share the map of a keyframe";
+}
+
 }  // namespace
 }  // namespace glasslog::trace
