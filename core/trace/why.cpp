@@ -33,9 +33,9 @@ std::string why_text(const Timeline& timeline, EventId id, std::size_t max) {
     std::string out;
     for (const Reason& reason : reasons) {
         const Event& event = timeline.events()[reason.position];
-        out += fmt::format("{:>2} {} {}\n",
-                           reason.depth,
-                           reason.is_second ? "parked " : "because",
+        const char* const relation = reason.is_second ? "completes:" : "caused by:";
+        out += fmt::format("{:<10} {}\n",
+                           reason.depth == 0 ? "event:" : relation,
                            event_text(event, names));
     }
     return out;

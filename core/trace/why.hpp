@@ -25,7 +25,7 @@ struct Reason {
 std::vector<Reason> why(const Timeline& timeline, EventId id, std::size_t max = 64);
 
 // The same as text, one line for each event. If no event has this id, one line with this error. For
-// `glasslog sim trace why`.
+// `glasslog sim trace why --all`.
 std::string why_text(const Timeline& timeline, EventId id, std::size_t max = 64);
 
 }  // namespace glasslog::trace

@@ -5,6 +5,7 @@
 #include "core/os/process.hpp"
 #include "core/os/trace_files.hpp"
 #include "core/trace/diff.hpp"
+#include "core/trace/explanation.hpp"
 #include "core/trace/export.hpp"
 #include "core/trace/fold.hpp"
 #include "core/trace/merge.hpp"
@@ -13,6 +14,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cstdio>
 #include <memory>
@@ -35,6 +37,7 @@ struct TraceFlags {
     std::string kind;
     std::string partition;
     bool is_jsonl = false;
+    bool shows_all = false;
 };
 
 constexpr std::size_t trace_bytes_max = std::size_t{4} << 30;
@@ -191,9 +194,8 @@ ExitCode explain(const TraceFlags& flags) {
     auto file = open_traces({flags.file});
     if (!file) return complain("sim trace why", file.error());
     trace::Timeline timeline;
-    for (trace::Event& event : file->events) {
-        if (!timeline.append(std::move(event))) break;
-    }
+    file->events.resize(std::min(file->events.size(), trace::Timeline::events_max));
+    CHECK(timeline.append(std::move(file->events)));
     const trace::EventId id{flags.event};
     if (!timeline.find(id).has_value()) {
         return complain("sim trace why",
@@ -202,7 +204,7 @@ ExitCode explain(const TraceFlags& flags) {
                                    "an id from the output of `trace show`",
                                    {}});
     }
-    put(trace::why_text(timeline, id));
+    put(flags.shows_all ? trace::why_text(timeline, id) : trace::explanation_text(timeline, id));
     return outcome_of(*file);
 }
 
@@ -264,11 +266,11 @@ void add_trace_verb(CLI::App& sim, Action& action) {
     verb->footer("Examples:\n  glasslog sim trace export --jsonl run.trace | grep log_truncated");
     verb->callback([flags, &action] { action = [flags] { return export_events(*flags); }; });
 
-    verb =
-        trace->add_subcommand("why", "Print the causes of an event, starting with the direct one");
+    verb = trace->add_subcommand("why", "Explain an event by the faults and changes before it");
     verb->add_option("file", flags->file, "Trace file, or a directory of traces")->required();
     verb->add_option("event", flags->event, "Id of the event, from the output of `trace show`")
         ->required();
+    verb->add_flag("--all", flags->shows_all, "Print the recorded chain of causes, with messages");
     verb->footer("Examples:\n  glasslog sim trace why run.trace 1234");
     verb->callback([flags, &action] { action = [flags] { return explain(*flags); }; });
 

@@ -116,6 +116,15 @@ damage() {
     expect 1 glasslog sim trace diff "$place/damaged.trace" "$place/damaged.trace"
 }
 
+a_violation() {
+    expect 0 glasslog sim run "$(dirname "$0")/../../../scenarios/lessons/power-loss.scenario" --trace "$place/lesson.trace"
+    expect 0 glasslog sim trace show "$place/lesson.trace" --kind invariant_violated
+    expect 0 glasslog sim trace why "$place/lesson.trace" "$(grep -m 1 -oP '" +#\K[0-9]+' "$place/said")"
+    says 'b1 lost power'
+    says 'b1 had not synced'
+}
+
+a_violation
 a_file
 a_ring
 a_picture

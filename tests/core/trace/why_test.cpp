@@ -76,14 +76,14 @@ TEST(WhyTest, PrintsOneLineForEachCause) {
 
     EXPECT_EQ(
         why_text(timeline, cut->id),
-        " 0 because    1.100000  b1     recovery_cut           topic=orders partition=0 "
+        "event:        1.100000  b1     recovery_cut           topic=orders partition=0 "
         "offset=3 bytes=70  #24 <- #23\n"
-        " 1 because    1.001000  b1     recovery_started       topic=orders partition=0 "
+        "caused by:    1.001000  b1     recovery_started       topic=orders partition=0 "
         "from=0  #23 <- #22\n"
-        " 2 because    1.000000  b1     node_started           name=b1 role=broker "
+        "caused by:    1.000000  b1     node_started           name=b1 role=broker "
         "reactors=2  #22 <- #20\n"
-        " 3 because    0.600000  b1     node_crashed           how=power  #20 <- #19\n"
-        " 4 because    0.600000  world  fault_injected         text=\"power-loss b1\"  #19\n");
+        "caused by:    0.600000  b1     node_crashed           how=power  #20 <- #19\n"
+        "caused by:    0.600000  world  fault_injected         text=\"power-loss b1\"  #19\n");
 }
 
 TEST(DiffTest, NamesTheFirstDifferingEvent) {

@@ -1,0 +1,17 @@
+#pragma once
+
+// Explains an event in a few sentences, for `glasslog sim trace why`.
+
+#include "core/trace/timeline.hpp"
+
+#include <string>
+
+namespace glasslog::trace {
+
+// For a failed check, a truncation or an election: the last faults of the nodes involved, then the
+// changes of the same partition or group. The trace does not record these links, because a timeout
+// has no message as its cause, so they are only likely. For other events: the nearest recorded
+// causes that are not messages. The timeline must contain the event.
+std::string explanation_text(const Timeline& timeline, EventId id);
+
+}  // namespace glasslog::trace
