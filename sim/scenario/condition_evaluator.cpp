@@ -355,7 +355,7 @@ std::string ConditionEvaluator::why_not(const Condition& condition,
         const auto say = [](std::optional<std::int64_t> number) {
             return number ? std::to_string(*number) : std::string("unknown");
         };
-        return fmt::format("{}: the values are {} and {}",
+        return fmt::format("{}, but the left side was {} and the right side {}",
                            print({comparison}),
                            say(left),
                            say(right));

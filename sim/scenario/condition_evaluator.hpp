@@ -60,8 +60,8 @@ public:
                                       const std::map<std::string, std::int64_t>& bound) const;
     bool holds(const Condition& condition, const std::map<std::string, std::int64_t>& bound) const;
 
-    // Describes the first comparison that does not hold: "log-end(orders-0) == 60: the values are
-    // 52 and 60".
+    // Describes the first comparison that does not hold: "log-end(orders-0) == 60, but the left
+    // side was 52 and the right side 60".
     std::string why_not(const Condition& condition,
                         const std::map<std::string, std::int64_t>& bound) const;
 

@@ -226,7 +226,7 @@ void StepRunner::perform(const Step& step) {
             },
             [&](const CheckStep& s) {
                 if (conditions_.holds(s.condition, bound())) return;
-                expectations_.problem(fmt::format("line {}: {}",
+                expectations_.problem(fmt::format("line {}: expected {}",
                                                   s.place.line,
                                                   conditions_.why_not(s.condition, bound())));
             }},

@@ -287,9 +287,12 @@ std::string thousandths_text(std::int64_t thousandths) {
 }
 
 std::string nearest_word(const std::string& word, const std::vector<std::string>& candidates) {
+    // The time and memory of an edit distance grow with the product of the lengths.
+    constexpr std::size_t compared_bytes_max = 256;
     std::string best;
     std::size_t best_distance = word.size() / 2 + 1;
     for (const std::string& candidate : candidates) {
+        if (std::max(word.size(), candidate.size()) > compared_bytes_max) continue;
         const std::size_t distance = edits_between(word, candidate);
         if (distance >= best_distance) continue;
         best_distance = distance;

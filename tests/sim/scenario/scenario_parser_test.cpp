@@ -286,6 +286,7 @@ TEST(ScenarioParserTest, FindsTheMostSimilarWord) {
     EXPECT_EQ(nearest_word("crsh", {"cut", "crash", "restart"}), "crash");
     EXPECT_EQ(nearest_word("rnu", {"serve", "run"}), "run");
     EXPECT_EQ(nearest_word("xyz", {"cut", "crash"}), "");
+    EXPECT_EQ(nearest_word(std::string(1000, 'a'), {std::string(1001, 'a')}), "");
 }
 
 TEST(ScenarioParserTest, ReadsTheCommandsOfServe) {
