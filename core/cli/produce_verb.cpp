@@ -138,7 +138,7 @@ private:
         const bool has_partition = !flags_.partition.has_value() ||
                                    topic->partitions.contains(PartitionIndex{*flags_.partition});
         if (has_partition) {
-            warn_without_leader(*topic);
+            warn_of_outages(*topic);
             return {};
         }
         return Unexpected{client::refused(
@@ -147,14 +147,15 @@ private:
     }
 
     // Records wait for a leader until the delivery timeout, which is long.
-    void warn_without_leader(const client::TopicView& topic) {
+    void warn_of_outages(const client::TopicView& topic) {
         for (const auto& [index, partition] : topic.partitions) {
             const bool is_used = !flags_.partition || PartitionIndex{*flags_.partition} == index;
-            if (!is_used || partition.leader != no_node || !warned_.insert(index).second) continue;
+            const auto outage = producer_.cluster().outage_of({topic.name, index});
+            if (!is_used || !outage || !warned_.insert(index).second) continue;
             fmt::print(stderr,
-                       "glasslog produce: {}; records for this partition wait until it has one, at "
-                       "most {} ms\n",
-                       producer_.cluster().view().missing_leader_text({topic.name, index}),
+                       "glasslog produce: {}; records for this partition wait at most {} ms\n"
+                       "  restart the nodes that are down\n",
+                       *outage,
                        flags_.delivery_timeout_ms);
         }
     }
@@ -166,9 +167,7 @@ private:
         const auto check = [this, before = producer_.counters()] {
             const bool was_waiting = before.record_count > before.acked_count + before.failed_count;
             if (was_waiting && producer_.counters().acked_count == before.acked_count)
-                producer_.cluster().refresh([this](const auto& done) {
-                    if (done) explain_stall();
-                });
+                producer_.cluster().refresh([this](const auto&) { explain_stall(); });
             check_for_stall_later();
         };
         stall_timer_ =
@@ -178,7 +177,7 @@ private:
     void explain_stall() {
         const client::TopicView* const topic = producer_.cluster().view().find_topic(flags_.topic);
         if (topic == nullptr) return;
-        warn_without_leader(*topic);
+        warn_of_outages(*topic);
         if (config_.acks != client::Acks::all) return;
         for (const auto& [index, partition] : topic->partitions) {
             const bool is_used = !flags_.partition || PartitionIndex{*flags_.partition} == index;
@@ -303,7 +302,7 @@ ExitCode run(const ProduceFlags& flags) {
     if (!cluster) return complain("produce", cluster.error());
     const auto config = producer_config(flags);
     if (!config) return complain("produce", config.error());
-    cluster->client_id = "console-producer";
+    cluster->client_id = flags.client.client_id.value_or("console-producer");
     Session session(*cluster);
     Production production(session, flags, *config);
     return production.run();

@@ -1,9 +1,11 @@
 #include "core/cli/session.hpp"
 
 #include "core/broker/config.hpp"
+#include "core/protocol/limits.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string_view>
 
@@ -33,20 +35,32 @@ std::string group_advice(protocol::WireError code) {
     return found == hints.end() ? std::string() : std::string(found->second);
 }
 
+std::string connection_advice(const client::ClientError& error, const ClientFlags& flags) {
+    const auto config = cluster_config(flags);
+    const auto has_failed = [&error](const runtime::Endpoint& endpoint) {
+        return error.detail.find(endpoint.text()) != std::string::npos;
+    };
+    if (!config || std::ranges::none_of(config->bootstrap, has_failed))
+        return "restart that node if it is down, or correct its advertised.listeners";
+    if (config->bootstrap.size() > 1)
+        return "restart the brokers that are down, or correct the addresses in --bootstrap-server";
+    return fmt::format(
+        "is a broker running at {0}? start one with: glasslog broker --data DIR --listen {0}; "
+        "or name another broker of the cluster with --bootstrap-server",
+        flags.bootstrap);
+}
+
 std::string advice(const std::string& verb,
                    const client::ClientError& error,
                    const ClientFlags& flags) {
     using protocol::WireError;
-    if (error.cause == client::Cause::unreachable) {
-        return fmt::format(
-            "is a broker running at {0}? start one with: glasslog broker --data DIR --listen {0}; "
-            "or name another broker of the cluster with --bootstrap-server",
-            flags.bootstrap);
-    }
     if (error.code == WireError::leader_not_available) {
         return "restart that node; see the leaders of all partitions with: glasslog topic describe "
                "NAME";
     }
+    if (error.cause == client::Cause::unreachable) return connection_advice(error, flags);
+    if (error.code == WireError::throttling_quota_exceeded)
+        return "see the quotas with: glasslog config describe --client ID";
     if (error.cause == client::Cause::timed_out) {
         if (verb == "produce") {
             return "restart the node if it is down, or allow more time with --delivery-timeout MS";
@@ -81,11 +95,18 @@ void add_client_flags(CLI::App& verb, ClientFlags& flags) {
                     "Time limit for each request, including retries, in milliseconds")
         ->capture_default_str()
         ->check(CLI::Range(1, 3'600'000));
+    verb.add_option("--client-id ID", flags.client_id, "Name of this client, for quotas and logs");
 }
 
 Expected<client::ClusterConfig, InputError> cluster_config(const ClientFlags& flags) {
     client::ClusterConfig config;
-    config.client_id = "glasslog-cli";
+    config.client_id = flags.client_id.value_or("glasslog-cli");
+    if (config.client_id.size() > protocol::string_bytes_max) {
+        return Unexpected{InputError{"--client-id",
+                                     "too long",
+                                     fmt::format("at most {} bytes", protocol::string_bytes_max),
+                                     {}}};
+    }
     config.request_timeout = Duration::milliseconds(flags.timeout_ms);
     std::string_view rest = flags.bootstrap;
     while (!rest.empty()) {

@@ -10,12 +10,14 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <utility>
 
 namespace glasslog::cli {
 namespace {
 
 constexpr std::size_t poll_records_max = 10'000;
 constexpr Duration poll_wait = Duration::milliseconds(200);
+constexpr Duration notice_delay = Duration::seconds(1);  // shorter waits are not reported
 
 Expected<client::StartAt, InputError> start_of(const ReadFlags& flags) {
     if (flags.from_time_ms.has_value())
@@ -113,8 +115,10 @@ public:
         member_->subscribe(flags_.member.is_regex ? client::Subscription{.pattern = flags_.topic}
                                                   : client::Subscription{.topics = {flags_.topic}});
         const ExitCode code = loop();
+        const bool is_keeping = config.instance_id && !member_->assignment().empty();
         const auto closed =
             session_.wait<void>([&](auto done) { member_->close(std::move(done)); });
+        if (is_keeping) explain_static_member();
         if (closed) return code;
         fmt::print(stderr,
                    "glasslog {}: the last commit failed; the group may read records again\n",
@@ -124,6 +128,8 @@ public:
 
 private:
     Instant now() const { return session_.runtime().clock.now(); }
+
+    const client::Consumer& consumer() const { return member_ ? member_->consumer() : *alone_; }
 
     // Returns the partitions of the topic. For a pattern, only checks that the cluster responds.
     Expected<std::vector<client::TopicPartition>, client::ClientError> prepare() {
@@ -154,13 +160,6 @@ private:
             }
             partitions.push_back({flags_.topic, PartitionIndex{index}});
         }
-        for (const client::TopicPartition& partition : partitions) {
-            if (topic->partitions.at(partition.partition).leader != no_node) continue;
-            fmt::print(stderr,
-                       "glasslog {}: {}; its records follow when it has one\n",
-                       verb_,
-                       admin.cluster().view().missing_leader_text(partition));
-        }
         return partitions;
     }
 
@@ -187,10 +186,9 @@ private:
 
     bool is_at_end() const {
         if (!flags_.stops_at_end || (member_ && member_->assignment().empty())) return false;
-        const client::Consumer& consumer = member_ ? member_->consumer() : *alone_;
         for (const auto& [partition, end] : ends_) {
             if (member_ && !member_->assignment().contains(partition)) continue;
-            if (consumer.position(partition).value_or(no_offset) < end) return false;
+            if (consumer().position(partition).value_or(no_offset) < end) return false;
         }
         return true;
     }
@@ -212,6 +210,8 @@ private:
             if (!deliver(*records)) return ExitCode::failed;
             const std::int64_t idle_ms = (now() - progress_at_).milliseconds();
             if (idle_ms >= flags_.timeout_ms.value_or(INT64_MAX)) return give_up();
+            report_outage(notice_delay);
+            if (idle_ms >= notice_delay.milliseconds()) explain_first_join();
             if (idle_ms >= 2 * flags_.client.timeout_ms) warn_if_not_joined();
         }
         return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
@@ -232,6 +232,39 @@ private:
 
     bool is_outside_group() const { return member_ && member_->generation() < 0; }
 
+    // Reports an outage once it has lasted for `delay`, and its end.
+    void report_outage(Duration delay) {
+        const std::optional<std::string> outage = consumer().outage();
+        if (!outage) {
+            outage_since_ = Instant::never();
+            if (std::exchange(has_reported_outage_, false))
+                fmt::print(stderr, "glasslog {}: reading continues\n", verb_);
+            return;
+        }
+        outage_since_ = std::min(outage_since_, now());
+        if (now() - outage_since_ < delay || std::exchange(has_reported_outage_, true)) return;
+        fmt::print(stderr, "glasslog {}: {}\n  restart the nodes that are down\n", verb_, *outage);
+    }
+
+    void explain_first_join() {
+        const bool is_first = is_outside_group() && started_at_ == Instant::never();
+        if (!is_first || flags_.member.protocol == "consumer") return;
+        if (std::exchange(has_explained_join_, true)) return;
+        fmt::print(stderr,
+                   "glasslog {}: joining group {}; an empty group first waits for more members "
+                   "(group.initial.rebalance.delay.ms, 3 s by default)\n",
+                   verb_,
+                   *flags_.member.group);
+    }
+
+    void explain_static_member() const {
+        fmt::print(stderr,
+                   "glasslog {}: static member {} keeps its partitions until its session expires; "
+                   "no other member reads them before that\n",
+                   verb_,
+                   *flags_.member.instance_id);
+    }
+
     void warn_if_not_joined() {
         if (!is_outside_group() || std::exchange(has_warned_, true)) return;
         const std::optional<client::ClientError>& error = member_->last_failure();
@@ -246,6 +279,7 @@ private:
     }
 
     ExitCode give_up() {
+        report_outage(Duration());
         warn_if_not_joined();
         if (is_outside_group()) return ExitCode::failed;
         if (!flags_.messages_max.has_value()) return ExitCode::done;
@@ -267,7 +301,10 @@ private:
     std::map<client::TopicPartition, Offset> ends_;
     Instant started_at_ = Instant::never();
     Instant progress_at_;  // of the last record or rebalance
+    Instant outage_since_ = Instant::never();
     std::uint64_t count_ = 0;
+    bool has_reported_outage_ = false;
+    bool has_explained_join_ = false;
     bool has_warned_ = false;
     bool is_interrupted_ = false;
 };
@@ -289,7 +326,8 @@ void add_member_flags(CLI::App& verb, MemberFlags& flags) {
                     "Consumer protocol: uniform or range");
     verb.add_option("--instance-id NAME",
                     flags.instance_id,
-                    "Be a static member, which can restart without a rebalance");
+                    "Be a static member, which can restart without a rebalance: after its exit it "
+                    "keeps its partitions for the session timeout");
     verb.add_option("--session-timeout MS",
                     flags.session_timeout_ms,
                     "Time without heartbeats after which a classic group removes the member "
@@ -311,7 +349,7 @@ ExitCode read_records(const std::string& verb, const ReadFlags& flags, const Rec
     if (!start) return complain(verb, start.error());
     const auto group = member_config(flags);
     if (!group) return complain(verb, group.error());
-    cluster->client_id = "console-consumer";
+    cluster->client_id = flags.client.client_id.value_or("console-consumer");
     // A member of a classic group finds new topics and partitions only in the metadata.
     cluster->metadata_age_max = Duration::seconds(10);
     Session session(*cluster);

@@ -74,8 +74,14 @@ std::vector<PartitionProgress> progress_of(const client::GroupDescription& group
 std::string group_text(const client::GroupDescription& group,
                        const std::vector<PartitionProgress>& progress) {
     const auto& [id, type, state] = group.summary;
-    TextRows head{{"GROUP", "PROTOCOL", "STATE", "ASSIGNOR", "MEMBERS"}};
-    head.push_back({id, type, state, group.assignor, std::to_string(group.members.size())});
+    TextRows head{{"GROUP", "PROTOCOL", "STATE", "ASSIGNOR", "MEMBERS", "COORDINATOR"}};
+    head.push_back(
+        {id,
+         type,
+         state,
+         group.assignor,
+         std::to_string(group.members.size()),
+         fmt::format("node {} ({})", group.coordinator.node, group.coordinator.endpoint.text())});
     TextRows members{{"MEMBER", "INSTANCE", "CLIENT", "HOST", "PARTITIONS"}};
     for (const client::MemberDescription& member : group.members) {
         members.push_back({member.member_id,
@@ -106,6 +112,7 @@ Json group_json(const client::GroupDescription& group,
                 const std::vector<PartitionProgress>& progress) {
     Json json = group_json(group.summary);
     json["assignor"] = group.assignor;
+    json["coordinator"] = group.coordinator.node.value();
     json["members"] = Json::array();
     for (const client::MemberDescription& member : group.members) {
         json["members"].push_back(

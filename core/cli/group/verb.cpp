@@ -57,7 +57,7 @@ private:
                                                             std::int64_t timestamp);
     Expected<void, ClientError> refresh();
     Expected<void, ClientError> add_ends(std::vector<PartitionProgress>& progress);
-    Expected<void, ClientError> require_no_members();
+    Expected<void, ClientError> check_before_reset();
     Expected<PartitionSet, ClientError> selected(const CommittedOffsets& offsets);
     Expected<CommittedOffsets, ClientError> targets(const PartitionSet& partitions,
                                                     const CommittedOffsets& offsets);
@@ -156,11 +156,18 @@ GroupCommand::Outcome GroupCommand::describe() {
 
 // --- reset, delete ------------------------------------------------------------------------------
 
-Expected<void, ClientError> GroupCommand::require_no_members() {
+// A reset can create a group before its first member starts, so an unknown name is only a warning.
+Expected<void, ClientError> GroupCommand::check_before_reset() {
     const auto group = description();
-    if (!group && group.error().code != WireError::group_id_not_found)
-        return Unexpected{group.error()};
-    if (!group || group->members.empty()) return {};
+    if (!group && group.error().code == WireError::group_id_not_found && !flags_.topics.empty()) {
+        fmt::print(stderr,
+                   "glasslog group reset: warning: group {} does not exist; --execute creates it\n"
+                   "  see all groups with: glasslog group list\n",
+                   flags_.group);
+        return {};
+    }
+    if (!group) return Unexpected{group.error()};
+    if (!flags_.executes || group->members.empty()) return {};
     return Unexpected{client::refused(WireError::non_empty_group, "group " + flags_.group)};
 }
 
@@ -226,7 +233,7 @@ void GroupCommand::print_reset(const CommittedOffsets& before,
 }
 
 GroupCommand::Outcome GroupCommand::reset() {
-    if (flags_.executes) TRY(require_no_members());
+    TRY(check_before_reset());
     const auto before = TRY(committed());
     const auto partitions = TRY(selected(before));
     if (partitions.empty()) {

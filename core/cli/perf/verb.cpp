@@ -186,7 +186,7 @@ private:
 ExitCode measure_producer(const LoadFlags& flags) {
     auto cluster = cluster_config(flags.client);
     if (!cluster) return complain("perf produce", cluster.error());
-    cluster->client_id = "perf-producer";
+    cluster->client_id = flags.client.client_id.value_or("perf-producer");
     Session session(*cluster);
     client::Admin admin(session.runtime(), session.config());
     const auto topic = session.wait<client::TopicView>(

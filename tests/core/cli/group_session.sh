@@ -35,11 +35,14 @@ resumes() {
 }
 
 protects_members() {
+    : >"$place/member"
     "$program" consume 'ord.*' --regex --group "$1" --group-protocol "$1" --print-rebalances \
-        -b "$address" 2>"$place/member" &
+        --client-id till -b "$address" 2>"$place/member" &
     member=$!
     soon 'assigned orders:0,1' cat "$place/member"
     soon orders:0,1 client group describe "$1"
+    says ' till '
+    grep -qE 'node [0-9]+ \(.+:[0-9]+\)' "$place/said" || die "no coordinator: $(cat "$place/said")"
     expect 1 client group reset "$1" --to-earliest --execute
     says 'stop its members first'
     expect 1 client group delete "$1"
@@ -59,10 +62,11 @@ resets() {
     expect 0 client group reset classic --partition 0 --shift-by -5 --execute
     client consume orders --group classic -e >"$place/out"
     same <(seq 96 100) "$place/out"
-    expect 2 client group reset new --to-latest
-    says 'add --topic'
+    expect 1 client group reset new --to-latest
+    says GROUP_ID_NOT_FOUND
     expect 0 client group reset new --topic orders --to-offset 500 --execute --json
     says '"new": 100'
+    says 'group new does not exist'
     expect 0 client group reset new --partition 0 --to-time 0 --json
     says '"new": 0'
 }
@@ -73,6 +77,8 @@ deletes() {
     expect 0 client group delete consumer --topic orders
     expect 0 client group describe consumer --json
     says '"partitions": []'
+    expect 2 client group reset consumer --to-latest
+    says 'add --topic'
     expect 0 client group delete consumer
     expect 1 client group describe consumer
     says 'glasslog group list'
@@ -102,6 +108,55 @@ settings() {
     says 'node 77 is not a running broker'
 }
 
+mistakes() {
+    expect 1 client config unset --topic orders retention.mss
+    says 'retention.mss was not set'
+    expect 2 client config set --client importer producer_rate=1
+    says 'one of producer_byte_rate, consumer_byte_rate'
+    expect 0 client config set --all-clients consumer_byte_rate=987654321
+    soon 'all-clients  987654321' client config describe --client importer --all
+    says request_percentage
+    expect 1 client config unset --client importer consumer_byte_rate
+    expect 0 client topic create table --config cleanup.policy=compact
+    says 'logs grow without limit'
+    expect 0 client config set --topic table cleanup.policy=compact,delete
+    says 'do not compact logs yet'
+    expect 1 glasslog topic list -b 127.0.0.1:1,127.0.0.1:2 --request-timeout 200
+    says 'restart the brokers that are down'
+}
+
+# The broker dies under a consumer and a producer, and returns.
+outage() {
+    : >"$place/member"
+    "$program" consume orders --from-beginning -b "$address" >"$place/member" 2>&1 &
+    member=$!
+    soon 100 cat "$place/member"
+    local input producer
+    exec {input}> >(client produce orders --partition 1 --delivery-timeout 2500 2>"$place/producer")
+    producer=$!
+    echo first >&"$input"
+    soon first cat "$place/member"
+    kill -KILL "$broker"
+    expect 137 wait "$broker"
+    echo second >&"$input"
+    exec {input}>&-
+    soon "orders-0 is on node 1 ($address), which does not respond" cat "$place/member"
+    expect 1 wait "$producer"
+    soon 'restart that node;' cat "$place/producer"
+    says "orders-1 is on node 1 ($address), which does not respond; records"
+    listen=$address start 2 --set group.initial.rebalance.delay.ms=1500
+    soon 'reading continues' cat "$place/member"
+    kill -TERM "$member"
+    expect 130 wait "$member"
+    member=
+}
+
+explains_waits() {
+    expect 0 client consume orders --group late --instance-id till --from-beginning -n 1
+    says group.initial.rebalance.delay.ms
+    says 'static member till keeps its partitions'
+}
+
 measures() {
     expect 0 client topic create load --partitions 3
     expect 0 client perf produce load -n 2000 --record-bytes 100
@@ -124,5 +179,10 @@ done
 resets
 deletes
 settings
+mistakes
 measures
-[ -z "$broker" ] || stop
+if [ -n "$broker" ]; then
+    outage
+    explains_waits
+    stop
+fi

@@ -24,11 +24,12 @@ says() { grep -qF -- "$1" "$place/said" || die "'$1' is not in: $(cat "$place/sa
 
 same() { cmp -s "$1" "$2" || die "$1 and $2 differ: $(diff "$1" "$2" | head -n 5)"; }
 
-# start REACTORS [FLAG…]
+# [listen=HOST:PORT] start REACTORS [FLAG…]
 start() {
     local reactors=$1
     shift
-    "$program" broker --data "$place/data" --listen 127.0.0.1:0 --reactors "$reactors" "$@" 2>"$place/log" &
+    : >"$place/log"
+    "$program" broker --data "$place/data" --listen "${listen:-127.0.0.1:0}" --reactors "$reactors" "$@" 2>"$place/log" &
     broker=$!
     local try
     for try in $(seq 300); do

@@ -10,12 +10,13 @@ TEST(GroupReportTest, ShowsAssignedAndCommittedPartitionsWithTheirLag) {
     const client::TopicPartition second{"orders", PartitionIndex{1}};
     client::GroupDescription group{{"billing", "classic", "Stable"}, "range", {}};
     group.members.push_back({"m-1", std::nullopt, "app\n", "/h", {second}});
+    group.coordinator = {NodeId{2}, {.host = "b2", .port = 9092}};
     auto progress = progress_of(group, {{first, {Offset{7}}}});
     progress.at(0).end = Offset{10};
 
     EXPECT_EQ(group_text(group, progress),
-              "GROUP    PROTOCOL  STATE   ASSIGNOR  MEMBERS\n"
-              "billing  classic   Stable  range     1\n\n"
+              "GROUP    PROTOCOL  STATE   ASSIGNOR  MEMBERS  COORDINATOR\n"
+              "billing  classic   Stable  range     1        node 2 (b2:9092)\n\n"
               "MEMBER  INSTANCE  CLIENT  HOST  PARTITIONS\n"
               "m-1     -         app?    /h    orders:1\n\n"
               "PARTITION  COMMITTED  END  LAG  MEMBER\n"
