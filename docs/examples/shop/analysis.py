@@ -1,10 +1,12 @@
 """analysis.py [COUNT]: counts the clicks on each product (kafka-python)."""
+import signal
 import sys
 from collections import Counter
 from itertools import islice
 
 from kafka import KafkaConsumer
 
+signal.signal(signal.SIGINT, lambda *_: sys.exit(130))  # Ctrl-C, without a traceback
 count = int(sys.argv[1]) if len(sys.argv) > 1 else None
 clicks = Counter()
 # Closing the consumer commits its offsets and leaves the group.

@@ -1,4 +1,5 @@
 """cart.py CUSTOMER PRODUCT: a customer adds a product to the cart (confluent-kafka)."""
+import signal
 import sys
 
 from confluent_kafka import Producer
@@ -10,6 +11,7 @@ def report(error, record):
     print(f"partition {record.partition()}, offset {record.offset()}")
 
 
+signal.signal(signal.SIGINT, lambda *_: sys.exit(130))  # Ctrl-C, without a traceback
 customer, product = sys.argv[1:]
 # With murmur2, a key has the same partition as in the other clients.
 producer = Producer({"bootstrap.servers": "127.0.0.1:9092", "partitioner": "murmur2_random"})

@@ -1,11 +1,13 @@
 """recommendation.py [COUNT]: suggests a product for each click and cart (confluent-kafka)."""
 import math
+import signal
 import sys
 
 from confluent_kafka import Consumer, KafkaException
 
 GOES_WITH = {"notebook": "mouse", "mouse": "mousepad", "monitor": "webcam"}
 
+signal.signal(signal.SIGINT, lambda *_: sys.exit(130))  # Ctrl-C, without a traceback
 remaining = int(sys.argv[1]) if len(sys.argv) > 1 else math.inf
 consumer = Consumer({"bootstrap.servers": "127.0.0.1:9092", "group.id": "recomendacao",
                      "group.protocol": "consumer", "auto.offset.reset": "earliest"})
