@@ -19,7 +19,7 @@ Expected<Pattern, std::string> Pattern::compile(const std::string& expression) {
     // The time to match a character grows with the program, which counted repetitions multiply.
     if (compiled->ProgramSize() > 2000 + std::ssize(expression))
         return Unexpected{std::string("too many repetitions")};
-    return Pattern([compiled](std::string_view text) {
+    return Pattern(compiled->ProgramSize(), [compiled](std::string_view text) {
         return re2::RE2::FullMatch(re2::StringPiece(text.data(), text.size()), *compiled);
     });
 }

@@ -1,7 +1,7 @@
 #pragma once
 
-// A regular expression in the syntax of RE2. Matching takes time linear in the text, so patterns
-// from clients are safe.
+// A regular expression in the syntax of RE2. Matching takes time linear in the text and in the
+// size of the pattern.
 
 #include "core/base/expected.hpp"
 
@@ -20,11 +20,16 @@ public:
     // True if the whole text matches.
     bool matches(std::string_view text) const { return matcher_(text); }
 
+    // The number of its instructions: about one for each character, times its repetitions.
+    int size() const { return size_; }
+
 private:
     using Matcher = std::function<bool(std::string_view)>;
 
-    explicit Pattern(Matcher matcher) : matcher_(std::move(matcher)) {}
+    Pattern(int instruction_count, Matcher matcher)
+        : size_(instruction_count), matcher_(std::move(matcher)) {}
 
+    int size_;
     Matcher matcher_;
 };
 

@@ -18,6 +18,7 @@ struct Surroundings {
     metadata::ImagePtr image;
     std::uint64_t topics_version = 0;
     replication::RetentionClock wall_clock = {};
+    bool is_full = false;  // the memory of all shards, before the last request
 };
 
 class GroupShard {

@@ -48,7 +48,7 @@ struct Options {
     ConsumerOptions consumer;
     OffsetOptions offsets;
     // For the groups of one partition of __consumer_offsets; an estimate. At the limit, new groups,
-    // members and offsets are refused.
+    // members and offsets are refused. All partitions of a reactor may use four times as much.
     std::int64_t memory_bytes_max = 128 << 20;
     Rules rules;
 };

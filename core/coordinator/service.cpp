@@ -5,6 +5,7 @@
 #include "core/replication/replica_manager.hpp"
 #include "core/trace/log.hpp"
 
+#include <algorithm>
 #include <bit>
 
 namespace glasslog::coordinator {
@@ -13,6 +14,33 @@ namespace {
 // Each read is replayed in a task of its own, which takes a few milliseconds.
 constexpr std::int32_t load_bytes = 256 << 10;
 constexpr Duration load_retry = Duration::milliseconds(20);
+
+// Responses that copy the state of groups.
+constexpr std::int64_t small_copy_bytes_max = 8 << 10;
+constexpr std::int64_t copied_bytes_max = 64 << 20;
+
+std::int64_t listed_bytes(const State& state) {
+    std::int64_t bytes = 0;
+    for (const auto& [id, group] : state.groups)
+        bytes += row_bytes / 2 + std::ssize(id) + std::ssize(group.classic.protocol_type);
+    return bytes;
+}
+
+// An estimate of what the response copies, for the requests that only read.
+std::int64_t bytes_to_copy(const State& state, const Request& request, const Options& options) {
+    if (std::holds_alternative<ListGroups>(request.body)) return listed_bytes(state);
+    const auto* fetch = std::get_if<protocol::OffsetFetchRequest::Group>(&request.body);
+    const bool reads = fetch != nullptr ||
+                       std::holds_alternative<DescribeClassicGroup>(request.body) ||
+                       std::holds_alternative<DescribeConsumerGroup>(request.body);
+    if (!reads || !state.groups.contains(request.group)) return 0;
+    const std::int64_t whole = state.groups.at(request.group).memory_bytes();
+    if (fetch == nullptr || !fetch->topics) return whole;
+    std::int64_t count = 0;
+    for (const auto& topic : *fetch->topics)
+        count += std::ssize(topic.partition_indexes);
+    return std::min(whole, count * options.offsets.metadata_bytes_max);
+}
 
 // Removes the first character from UTF-8 text. A malformed one is U+FFFD.
 char32_t take_character(std::string_view& text) {
@@ -85,6 +113,9 @@ public:
     }
 
     const replication::PartitionId& id() const { return id_; }
+
+    // Only while the shard is active.
+    const State& state() { return shard_.machine()->coordinator().state(); }
 
     shard::Shard<GroupShard>& shard() { return shard_; }
 
@@ -204,13 +235,33 @@ void Service::update_hosts(const metadata::Topic* topic) {
 void Service::ask(PartitionIndex partition, Request request, UniqueFunction<void(Response)> done) {
     const auto host = hosts_.find(partition);
     auto why = host == hosts_.end() ? shard::Refusal::not_leader : host->second->shard().refusal();
-    if (!why) return host->second->shard().ask(std::move(request), std::move(done));
+    const std::int64_t bytes =
+        why ? 0 : bytes_to_copy(host->second->state(), request, surroundings_->options);
+    if (bytes > small_copy_bytes_max && copied_bytes_ > copied_bytes_max)
+        why = shard::Refusal::overloaded;
+    if (!why) {
+        surroundings_->is_full = memory_bytes() / 4 >= surroundings_->options.memory_bytes_max;
+        copied_bytes_ += bytes;
+        auto release = [this, bytes, done = std::move(done)](Response response) mutable {
+            copied_bytes_ -= bytes;
+            done(std::move(response));
+        };
+        return host->second->shard().ask(std::move(request), std::move(release));
+    }
     if (host != hosts_.end() && host->second->shard().epoch() == no_leader_epoch)
         why = shard::Refusal::loading;  // the log is being opened
     surroundings_->runtime.executor.post(gate_.wrap(
         [done = std::move(done), response = GroupShard::refuse(request, *why)]() mutable {
             done(std::move(response));
         }));
+}
+
+std::int64_t Service::memory_bytes() const {
+    std::int64_t bytes = 0;
+    for (const auto& [index, host] : hosts_) {
+        if (host->shard().is_active()) bytes += host->state().memory_bytes;
+    }
+    return bytes;
 }
 
 void Service::stop() {
@@ -221,8 +272,7 @@ void Service::stop() {
 std::vector<const State*> Service::states() const {
     std::vector<const State*> all;
     for (const auto& [index, host] : hosts_) {
-        if (host->shard().is_active())
-            all.push_back(&host->shard().machine()->coordinator().state());
+        if (host->shard().is_active()) all.push_back(&host->state());
     }
     return all;
 }

@@ -22,6 +22,9 @@ namespace glasslog::coordinator {
 
 inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 
+// They are handled in one task. A request with more closes its connection.
+inline constexpr std::size_t groups_per_request_max = 50'000;
+
 // The partition that stores a group: Java's String.hashCode() of its id, without the sign, modulo
 // the number of partitions.
 PartitionIndex partition_of(std::string_view group, std::size_t partition_count);
@@ -42,7 +45,8 @@ public:
     void apply(metadata::ImagePtr image);
 
     // Calls `done` once, never from inside this call. Fails with NOT_COORDINATOR unless this
-    // reactor leads the partition, and with COORDINATOR_LOAD_IN_PROGRESS while it reads the log.
+    // reactor leads the partition, and with COORDINATOR_LOAD_IN_PROGRESS while it reads the log,
+    // or if the response would be large while many large ones wait.
     void ask(PartitionIndex partition, Request request, UniqueFunction<void(Response)> done);
 
     // Fails all waiting and later requests with NOT_COORDINATOR.
@@ -55,11 +59,13 @@ private:
     class Host;
 
     void update_hosts(const metadata::Topic* topic);
+    std::int64_t memory_bytes() const;
 
     NodeId node_;
     replication::ReplicaManager& replicas_;
     std::unique_ptr<Surroundings> surroundings_;
     std::map<PartitionIndex, std::unique_ptr<Host>> hosts_;
+    std::int64_t copied_bytes_ = 0;  // estimated, in the responses that wait
     bool is_stopped_ = false;
     runtime::Gate gate_;
 };

@@ -14,11 +14,14 @@ using protocol::JoinGroupRequest;
 std::size_t previous_bytes(const Group& group, const JoinGroupRequest& request) {
     const std::string id =
         find_static(group, request.group_instance_id).value_or(request.member_id);
-    if (group.classic.members.contains(id))
-        return protocol_bytes(group.classic.members.at(id).protocols);
+    if (group.classic.members.contains(id)) {
+        const ClassicMember& member = group.classic.members.at(id);
+        return member.client_id.size() + protocol_bytes(member.protocols);
+    }
     if (!group.stored.members.contains(id)) return 0;
-    const auto& classic = group.stored.members.at(id).classic_member_metadata;
-    return classic ? protocol_bytes(classic->supported_protocols) : 0;
+    const ConsumerMember& member = group.stored.members.at(id);
+    const auto& classic = member.classic_member_metadata;
+    return member.client_id.size() + (classic ? protocol_bytes(classic->supported_protocols) : 0);
 }
 
 Status check_join_request(const Step& step, const JoinGroupRequest& request) {
@@ -31,7 +34,8 @@ Status check_join_request(const Step& step, const JoinGroupRequest& request) {
     if (request.protocol_type.empty() || request.protocols.empty())
         return fail(WireError::inconsistent_group_protocol);
     return check_growth(step,
-                        {previous_bytes(step.group, request), protocol_bytes(request.protocols)});
+                        {previous_bytes(step.group, request),
+                         step.client.id.size() + protocol_bytes(request.protocols)});
 }
 
 // During a rebalance only those count that have joined, so that a group that is too large shrinks.

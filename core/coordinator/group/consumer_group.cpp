@@ -124,7 +124,7 @@ bool has_unresolved_regex(const StoredGroup& stored) {
 
 std::int64_t metadata_hash(const Step& step) {
     std::uint64_t hash = 0;
-    const auto names = subscribed_topics(step.group);
+    const auto names = subscribed_topics(step.group, step.context.image);
     for (const std::string& name : *names) {
         if (const metadata::Topic* topic = step.context.image.find_topic(name))
             hash += StableHash()
@@ -238,18 +238,10 @@ Duration session_timeout_of(const Step& step, const std::string& id) {
                          step.options.consumer.session_timeout);
 }
 
-// Nobody reads a released partition until the next heartbeat of its new owner, so a member that
-// waits for partitions sends heartbeats more often.
-Duration heartbeat_interval_of(const Step& step, const std::string& id) {
-    constexpr Duration while_waiting = Duration::milliseconds(500);
-    const StoredGroup& stored = step.group.stored;
-    const Duration usual = group_setting(step,
-                                         "consumer.heartbeat.interval.ms",
-                                         step.options.consumer.heartbeat_interval);
-    const bool waits = stored.assignment_of(id).state == MemberState::unreleased_partitions ||
-                       stored.epoch->epoch != stored.assignment_epoch() ||
-                       has_unresolved_regex(stored);
-    return waits ? std::min(usual, while_waiting) : usual;
+Duration heartbeat_interval_of(const Step& step) {
+    return group_setting(step,
+                         "consumer.heartbeat.interval.ms",
+                         step.options.consumer.heartbeat_interval);
 }
 
 // The one that most members have requested.

@@ -47,13 +47,51 @@ std::size_t name_bytes(const std::vector<std::string>& names) {
     return bytes;
 }
 
-Status check_names(const Step& step, const Beat& beat) {
-    if (!beat.subscribed_topic_names) return {};
-    Growth bytes{.after = name_bytes(*beat.subscribed_topic_names)};
-    if (step.group.stored.members.contains(beat.member_id))
-        bytes.before =
-            name_bytes(step.group.stored.members.at(beat.member_id).subscribed_topic_names);
+// A field that the request omits keeps its value.
+Status check_member_size(const Step& step, const Beat& beat) {
+    const ConsumerMember absent;
+    const auto found = step.group.stored.members.find(beat.member_id);
+    const ConsumerMember& member =
+        found == step.group.stored.members.end() ? absent : found->second;
+    Growth bytes{};
+    if (beat.subscribed_topic_names)
+        bytes = {name_bytes(member.subscribed_topic_names),
+                 name_bytes(*beat.subscribed_topic_names)};
+    using Text = std::optional<std::string>;
+    const auto add = [&bytes](const Text& stored, const Text& sent) {
+        if (!sent) return;
+        bytes.before += stored ? stored->size() : 0;
+        bytes.after += sent->size();
+    };
+    add(member.rack_id, beat.rack_id);
+    add(member.instance_id, beat.instance_id);
+    if (beat.member_epoch == joins) add(member.client_id, step.client.id);
     return check_growth(step, bytes);
+}
+
+// All expressions of a group are matched with all topics in one step.
+Status check_new_regex(const Step& step, const std::string& regex) {
+    constexpr std::size_t regex_count_max = 100;
+    constexpr std::int64_t total_size_max = 5'000;
+    const auto refuse = [](std::string why) {
+        return fail(WireError::invalid_regular_expression, std::move(why));
+    };
+    const auto& known = step.group.stored.subscribed_regexes;
+    if (known.size() >= regex_count_max)
+        return refuse("The group has too many different regular expressions.");
+    if (std::ssize(regex) > total_size_max) return refuse("The regular expression is too long.");
+    TRY(check_memory(step));
+    const auto pattern = Pattern::compile(regex);
+    if (!pattern)
+        return refuse(fmt::format("The regular expression is invalid: {}.", pattern.error()));
+    std::int64_t total = std::max<std::int64_t>(pattern->size(), std::ssize(regex));
+    for (const auto& [text, count] : known) {
+        if (const auto other = Pattern::compile(text))
+            total += std::max<std::int64_t>(other->size(), std::ssize(text));
+    }
+    if (total <= total_size_max) return {};
+    return refuse(
+        "The regular expressions of the group are too large; subscribe to names instead.");
 }
 
 Status check_beat(const Step& step, const Beat& beat) {
@@ -65,19 +103,10 @@ Status check_beat(const Step& step, const Beat& beat) {
                     fmt::format("The assignor {} is not in group.consumer.assignors.",
                                 *beat.server_assignor));
     }
-    TRY(check_names(step, beat));
+    TRY(check_member_size(step, beat));
     const std::string regex = beat.subscribed_topic_regex.value_or("");
     if (regex.empty() || step.group.stored.subscribed_regexes.contains(regex)) return {};
-    constexpr std::size_t regex_count_max = 100;  // all are resolved in one step
-    if (step.group.stored.subscribed_regexes.size() >= regex_count_max)
-        return fail(WireError::invalid_regular_expression,
-                    "The group has too many different regular expressions.");
-    TRY(check_memory(step));
-    if (const auto pattern = Pattern::compile(regex); !pattern) {
-        return fail(WireError::invalid_regular_expression,
-                    fmt::format("The regular expression is invalid: {}.", pattern.error()));
-    }
-    return {};
+    return check_new_regex(step, regex);
 }
 
 // The previous epoch is accepted from a member that has only missed the last response.
@@ -160,10 +189,9 @@ void advance_and_reply(Step& step,
     const PartitionEpochs before = stored.assignment_of(id).assigned;
     advance_member(step, id, reported);
     const CurrentAssignment& current = stored.assignment_of(id);
-    BeatResponse response{
-        .member_id = id,
-        .member_epoch = current.epoch,
-        .heartbeat_interval_ms = int32_milliseconds(heartbeat_interval_of(step, id))};
+    BeatResponse response{.member_id = id,
+                          .member_epoch = current.epoch,
+                          .heartbeat_interval_ms = int32_milliseconds(heartbeat_interval_of(step))};
     if (is_complete || is_behind || current.assigned != before) {
         response.assignment = BeatResponse::Assignment{};
         to_topic_list(partitions_of(current.assigned), response.assignment->topic_partitions);

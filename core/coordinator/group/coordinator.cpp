@@ -12,7 +12,8 @@ namespace {
 constexpr Duration retention_retry = Duration::seconds(10);
 
 std::int64_t group_bytes(const std::string& id, const Group& group) {
-    return 8 * row_bytes + 3 * std::ssize(id) + group.memory_bytes();
+    return 8 * row_bytes + 3 * std::ssize(id) + std::ssize(group.classic.protocol_type) +
+           group.memory_bytes();
 }
 
 bool has_only_offsets(const std::vector<Record>& records) {
@@ -184,7 +185,8 @@ void Coordinator::on_topics_deleted(Instant now) {
 }
 
 Step Coordinator::begin_step(const std::string& id, const Context& context) {
-    const bool is_full = state_.memory_bytes >= options_.memory_bytes_max;
+    const bool is_full =
+        context.is_reactor_full || state_.memory_bytes >= options_.memory_bytes_max;
     const auto [entry, is_new] = state_.groups.try_emplace(id);
     if (!is_new) state_.memory_bytes -= group_bytes(id, entry->second);
     return {options_, context, entry->second, {.group = id}, is_new, is_full};

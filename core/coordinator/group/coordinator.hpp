@@ -20,6 +20,7 @@ struct Context {
     const metadata::Image& image;
     std::uint64_t topics_version = 0;  // changes when topics or partitions are added or deleted
     Uuid random;                       // for the id of a new member
+    bool is_reactor_full = false;      // its partitions together have reached their memory limit
 };
 
 struct Reply {

@@ -127,6 +127,10 @@ Status upgrade_group(Step& step) {
     TRY(check_memory(step));
     if (std::ssize(group.members) >= step.options.consumer.member_count_max)
         return refuse("it would exceed group.consumer.max.size");
+    // Decoded, the subscriptions can take thirty times as much.
+    constexpr std::int64_t convertible_bytes_max = 8 << 20;
+    if (group.memory_bytes > convertible_bytes_max)
+        return refuse("its members have more than 8 MiB of metadata");
     std::map<std::string, Converted> members;
     for (const auto& [id, member] : group.members) {
         if (!step.options.consumer.may_upgrade)

@@ -119,11 +119,17 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
     if (added > 0 && stored.size() + added + 8 >
                          batch_content_bytes_max / (step.id().size() + tombstone_bytes_max))
         return fail(WireError::invalid_commit_offset_size);
-    if (added > 0) TRY(check_memory(step));
+    const auto grows = [&](const auto& entry) {
+        const auto bytes = std::ssize(entry.second.metadata);
+        return bytes > row_bytes && bytes > std::ssize(stored.at(entry.first).metadata);
+    };
+    if (added > 0 || std::ranges::any_of(offsets, grows)) TRY(check_memory(step));
+    // Each event has a copy. The ids that the coordinator makes are shorter than this.
+    const std::string member = request.member_id.substr(0, 1100);
     for (const auto& [partition, offset] : offsets) {
         step.write(OffsetRecord{partition, offset});
         step.emit(trace::kinds::OffsetCommitted{step.id(),
-                                                request.member_id,
+                                                member,
                                                 request.generation_id_or_member_epoch,
                                                 partition.topic,
                                                 partition.index,
@@ -252,7 +258,7 @@ Status handle(Step& step, const protocol::OffsetFetchRequest::Group& request) {
 Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     if (step.is_new) return group_not_found(step);
-    const auto subscribed = subscribed_topics(step.group);
+    const auto subscribed = subscribed_topics(step.group, step.context.image);
     if (!subscribed) return fail(WireError::non_empty_group);
     protocol::OffsetDeleteResponse response;
     for (const auto& asked : request.topics) {
@@ -288,7 +294,8 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
     const ClassicState state = group.classic.state;
     const bool is_settled = (state == ClassicState::empty || state == ClassicState::stable) &&
                             !has_unresolved_regex(group.stored);
-    const auto subscribed = is_retention && is_settled ? subscribed_topics(group) : std::nullopt;
+    const auto subscribed =
+        is_retention && is_settled ? subscribed_topics(group, step.context.image) : std::nullopt;
     std::vector<TopicPartition> obsolete;
     for (const auto& [partition, offset] : group.stored.offsets) {
         const bool may_expire = subscribed && !subscribed->contains(partition.topic);

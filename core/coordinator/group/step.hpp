@@ -155,7 +155,7 @@ void remove_consumer_members(Step& step,
                              const std::string& reason);
 void delete_consumer_records(Step& step);
 Duration session_timeout_of(const Step& step, const std::string& id);
-Duration heartbeat_interval_of(const Step& step, const std::string& id);
+Duration heartbeat_interval_of(const Step& step);
 std::string assignor_of(const Step& step);
 void start_rebalance_timeout(Step& step, const std::string& id);
 void resume_consumer_timers(Step& step);

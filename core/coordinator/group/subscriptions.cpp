@@ -80,17 +80,21 @@ std::vector<std::string> matching_topics(const std::string& regex, const metadat
     return names;
 }
 
-std::optional<std::set<std::string>> subscribed_topics(const Group& group) {
+std::optional<std::set<std::string>> subscribed_topics(const Group& group,
+                                                       const metadata::Image& image) {
     std::set<std::string> names;
+    const auto add = [&](const std::string& topic) {
+        if (image.find_topic(topic) != nullptr) names.insert(topic);
+    };
     for (const auto& [name, count] : group.stored.subscribed_names)
-        names.insert(name);
+        add(name);
     for (const auto& [regex, matches] : group.stored.regexes)
-        names.insert(matches.topics.begin(), matches.topics.end());
+        std::ranges::for_each(matches.topics, add);
     for (const auto& [id, member] : group.classic.members) {
         if (group.classic.protocol_type != consumer_protocol_type) return std::nullopt;
         const auto subscription = decode_subscription(member.protocols.front().metadata);
         if (!subscription) return std::nullopt;
-        names.insert(subscription->topics.begin(), subscription->topics.end());
+        std::ranges::for_each(subscription->topics, add);
     }
     return names;
 }

@@ -37,7 +37,9 @@ std::string partitions_text(const Partitions& partitions, const metadata::Image&
 // The topics whose whole name matches, sorted.
 std::vector<std::string> matching_topics(const std::string& regex, const metadata::Image& image);
 
-// Of all members. nullopt if they are not consumers, or their metadata is malformed.
-std::optional<std::set<std::string>> subscribed_topics(const Group& group);
+// The existing topics of all members. nullopt if they are not consumers, or their metadata is
+// malformed.
+std::optional<std::set<std::string>> subscribed_topics(const Group& group,
+                                                       const metadata::Image& image);
 
 }  // namespace glasslog::coordinator

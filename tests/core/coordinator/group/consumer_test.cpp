@@ -1,5 +1,6 @@
 // Groups of the consumer protocol, and the migration between the protocols.
 
+#include "core/coordinator/group/subscriptions.hpp"
 #include "tests/core/coordinator/group/group_test.hpp"
 
 namespace glasslog::coordinator::test {
@@ -22,7 +23,8 @@ TEST_F(ConsumerGroupTest, MovesPartitionsOnlyAfterTheyAreRevoked) {
 
     EXPECT_EQ(assigned(served), orders({2, 3}));
     EXPECT_EQ(lab.group_state(), "Stable");
-    EXPECT_LT(waiting.heartbeat_interval_ms, served.heartbeat_interval_ms);
+    // A shorter interval for waiting members makes a race in librdkafka likely.
+    EXPECT_EQ(waiting.heartbeat_interval_ms, served.heartbeat_interval_ms);
 }
 
 TEST_F(ConsumerGroupTest, ExpelsAMemberThatDoesNotRevoke) {
@@ -165,6 +167,39 @@ TEST_F(ConsumerGroupTest, ASubscriptionCannotGrowAtTheMemoryLimit) {
     larger.subscribed_topic_names->emplace_back(10'000, 't');
 
     EXPECT_EQ(lab.error_of(larger), WireError::coordinator_not_available);
+}
+
+TEST_F(ConsumerGroupTest, ARackCannotGrowAtTheMemoryLimit) {
+    lab = GroupLab({.memory_bytes_max = 1});
+    Beat larger = owning_beat("a", lab.beat(joining_beat("a")).member_epoch, {});
+    larger.rack_id = std::string(10'000, 'r');
+
+    EXPECT_EQ(lab.error_of(larger), WireError::coordinator_not_available);
+}
+
+TEST_F(ConsumerGroupTest, LimitsTheTotalSizeOfItsRegularExpressions) {
+    const auto join = [this](const std::string& member) {
+        Beat beat = joining_beat(member);
+        beat.subscribed_topic_regex = member + "{900}x{900}";
+        return lab.error_of(beat);
+    };
+
+    EXPECT_EQ(join("a"), WireError::none);
+    EXPECT_EQ(join("b"), WireError::none);
+    EXPECT_EQ(join("c"), WireError::invalid_regular_expression);
+}
+
+TEST_F(ConsumerGroupTest, DoesNotConvertAnEnormousClassicGroup) {
+    for (int i = 0; i < 5; ++i)
+        lab.send(join_without_topics(std::to_string(i), 2'000'000));
+
+    EXPECT_EQ(lab.error_of(joining_beat("a")), WireError::group_id_not_found);
+}
+
+TEST_F(ConsumerGroupTest, CollectsOnlySubscribedTopicsThatExist) {
+    lab.beat(joining_beat("a"));
+
+    EXPECT_TRUE(subscribed_topics(lab.group(), metadata::Image()).value().empty());
 }
 
 }  // namespace

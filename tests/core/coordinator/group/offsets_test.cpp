@@ -105,5 +105,14 @@ TEST_F(GroupOffsetsTest, NothingExpiresBeforeARegularExpressionIsResolved) {
     EXPECT_EQ(lab.committed(), Offset(5));
 }
 
+TEST_F(GroupOffsetsTest, MetadataCannotGrowAtTheMemoryLimit) {
+    lab = GroupLab({.memory_bytes_max = 1});
+    commit("", -1);
+    auto larger = commit_request("", -1, Offset(6));
+    larger.topics[0].partitions[0].committed_metadata = std::string(4000, 'm');
+
+    EXPECT_EQ(lab.error_of(larger), WireError::coordinator_not_available);
+}
+
 }  // namespace
 }  // namespace glasslog::coordinator::test
