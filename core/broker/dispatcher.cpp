@@ -4,6 +4,7 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/protocol/messages/fetch.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -44,6 +45,11 @@ bool is_served(ApiKey key, protocol::Version version) {
            api->advertised.contains(version);
 }
 
+bool is_replication(const Route& to, Reactor& reactor, const rpc::ConnectionFacts& from) {
+    return to.key == protocol::FetchRequest::key &&
+           reactor.follower_sessions().find(from.id) != nullptr;
+}
+
 // Charges the time in which a request is decoded and its handler runs to request_percentage. The
 // handler may respond at once, so this time delays the client after its next request. Replication
 // is exempt.
@@ -52,7 +58,7 @@ void call_metered(const Route& to,
                   const rpc::ConnectionFacts& from,
                   rpc::Request request) {
     constexpr QuotaKind kind = QuotaKind::request_microseconds;
-    if (!reactor.quotas().has(kind) || reactor.follower_sessions().find(from.id) != nullptr)
+    if (!reactor.quotas().has(kind) || is_replication(to, reactor, from))
         return to.call(reactor, from, std::move(request));
     const std::string client = request.header.client_id.value_or("");
     // At most one window, as in Kafka: a pause of the broker must not expel members of groups.
@@ -79,6 +85,11 @@ void reject(Reactor& reactor,
                            request.header.request_api_version,
                            why));
     request.responder.close_connection();
+}
+
+void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t bytes) {
+    constexpr std::size_t negligible_bytes = 4096;
+    if (bytes > negligible_bytes) reactor.server().charge(responder, bytes);
 }
 
 void dispatch(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request request) {

@@ -82,6 +82,8 @@ std::vector<FoundCoordinator> find_coordinators(Reactor& reactor, const FindCall
 
 // Before version 4, a request has one key.
 void handle_find_coordinator(Reactor& reactor, FindCall call) {
+    if (call.body.coordinator_keys.size() > coordinator::groups_per_request_max)
+        return call.responder.close_connection();
     if (call.version >= protocol::Version(4))
         return call.answer(
             protocol::FindCoordinatorResponse{.coordinators = find_coordinators(reactor, call)});

@@ -1,4 +1,4 @@
-// Requests that a broker forwards as they are: every API that is declared `is_forwarded` and has no
+// Requests that a broker forwards: every API that is declared `is_forwarded` and has no
 // handler in another family.
 
 #include "core/broker/handlers/forward.hpp"
@@ -6,12 +6,25 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/protocol/api_list.hpp"
 
+#include <algorithm>
+#include <type_traits>
+
 namespace glasslog::broker {
 namespace {
 
+// The controller waits for this time if the new voter does not respond, and all requests that this
+// broker forwards later wait behind it.
+void handle_add_voter(Reactor& reactor, Call<protocol::AddRaftVoterRequest> call) {
+    constexpr std::int32_t probe_ms_max = 2'000;
+    call.body.timeout_ms = std::min(call.body.timeout_ms, probe_ms_max);
+    forward_to_controller(reactor, std::move(call));
+}
+
 template <typename Request, std::size_t count>
 constexpr void add_route(std::array<Route, count>& routes, std::size_t& next) {
-    if constexpr (protocol::is_forwarded<Request>()) {
+    if constexpr (std::is_same_v<Request, protocol::AddRaftVoterRequest>) {
+        routes[next++] = route<Request, handle_add_voter>();
+    } else if constexpr (protocol::is_forwarded<Request>()) {
         routes[next++] = route<Request, forward_to_controller<Request>>();
     }
 }

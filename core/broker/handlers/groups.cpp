@@ -14,6 +14,7 @@ namespace glasslog::broker {
 namespace {
 
 using coordinator::Failure;
+using coordinator::groups_per_request_max;
 using protocol::Version;
 using protocol::WireError;
 using GroupResponse = coordinator::Response;
@@ -21,9 +22,6 @@ using GroupResponses = std::vector<GroupResponse>;
 
 // READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS, because there is no authorizer.
 constexpr std::int32_t group_operations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
-
-// They are handled in one task.
-constexpr std::size_t groups_per_request_max = 50'000;
 
 struct GroupPart {
     PartitionIndex partition;
@@ -139,6 +137,14 @@ void handle_in_group(Reactor& reactor, Call<Body> call) {
         reactor,
         std::move(request),
         [call = std::move(call)](GroupResponse response) mutable { respond(call, response); });
+}
+
+// These wait for other members, for as long as those have requested. The coordinator counts what it
+// keeps of them.
+template <typename Body>
+void handle_in_rebalance(Reactor& reactor, Call<Body> call) {
+    reactor.server().discharge(call.responder);
+    handle_in_group(reactor, std::move(call));
 }
 
 // Before version 3, a request has one member.
@@ -287,7 +293,6 @@ void respond_all(Call<protocol::ListGroupsRequest>& call, GroupResponses& result
 
 template <typename Body>
 void ask_groups(Reactor& reactor, Call<Body>& call, std::vector<Owned<GroupPart>> parts) {
-    if (parts.size() > groups_per_request_max) return call.responder.close_connection();
     scatter<GroupPart, GroupResponse>(
         reactor,
         std::move(parts),
@@ -296,12 +301,15 @@ void ask_groups(Reactor& reactor, Call<Body>& call, std::vector<Owned<GroupPart>
 }
 
 void handle_describe_groups(Reactor& reactor, Call<protocol::DescribeGroupsRequest> call) {
+    if (call.body.groups.size() > groups_per_request_max) return call.responder.close_connection();
     ask_groups(reactor,
                call,
                parts_for(reactor, call.body.groups, coordinator::DescribeClassicGroup{}));
 }
 
 void handle_consumer_describe(Reactor& reactor, Call<protocol::ConsumerGroupDescribeRequest> call) {
+    if (call.body.group_ids.size() > groups_per_request_max)
+        return call.responder.close_connection();
     auto parts = parts_for(reactor, call.body.group_ids, coordinator::DescribeConsumerGroup{});
     if (has_consumer_protocol(reactor)) return ask_groups(reactor, call, std::move(parts));
     GroupResponses refused(parts.size(), Failure{WireError::unsupported_version});
@@ -309,6 +317,8 @@ void handle_consumer_describe(Reactor& reactor, Call<protocol::ConsumerGroupDesc
 }
 
 void handle_delete_groups(Reactor& reactor, Call<protocol::DeleteGroupsRequest> call) {
+    if (call.body.groups_names.size() > groups_per_request_max)
+        return call.responder.close_connection();
     ask_groups(reactor,
                call,
                parts_for(reactor, call.body.groups_names, coordinator::DeleteGroup{}));
@@ -324,6 +334,7 @@ protocol::OffsetFetchRequest::Group single_group(const protocol::OffsetFetchRequ
 }
 
 void handle_offset_fetch(Reactor& reactor, Call<protocol::OffsetFetchRequest> call) {
+    if (call.body.groups.size() > groups_per_request_max) return call.responder.close_connection();
     auto& groups = call.body.groups;
     if (call.version < Version(8)) groups.push_back(single_group(call.body));
     std::set<std::string> seen;
@@ -353,8 +364,8 @@ Routes group_routes() {
     return routes_to<handle_in_group<protocol::HeartbeatRequest>,
                      handle_consumer_heartbeat,
                      handle_in_group<protocol::OffsetCommitRequest>,
-                     handle_in_group<protocol::JoinGroupRequest>,
-                     handle_in_group<protocol::SyncGroupRequest>,
+                     handle_in_rebalance<protocol::JoinGroupRequest>,
+                     handle_in_rebalance<protocol::SyncGroupRequest>,
                      handle_in_group<protocol::OffsetDeleteRequest>,
                      handle_leave_group,
                      handle_offset_fetch,

@@ -31,6 +31,10 @@ constexpr std::int32_t cluster_operations =
     1 << 5 | 1 << 7 | 1 << 8 | 1 << 9 | 1 << 10 | 1 << 11 | 1 << 12;
 constexpr std::int32_t not_asked = INT32_MIN;
 
+// Automatic creation. Clients repeat the request while topics are missing.
+constexpr std::size_t created_per_request_max = 100;
+constexpr std::size_t asks_while_creating_max = 1'000;  // leaves the rest to Produce
+
 // Depends on the version of the request.
 struct Shown {
     const ClientView& reach;
@@ -129,7 +133,9 @@ private:
         } else if (metadata::topic_name_complaint(name)) {
             add_error(WireError::invalid_topic_exception, name);
         } else {
-            if (call_.body.allow_auto_topic_creation && reactor_.config().auto_create_topics)
+            const bool may_create =
+                call_.body.allow_auto_topic_creation && reactor_.config().auto_create_topics;
+            if (may_create && ++missing_count_ <= created_per_request_max)
                 auto_create_topic(reactor_, name);
             add_error(WireError::unknown_topic_or_partition, name);
         }
@@ -181,6 +187,7 @@ private:
     MetadataResponse response_;
     std::set<std::string> names_;  // each topic is returned once
     std::set<Uuid> ids_;
+    std::size_t missing_count_ = 0;
     bool is_malformed_ = false;
 };
 
@@ -342,6 +349,7 @@ protocol::CreateTopicsRequest::Topic topic_to_create(const Config& config,
 }  // namespace
 
 void auto_create_topic(Reactor& reactor, const std::string& name) {
+    if (reactor.ask_count() >= asks_while_creating_max) return;
     protocol::CreateTopicsRequest request;
     request.topics.push_back(topic_to_create(reactor.config(), name));
     const bool is_asked = reactor.ask<bool>(

@@ -42,6 +42,7 @@ public:
                 return;
             case protocol::EnvelopeRequest::key:
                 ++envelope_count;
+                if (is_slow) return envelopes_.push_back(std::move(request));
                 return request.responder.respond(
                     protocol::encode(protocol::EnvelopeResponse{std::nullopt, error}, version));
             default:
@@ -62,6 +63,7 @@ public:
     }
 
     WireError error = WireError::none;
+    bool is_slow = false;  // Envelopes stay unanswered
     int envelope_count = 0;
 
 private:
@@ -73,6 +75,7 @@ private:
     }
 
     std::vector<rpc::Request> fetches_;
+    std::vector<rpc::Request> envelopes_;
 };
 
 class ControllerChannelTest : public testing::Test {
@@ -205,6 +208,19 @@ TEST_F(ControllerChannelTest, LeavesAConnectionToAWrongNode) {
 
     EXPECT_GT(other.envelope_count, 0);
     EXPECT_EQ(controller_.envelope_count, 1);
+}
+
+TEST_F(ControllerChannelTest, ASlowForwardedRequestDoesNotDelayThoseOfTheBroker) {
+    controller_.is_slow = true;
+    channel_->forward(protocol::CreateTopicsRequest(), protocol::Version(7), [](const auto&) {});
+    bool is_answered = false;
+
+    channel_->ask(protocol::ApiVersionsRequest(),
+                  [&](const auto& result) { is_answered = result.has_value(); });
+    world_.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(controller_.envelope_count, 1);
+    EXPECT_TRUE(is_answered);
 }
 
 }  // namespace

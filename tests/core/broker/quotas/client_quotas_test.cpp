@@ -151,19 +151,30 @@ TEST_F(ClientQuotasTest, ClosesConnectionsOverTheRateOfTheirAddress) {
 }
 
 TEST(DynamicConnectionLimitTest, ClosesFurtherConnections) {
-    BrokerLab lab;
-    protocol::IncrementalAlterConfigsRequest request;
-    request.resources = {{protocol::ConfigResourceType::broker,
-                          "",
-                          {{"max.connections", protocol::ConfigOperation::set, "3"}}}};
-    lab.ask<protocol::IncrementalAlterConfigsResponse>(lab.connect(), request);
+    for (const char* const key : {"max.connections", "max.connections.per.ip"}) {
+        BrokerLab lab;
+        protocol::IncrementalAlterConfigsRequest request;
+        request.resources = {{protocol::ConfigResourceType::broker,
+                              "",
+                              {{key, protocol::ConfigOperation::set, "3"}}}};
+        lab.ask<protocol::IncrementalAlterConfigsResponse>(lab.connect(), request);
 
-    for (int i = 0; i < 5; ++i) {
-        lab.begin<protocol::MetadataResponse>(lab.connect(), protocol::MetadataRequest());
-        lab.run_for(Duration::milliseconds(30));
+        for (int i = 0; i < 5; ++i) {
+            lab.begin<protocol::MetadataResponse>(lab.connect(), protocol::MetadataRequest());
+            lab.run_for(Duration::milliseconds(30));
+        }
+
+        EXPECT_EQ(lab.connections(), 3U) << key;
     }
+}
 
-    EXPECT_EQ(lab.connections(), 3U);
+TEST_F(ClientQuotasTest, AFetchWithAReplicaIdExemptsNoOtherRequest) {
+    set("request_percentage", 10);
+    send(protocol::FetchRequest{.replica_id = NodeId(9)}, 13);
+
+    use(QuotaKind::request_microseconds, 3'000'000);
+
+    EXPECT_EQ(send(protocol::MetadataRequest()).throttle_time_ms, 1'000);
 }
 
 }  // namespace

@@ -1,0 +1,118 @@
+// Valid requests that would take much more memory or time than an honest client needs.
+
+#include "core/coordinator/service.hpp"
+#include "core/protocol/messages/delete_records.hpp"
+#include "core/protocol/messages/find_coordinator.hpp"
+#include "tests/core/broker/broker_lab.hpp"
+
+namespace glasslog::broker::test {
+namespace {
+
+using protocol::WireError;
+
+class GreedyClientTest : public testing::Test {
+protected:
+    GreedyClientTest() {
+        lab.create(connection, "orders", 1);
+        ask(protocol::FindCoordinatorRequest{.coordinator_keys = {"g"}});
+        lab.run_for(Duration::seconds(1));
+    }
+
+    template <typename Request>
+    std::optional<typename Request::Response> ask(const Request& request) {
+        return lab.ask<typename Request::Response>(connection, request);
+    }
+
+    template <typename Request>
+    bool waits(const Request& request) {
+        const auto answer = lab.begin<typename Request::Response>(lab.connect(), request);
+        lab.run_for(Duration::milliseconds(200));
+        return !answer->is_over;
+    }
+
+    // It fills the partition of its group.
+    static protocol::JoinGroupRequest large_join(const std::string& group) {
+        const Bytes megabyte = Bytes::from(std::vector<std::uint8_t>(1 << 20));
+        return {group, 10'000, 10'000, "", "host", "test", {{"any", megabyte}}};
+    }
+
+    BrokerLab lab{
+        1, {{"offsets.topic.num.partitions", "5"}, {"glasslog.groups.memory.bytes", "1048576"}}};
+    rpc::Client& connection = lab.connect();
+};
+
+TEST_F(GreedyClientTest, AWaitingJoinUsesNoMemoryForRequests) {
+    EXPECT_TRUE(waits(large_join("g")));
+    EXPECT_EQ(lab.reactor().server().memory_bytes(), 0U);
+}
+
+TEST_F(GreedyClientTest, AWaitingFetchUsesNoMemoryForRequests) {
+    auto request = fetch_request({"orders", {0}});
+    request.forgotten_topics_data.resize(1000);
+
+    EXPECT_TRUE(waits(request));
+    EXPECT_EQ(lab.reactor().server().memory_bytes(), 0U);
+}
+
+TEST_F(GreedyClientTest, AFetchThatIsPaddedWithTopicsDoesNotWait) {
+    auto request = fetch_request({"orders", {0}});
+    request.topics.push_back({.topic = std::string(30'000, 't')});
+
+    EXPECT_FALSE(waits(request));
+}
+
+TEST_F(GreedyClientTest, TheGroupsOfAllPartitionsHaveACommonLimit) {
+    for (const char* group : {"a", "b", "c", "d"})
+        EXPECT_TRUE(waits(large_join(group)));
+
+    EXPECT_EQ(ask(large_join("e")).value().error_code, WireError::coordinator_not_available);
+}
+
+TEST_F(GreedyClientTest, OnlySomeCopiesOfALargeGroupExistAtOnce) {
+    ASSERT_TRUE(waits(large_join("g")));
+    int described_count = 0;
+    const auto count = [&](const coordinator::Response& response) {
+        if (!std::holds_alternative<coordinator::Failure>(response)) ++described_count;
+    };
+
+    for (int i = 0; i < 100; ++i) {
+        lab.reactor().groups().ask(coordinator::partition_of("g", 5),
+                                   {.group = "g", .body = coordinator::DescribeClassicGroup{}},
+                                   count);
+    }
+    lab.run_for(Duration::milliseconds(100));
+
+    EXPECT_EQ(described_count, 64);
+    EXPECT_EQ(ask(protocol::DescribeGroupsRequest{{"g"}}).value().groups.at(0).members.size(), 1U);
+}
+
+TEST_F(GreedyClientTest, FindCoordinatorRejectsTooManyKeys) {
+    protocol::FindCoordinatorRequest request;
+    request.coordinator_keys.resize(coordinator::groups_per_request_max + 1);
+
+    EXPECT_FALSE(ask(request).has_value());
+}
+
+TEST_F(GreedyClientTest, OneMetadataRequestCreatesAHundredTopics) {
+    const std::size_t before = lab.reactor().image().topics.size();
+    protocol::MetadataRequest request;
+    request.allow_auto_topic_creation = true;
+    request.topics.emplace();
+    for (int i = 0; i < 110; ++i)
+        request.topics->emplace_back().name = std::to_string(i);
+
+    ask(request);
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(lab.reactor().image().topics.size(), before + 100);
+}
+
+TEST_F(GreedyClientTest, DeleteRecordsHandlesAPartitionOnce) {
+    protocol::DeleteRecordsRequest request{.topics = {{"orders"}}};
+    request.topics[0].partitions.resize(1000);
+
+    EXPECT_EQ(ask(request).value().topics.at(0).partitions.size(), 1U);
+}
+
+}  // namespace
+}  // namespace glasslog::broker::test
