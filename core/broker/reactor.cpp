@@ -34,6 +34,10 @@ rpc::ServerLimits limits_of(const Config& config) {
         std::max(limits.answer_bytes_max / static_cast<std::size_t>(config.reactor_count),
                  answer_bytes_min);
     limits.idle_max = config.connection_idle_max;
+    for (const ListenerAddress& listener : config.quorum.listeners)
+        limits.protected_listeners.push_back(listener.bind.name);
+    if (config.listeners.size() > 1)
+        limits.protected_listeners.push_back(config.replication_listener);
     return limits;
 }
 
@@ -49,16 +53,35 @@ SessionLimits session_limits_of(const Config& config) {
     return limits;
 }
 
-// The dynamic max.connections of this broker, or of all brokers. The server applies the static one.
-std::int32_t dynamic_connection_limit(const metadata::Image& image, NodeId node) {
-    std::int32_t limit = INT32_MAX;
-    for (const std::string& name : {std::string(), std::to_string(node.value())}) {
-        const auto& values = image.configs_of({metadata::ConfigResourceType::broker, name});
-        const auto found = values.find("max.connections");
+// The share of a reactor in a limit on connections: in the dynamic value of this broker, else in
+// that of all brokers, else in `limit`. At least one, which is needed to change it again.
+std::size_t connection_limit(const Reactor& reactor, const std::string& key, std::int64_t limit) {
+    const std::string node = std::to_string(reactor.config().node_id.value());
+    for (const std::string& name : {std::string(), node}) {
+        const auto& values =
+            reactor.image().configs_of({metadata::ConfigResourceType::broker, name});
+        const auto found = values.find(key);
         if (found == values.end()) continue;
         std::from_chars(found->second.data(), found->second.data() + found->second.size(), limit);
     }
-    return std::max(limit, 1);  // one connection is needed to change it again
+    return share_of_reactor(reactor.config(), std::max<std::int64_t>(limit, 1));
+}
+
+// The limit that a further connection would exceed. The server applies the static max.connections.
+std::optional<std::string> exceeded_connection_limit(Reactor& reactor,
+                                                     const rpc::ConnectionFacts& from) {
+    const rpc::Server& server = reactor.server();
+    const std::string total = "max.connections";
+    const std::string per_ip = "max.connections.per.ip";
+    if (!server.is_protected(from.listener) &&
+        server.connection_count() >= connection_limit(reactor, total, INT32_MAX))
+        return total;
+    if (server.connection_count_from(from.peer.host) >=
+        connection_limit(reactor, per_ip, reactor.config().connections_per_ip_max))
+        return per_ip;
+    if (reactor.quotas().delay(QuotaKind::connections, from.peer.host) > Duration())
+        return "its quota connection_creation_rate";
+    return std::nullopt;
 }
 
 // How long a stop waits for pending responses.
@@ -165,9 +188,8 @@ void Reactor::handle_as_controller(const rpc::ConnectionFacts& from, rpc::Reques
 
 bool Reactor::admit(const rpc::ConnectionFacts& from) {
     if (is_controllers(from.listener)) return true;
-    const std::int32_t limit = dynamic_connection_limit(*image_, config_.node_id);
-    const bool is_full = server_.connection_count() >= share_of_reactor(config_, limit);
-    if (!is_full && quotas_->delay(QuotaKind::connections, from.peer.host) == Duration()) {
+    const std::optional<std::string> exceeded = exceeded_connection_limit(*this, from);
+    if (!exceeded) {
         quotas_->charge(QuotaKind::connections, from.peer.host, 1);
         return true;
     }
@@ -176,7 +198,7 @@ bool Reactor::admit(const rpc::ConnectionFacts& from) {
                "broker",
                fmt::format("rejecting the connection from {}: it exceeds {}",
                            from.peer.text(),
-                           is_full ? "max.connections" : "its quota connection_creation_rate"));
+                           *exceeded));
     return false;
 }
 

@@ -37,6 +37,7 @@ FrameBuffer::Next FrameBuffer::next() {
     const std::size_t total =
         length.has_value() ? length_bytes + static_cast<std::size_t>(*length) : length_bytes;
     const bool is_whole = length.has_value() && held_bytes() >= total;
+    if (is_whole) expected_bytes_ = 2 * std::min(total, 2 * read_bytes_usual);
     if (is_whole && partial_.empty()) return take_from_chunk(total);
 
     collect(total);
@@ -53,7 +54,7 @@ void FrameBuffer::collect(std::size_t total) {
     if (taken == 0) return;
     const std::size_t needed = partial_.size() + taken;
     if (needed > partial_.capacity())
-        partial_.reserve(std::min(total, std::max(needed * 2, trusted_bytes_)));
+        partial_.reserve(std::min(total, std::max({needed * 2, trusted_bytes_, expected_bytes_})));
     const ByteView view = chunk_.view().first(taken);
     partial_.insert(partial_.end(), view.begin(), view.end());
     chunk_ = taken == chunk_.size() ? Bytes{} : chunk_.slice(taken, chunk_.size() - taken);
@@ -70,6 +71,7 @@ Bytes FrameBuffer::take_from_chunk(std::size_t total) {
 }
 
 std::size_t FrameBuffer::wanted_bytes(std::size_t usual) const {
+    usual = std::max(usual, expected_bytes_);
     const std::optional<std::int64_t> length = announced();
     if (!length.has_value() || *length < 0) return usual;
     const std::size_t total = length_bytes + static_cast<std::size_t>(*length);

@@ -1,7 +1,7 @@
 #pragma once
 
 // Splits a byte stream into frames, each with an int32 length before it. Uses at most twice as much
-// memory as bytes were received, even if the length of a frame is larger.
+// memory as bytes were received of this frame or the previous one, even if its length is larger.
 
 #include "core/base/bytes.hpp"
 
@@ -53,6 +53,7 @@ private:
 
     std::size_t frame_bytes_max_;
     std::size_t trusted_bytes_;
+    std::size_t expected_bytes_ = 0;  // twice the previous frame: a producer sends many of one size
     std::vector<std::uint8_t> partial_;  // the start of a frame, with its length
     Bytes chunk_;                        // the bytes after partial_
 };

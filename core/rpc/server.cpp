@@ -27,6 +27,7 @@ Responder& Responder::operator=(Responder&& other) noexcept {
     if (this == &other) return *this;
     if (is_open()) give(Close{});
     deliver_ = std::move(other.deliver_);
+    charged_bytes_ = other.charged_bytes_;
     throttle_time_ = other.throttle_time_;
     return *this;
 }
@@ -54,7 +55,7 @@ void Responder::throttle(Duration time) {
 void Responder::give(Answer answer) {
     CHECK(is_open());
     Deliver deliver = std::move(deliver_);
-    deliver(std::move(answer), throttle_time_);
+    deliver(std::move(answer), throttle_time_, charged_bytes_);
 }
 
 class Server::Reactor final : public ServerContext {
@@ -66,6 +67,9 @@ public:
     void stop(Instant deadline, UniqueFunction<void()> done);
 
     std::size_t connection_count() const { return connections_.size(); }
+
+    std::size_t connection_count_from(const std::string& host) const;
+    bool is_protected(const std::string& listener) const;
 
     Responder make_responder(std::uint64_t number,
                              std::uint64_t sequence,
@@ -85,6 +89,7 @@ private:
     void accepted(Accepting& accepting,
                   Expected<std::unique_ptr<runtime::Connection>, IoError> connection);
     void take(std::unique_ptr<runtime::Connection> connection);
+    void close_least_recently_used();
     void resume_waiting();
     void sweep_at(Instant when);
     void sweep();
@@ -93,6 +98,7 @@ private:
     void finish_stop();
 
     std::map<std::uint64_t, std::unique_ptr<ServerConnection>> connections_;
+    std::map<std::string, std::size_t> counts_by_host_;
     std::uint64_t last_number_ = 0;
     std::vector<std::unique_ptr<Accepting>> accepting_;
 
@@ -154,7 +160,8 @@ void Server::Reactor::accepted(Accepting& accepting,
 }
 
 void Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
-    if (connections_.size() >= limits.connection_count_max) {
+    const bool is_full = connections_.size() >= limits.connection_count_max;
+    if (is_full && !is_protected(connection->listener())) {
         ++counters.rejected_count;
         trace::log(
             runtime.trace,
@@ -173,10 +180,35 @@ void Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
         return;
     }
     ++counters.accepted_count;
+    if (is_full) close_least_recently_used();
     ServerConnection& added = *taken;
+    ++counts_by_host_[added.facts().peer.host];
     connections_.emplace(number, std::move(taken));
     added.resume();
     sweep_at(runtime.clock.now() + limits.idle_max);
+}
+
+void Server::Reactor::close_least_recently_used() {
+    const auto oldest = std::ranges::min_element(connections_, {}, [](const auto& entry) {
+        return entry.second->is_over() ? Instant::never() : entry.second->last_moved_at();
+    });
+    if (oldest == connections_.end()) return;
+    trace::log(runtime.trace,
+               trace::LogLevel::warning,
+               "rpc",
+               fmt::format(
+                   "closing the connection from {} to make room for another node (max.connections)",
+                   oldest->second->facts().peer.text()));
+    oldest->second->end(CloseReason::server);
+}
+
+bool Server::Reactor::is_protected(const std::string& listener) const {
+    return std::ranges::count(limits.protected_listeners, listener) > 0;
+}
+
+std::size_t Server::Reactor::connection_count_from(const std::string& host) const {
+    const auto found = counts_by_host_.find(host);
+    return found == counts_by_host_.end() ? 0 : found->second;
 }
 
 void Server::Reactor::gone(std::uint64_t number) {
@@ -184,6 +216,8 @@ void Server::Reactor::gone(std::uint64_t number) {
         waiting_.erase(number);
         if (const auto at = connections_.find(number); at != connections_.end()) {
             handler.closed(at->second->facts());
+            const std::string& host = at->second->facts().peer.host;
+            if (--counts_by_host_[host] == 0) counts_by_host_.erase(host);
             connections_.erase(at);
         }
         if (connections_.empty()) finish_stop();
@@ -195,9 +229,10 @@ void Server::Reactor::gone(std::uint64_t number) {
 Responder Server::Reactor::make_responder(std::uint64_t number,
                                           std::uint64_t sequence,
                                           std::uint32_t request_bytes) {
-    auto deliver = [this, number, sequence, request_bytes](Responder::Answer answer,
-                                                           Duration throttle_time) {
-        budget.release(request_bytes);
+    auto deliver = [this, number, sequence](Responder::Answer answer,
+                                            Duration throttle_time,
+                                            std::size_t charged_bytes) {
+        budget.release(charged_bytes);
         const auto found = connections_.find(number);
         if (found != connections_.end()) {
             if (throttle_time > Duration()) found->second->mute(throttle_time);
@@ -205,7 +240,7 @@ Responder Server::Reactor::make_responder(std::uint64_t number,
         }
         memory_released();
     };
-    return Responder(gate_.wrap(std::move(deliver)));
+    return Responder(gate_.wrap(std::move(deliver)), request_bytes);
 }
 
 // --- memory --------------------------------------------------------------------------------------
@@ -337,6 +372,24 @@ Expected<runtime::Endpoint, IoError> Server::listen(const runtime::ListenerConfi
 
 void Server::stop(Instant deadline, UniqueFunction<void()> done) {
     reactor_->stop(deadline, std::move(done));
+}
+
+void Server::charge(Responder& responder, std::size_t bytes) {
+    reactor_->budget.take(bytes);
+    responder.charged_bytes_ += bytes;
+}
+
+void Server::discharge(Responder& responder) {
+    reactor_->budget.release(std::exchange(responder.charged_bytes_, 0));
+    reactor_->memory_released();
+}
+
+bool Server::is_protected(const std::string& listener) const {
+    return reactor_->is_protected(listener);
+}
+
+std::size_t Server::connection_count_from(const std::string& host) const {
+    return reactor_->connection_count_from(host);
 }
 
 std::size_t Server::connection_count() const {

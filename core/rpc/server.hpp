@@ -19,6 +19,7 @@
 #include <memory>
 #include <string>
 #include <variant>
+#include <vector>
 
 namespace glasslog::rpc {
 
@@ -45,6 +46,8 @@ struct ServerLimits {
     // answer_bytes_left(). While less than half is left, a connection gets its next response only
     // after the previous one was sent, and a connection without progress for `stall_max` is closed.
     // This limits the memory for clients that do not read, at little cost for those that do.
+    // Other responses are built whatever is left: beyond four times the limit, a large one closes
+    // its connection.
     std::size_t answer_bytes_max = 32 * 1024 * 1024;
 
     // For all connections: unanswered requests and unsent responses (queued.max.request.bytes).
@@ -55,6 +58,10 @@ struct ServerLimits {
 
     // connections.max.idle.ms: for a connection without traffic and without an unanswered request.
     Duration idle_max = Duration::seconds(600);
+
+    // Names of the listeners that the cluster itself needs. At connection_count_max, a connection
+    // to one of them replaces the least recently used one, as in Kafka (KIP-402).
+    std::vector<std::string> protected_listeners = {};
 };
 
 // Totals since the start, for metrics, tests and the window.
@@ -97,11 +104,13 @@ public:
 
     using Answer = std::variant<Body, NoAnswer, Close>;
 
-    using Deliver = UniqueFunction<void(Answer, Duration throttle_time)>;
+    using Deliver = UniqueFunction<void(Answer, Duration throttle_time, std::size_t charged_bytes)>;
 
     Responder() = default;
 
-    explicit Responder(Deliver deliver) : deliver_(std::move(deliver)) {}
+    // charged_bytes: the memory that the server counts for the request.
+    Responder(Deliver deliver, std::size_t charged_bytes)
+        : deliver_(std::move(deliver)), charged_bytes_(charged_bytes) {}
 
     Responder(Responder&&) noexcept = default;
     Responder& operator=(Responder&& other) noexcept;
@@ -127,9 +136,12 @@ public:
     bool is_open() const { return static_cast<bool>(deliver_); }
 
 private:
+    friend class Server;
+
     void give(Answer answer);
 
     Deliver deliver_;
+    std::size_t charged_bytes_ = 0;
     Duration throttle_time_;
 };
 
@@ -178,7 +190,16 @@ public:
     // the latest at `deadline`. Then runs `done`.
     void stop(Instant deadline, UniqueFunction<void()> done);
 
+    // Counts further memory of a request, such as its decoded form, until it is answered.
+    void charge(Responder& responder, std::size_t bytes);
+
+    // Stops counting a request whose contents the handler does not keep. Required if the client
+    // decides how long it waits: padded requests would use up the memory of all others.
+    void discharge(Responder& responder);
+
+    bool is_protected(const std::string& listener) const;
     std::size_t connection_count() const;
+    std::size_t connection_count_from(const std::string& host) const;
 
     // Bytes of unanswered requests and unsent responses, and the remaining part of
     // memory_bytes_max.

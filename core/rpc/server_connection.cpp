@@ -26,6 +26,14 @@ std::size_t size_of(const Responder::Answer& answer) {
     return body == nullptr ? 0 : body->bytes.size();
 }
 
+// A request of a few bytes can have a response of megabytes, and is accepted even without free
+// memory. A Fetch has already limited what it reads.
+bool has_room_for(const ServerContext& context, protocol::ApiKey key, std::size_t bytes) {
+    constexpr std::size_t small_bytes_max = 64 * 1024;
+    return bytes <= small_bytes_max || key == protocol::FetchRequest::key ||
+           context.answer_bytes / 4 < context.limits.answer_bytes_max;
+}
+
 }  // namespace
 
 ServerConnection::ServerConnection(ServerContext& context,
@@ -87,6 +95,8 @@ void ServerConnection::received(Expected<Bytes, IoError> chunk) {
     if (chunk->empty()) {
         has_peer_ended_ = true;
         if (is_closing_) return end(CloseReason::peer);
+        // The peer may still read, but a request that waits for days must not keep the socket.
+        if (!slots_.empty()) end_after(context_.limits.stall_max);
         look_ahead();
         return finish(CloseReason::peer);
     }
@@ -239,6 +249,15 @@ void ServerConnection::answer(std::uint64_t sequence, Responder::Answer answer) 
     const Duration taken = context_.runtime.clock.now() - slot.received_at;
     context_.counters.request_times[slot.header.request_api_key].add(taken);
     in_work_bytes_ -= slot.frame_bytes;
+    if (!has_room_for(context_, slot.header.request_api_key, size_of(answer))) {
+        trace::log(context_.runtime.trace,
+                   trace::LogLevel::warning,
+                   "rpc",
+                   fmt::format("closing the connection from {}: no memory is left for a large "
+                               "response, because clients do not read theirs",
+                               facts_.peer.text()));
+        answer = Responder::Close{};
+    }
     waiting_bytes_ += size_of(answer);
     context_.hold_answer(size_of(answer));
     const bool closes = std::holds_alternative<Responder::Close>(answer);
@@ -344,9 +363,13 @@ void ServerConnection::close_when_done() {
     is_closing_ = true;
     connection_->close();
     if (has_peer_ended_) return end(CloseReason::peer);
-    linger_ = context_.runtime.executor.at(context_.runtime.clock.now() + linger_max,
-                                           gate_.wrap([this] { end(CloseReason::peer); }));
+    end_after(linger_max);
     read_on();
+}
+
+void ServerConnection::end_after(Duration time) {
+    linger_ = context_.runtime.executor.at(context_.runtime.clock.now() + time,
+                                           gate_.wrap([this] { end(CloseReason::peer); }));
 }
 
 void ServerConnection::end(CloseReason reason) {

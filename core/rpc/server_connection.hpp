@@ -92,6 +92,8 @@ public:
 
     Instant last_moved_at() const { return last_moved_at_; }
 
+    bool is_over() const { return is_over_; }
+
     // True if no request is unanswered, so that the peer has to act next.
     bool is_peers_turn() const { return slots_.empty(); }
 
@@ -131,6 +133,7 @@ private:
     void give_up(const Slot& slot, std::size_t body_bytes);
     void written(std::size_t bytes, const Expected<void, IoError>& result);
     void close_when_done();
+    void end_after(Duration time);
     void count_close(CloseReason reason);
 
     ServerContext& context_;

@@ -5,6 +5,7 @@
 
 #include "core/broker/call.hpp"
 #include "core/protocol/api.hpp"
+#include "core/protocol/decoded_size.hpp"
 
 #include <array>
 #include <span>
@@ -42,11 +43,15 @@ void reject(Reactor& reactor,
             rpc::Request request,
             const std::string& why);
 
+// Counts the decoded form of a request against queued.max.request.bytes, unless it is small.
+void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t bytes);
+
 template <typename Body, void (*handler)(Reactor&, Call<Body>)>
 void decode_and_call(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request request) {
     const protocol::Version version = request.header.request_api_version;
     auto body = protocol::decode<Body>(request.body, version);
     if (!body) return reject(reactor, from, std::move(request), body.error().text());
+    charge_decoded(reactor, request.responder, protocol::decoded_size(*body));
     handler(reactor,
             Call<Body>{.body = std::move(*body),
                        .version = version,

@@ -73,6 +73,8 @@ public:
         });
     }
 
+    void close() { connection_->close(); }
+
     void reset() { connection_.reset(); }
 
     std::vector<std::int32_t> answered;  // correlation ids, in the order of the responses

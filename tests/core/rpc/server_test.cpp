@@ -1,3 +1,4 @@
+#include "core/protocol/decoded_size.hpp"
 #include "core/protocol/messages/fetch.hpp"
 #include "tests/core/rpc/rig.hpp"
 
@@ -360,6 +361,63 @@ TEST_F(ServerTest, StopsAtTheDeadlineWithUnansweredRequests) {
     world_.run_for(Duration::milliseconds(200));
     EXPECT_TRUE(is_stopped);
     handler_.requests.clear();
+}
+
+TEST_F(ServerTest, MakesRoomForAConnectionToAProtectedListener) {
+    serve({.connection_count_max = 2, .protected_listeners = {"PLAINTEXT"}});
+    RawPeer& active = connect();
+    RawPeer& idle = connect();
+    active.read_all();
+    idle.read_all();
+    world_.run_for(Duration::seconds(1));
+    active.send_request(1);
+    world_.run_for(Duration::seconds(1));
+
+    connect().send_request(2);
+
+    ASSERT_TRUE(run_until([&] { return handler_.requests.size() == 2 && idle.is_ended; }));
+    EXPECT_FALSE(active.is_ended);
+    EXPECT_EQ(server_->connection_count(), 2U);
+}
+
+TEST_F(ServerTest, ClosesAConnectionThatItsPeerHasClosedWhileARequestWaits) {
+    serve({});
+    RawPeer& peer = connect();
+    peer.send_request(1, protocol::FetchRequest::key);
+    ASSERT_TRUE(run_until([&] { return handler_.requests.size() == 1; }));
+
+    peer.close();
+
+    EXPECT_TRUE(run_until([&] { return server_->connection_count() == 0; }));
+}
+
+TEST_F(ServerTest, CountsTheDecodedFormOfARequestUntilItIsAnswered) {
+    serve({});
+    connect().send_request(1);
+    ASSERT_TRUE(run_until([&] { return handler_.requests.size() == 1; }));
+    Responder& responder = handler_.requests[0].responder;
+    const std::size_t frame_bytes = server_->memory_bytes();
+    protocol::FetchRequest fetch;
+    fetch.topics.resize(100);
+    fetch.rack_id = "abc";
+
+    server_->charge(responder, protocol::decoded_size(fetch));
+
+    EXPECT_EQ(server_->memory_bytes(), frame_bytes + 100 * sizeof(fetch.topics[0]) + 3);
+    responder.no_answer();
+    EXPECT_EQ(server_->memory_bytes(), 0U);
+}
+
+TEST_F(ServerTest, DropsLargeResponsesWhileManyAreUnread) {
+    handler_.answer_bytes = 2 << 20;
+    serve({.answer_bytes_max = 1 << 20});
+
+    for (int i = 0; i < 20; ++i)
+        connect().send_request(i);
+    world_.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(handler_.answered_count, 20U);
+    EXPECT_LT(server_->counters().memory_bytes_peak, 7U << 20);
 }
 
 }  // namespace
