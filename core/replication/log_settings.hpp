@@ -4,18 +4,17 @@
 
 #include "core/metadata/configs/configs.hpp"
 #include "core/protocol/batch_validation.hpp"
+#include "core/replication/options.hpp"
 #include "core/replication/partition_state.hpp"
 #include "core/storage/partition_log.hpp"
 
 namespace glasslog::replication {
 
 storage::LogConfig log_config(const metadata::TopicSettings& settings,
-                              Duration producer_expiration);
+                              const ReplicaOptions& options);
 PartitionConfig partition_config(const metadata::TopicSettings& settings, Duration replica_lag_max);
 
-// The limit for the records of one compressed batch.
-constexpr std::size_t decompressed_bytes_max = 128U << 20;
-
+// The records of a compressed batch may have 32 times max.message.bytes, but 32 to 128 MiB.
 protocol::BatchRules batch_rules(const metadata::TopicSettings& settings, WallTime now);
 
 // The codec that a batch is stored with; `present` is the codec of the received batch.

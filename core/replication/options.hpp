@@ -29,8 +29,9 @@ struct ReplicaOptions {
     Duration producer_expiration = Duration::seconds(86'400);
     Duration replica_lag_max = Duration::seconds(30);  // replica.lag.time.max.ms
     FetcherOptions fetcher;
-    std::size_t parked_fetches_max = 10'000;  // above it, a Fetch does not wait
-    std::size_t opening_logs_max = 16;        // at a time, while the broker starts
+    std::shared_ptr<storage::TailBudget> tail_budget;  // set by the manager of each reactor
+    std::size_t parked_fetches_max = 10'000;           // above it, a Fetch does not wait
+    std::size_t opening_logs_max = 16;                 // at a time, while the broker starts
     std::size_t creating_logs_max = 1'000;    // at a time, later: new logs need no recovery
     std::size_t waiting_for_log_max = 1'000;  // requests per log that is being opened
     std::size_t waiting_inputs_max = 10'000;  // appends per replica that arrive during a step

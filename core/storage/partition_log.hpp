@@ -32,6 +32,12 @@
 
 namespace glasslog::storage {
 
+// The memory for the newest batches of all logs of a reactor. While it is used up, no tail grows.
+struct TailBudget {
+    std::size_t bytes_max = 64 << 20;
+    std::size_t used_bytes = 0;
+};
+
 struct LogConfig {
     std::uint64_t segment_bytes = 1 << 30;              // segment.bytes
     Duration segment_time = Duration::seconds(604800);  // segment.ms
@@ -46,6 +52,7 @@ struct LogConfig {
     std::size_t waiting_bytes_max = 64 << 20;  // appends that wait behind a roll
     std::size_t cached_index_count_max = 4;    // indexes of sealed segments
     bool saves_epochs_at_once = false;         // also while an epoch has no records
+    std::shared_ptr<TailBudget> tail_budget = std::make_shared<TailBudget>();  // cannot be changed
 };
 
 // Planted mistakes, for the simulator.

@@ -42,6 +42,8 @@ public:
           LogConfig config,
           StorageRules rules);
 
+    ~State() { tail_budget_->used_bytes -= tail_bytes_; }
+
     // --- partition_log.cpp
     void open(OpenLog how, runtime::IoDone<Loaded> done);
     void append(const AppendRequest& request, runtime::IoDone<void> done);
@@ -248,6 +250,7 @@ private:
 
     std::deque<TailBatch> tail_;
     std::size_t tail_bytes_ = 0;
+    const std::shared_ptr<TailBudget> tail_budget_ = config_.tail_budget;
 
     std::deque<Action> pipeline_;
     std::size_t waiting_bytes_ = 0;

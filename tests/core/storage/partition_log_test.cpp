@@ -128,6 +128,24 @@ TEST(PartitionLogTest, ReadsItsTailFromMemory) {
     EXPECT_EQ(lab.lab().boundaries(), events);
 }
 
+TEST(PartitionLogTest, SharesTheMemoryForItsTailWithOtherLogs) {
+    const LogConfig config;
+    config.tail_budget->bytes_max = 300;
+    {
+        StorageLab first(config);
+        StorageLab second(config);
+        for (StorageLab* lab : {&first, &second}) {
+            lab->must_open();
+            fill(*lab);
+        }
+
+        const ReadRequest last{.from = Offset(18), .upto = Offset(20), .max_bytes = 1 << 20};
+        EXPECT_TRUE(first.log().read_cached(last));
+        EXPECT_FALSE(second.log().read_cached(last));
+    }
+    EXPECT_EQ(config.tail_budget->used_bytes, 0U);
+}
+
 TEST(PartitionLogTest, LimitsTheTailInMemory) {
     LogConfig config;
     config.tail_batch_count_max = 3;
