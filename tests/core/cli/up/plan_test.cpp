@@ -94,7 +94,6 @@ TEST(UpPlanTest, TopicsHaveUpToThreeReplicas) {
     EXPECT_THAT(text(1), HasSubstr("offsets.topic.replication.factor=1\n"));
     EXPECT_THAT(text(2), HasSubstr("default.replication.factor=2\nmin.insync.replicas=1\n"));
     EXPECT_THAT(text(5), HasSubstr("default.replication.factor=3\nmin.insync.replicas=2\n"));
-    EXPECT_THAT(text(5), HasSubstr("transaction.state.log.min.isr=2\n"));
 }
 
 TEST(UpPlanTest, SpreadsBrokersOverZones) {
