@@ -1,5 +1,6 @@
 #include "core/cli/broker/cluster_check.hpp"
 
+#include "core/client/quorum.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -13,6 +14,17 @@ namespace {
 constexpr std::int8_t endpoint_type_controllers = 2;
 constexpr Duration cluster_check_timeout = Duration::seconds(2);
 constexpr Duration cluster_check_pause = Duration::milliseconds(200);
+constexpr Duration observer_watch_time = Duration::milliseconds(1500);  // three of its fetches
+
+std::optional<WallTime> last_fetch_of(NodeId node, const protocol::DescribeQuorumResponse& quorum) {
+    std::optional<WallTime> latest;
+    if (quorum.topics.empty() || quorum.topics[0].partitions.empty()) return latest;
+    for (const auto& observer : quorum.topics[0].partitions[0].observers) {
+        const WallTime time = WallTime::from_milliseconds(observer.last_fetch_timestamp);
+        if (observer.replica_id == node) latest = std::max(latest.value_or(time), time);
+    }
+    return latest;
+}
 
 }  // namespace
 
@@ -112,7 +124,7 @@ void ClusterCheck::check_own_id(const protocol::DescribeClusterResponse& cluster
     using Registered = protocol::DescribeClusterResponse::Broker;
     const auto same_id =
         std::ranges::find(cluster.brokers, config_.node_id, &Registered::broker_id);
-    if (same_id == cluster.brokers.end()) return finish(std::nullopt);
+    if (same_id == cluster.brokers.end()) return check_observers(cluster);
     const auto has_its_address = [&](const Registered& one) {
         return one.host == same_id->host && one.port == same_id->port;
     };
@@ -127,6 +139,44 @@ void ClusterCheck::check_own_id(const protocol::DescribeClusterResponse& cluster
                         "no broker or controller has, and format an empty directory with it",
                         config_.node_id,
                         at.text()));
+    });
+}
+
+// Running brokers fetch the metadata log. The leader also lists those that have stopped, so this
+// check takes time, and a node that restarts skips it.
+void ClusterCheck::check_observers(const protocol::DescribeClusterResponse& cluster) {
+    using Registered = protocol::DescribeClusterResponse::Broker;
+    const auto leader =
+        std::ranges::find(cluster.brokers, cluster.controller_id, &Registered::broker_id);
+    if (directory_.has_metadata_log || leader == cluster.brokers.end()) return finish(std::nullopt);
+    const runtime::Endpoint at{.host = leader->host,
+                               .port = static_cast<std::uint16_t>(leader->port)};
+    clients_.push_back(std::make_unique<rpc::Client>(runtime_, at, rpc::ClientConfig()));
+    request_last_fetch([this](std::optional<WallTime> time) {
+        if (!time) return finish(std::nullopt);
+        timer_ = runtime_.executor.at(runtime_.clock.now() + observer_watch_time,
+                                      [this, time] { expect_silence(*time); });
+    });
+}
+
+void ClusterCheck::request_last_fetch(UniqueFunction<void(std::optional<WallTime>)> then) {
+    using Response = protocol::DescribeQuorumResponse;
+    auto done = [this, next = std::move(then)](
+                    Expected<rpc::Answered<Response>, rpc::RpcError> got) mutable {
+        next(got ? last_fetch_of(config_.node_id, got->response) : std::nullopt);
+    };
+    clients_.back()->send<Response>(client::describe_quorum_request(),
+                                    {.timeout = cluster_check_timeout},
+                                    gate_.wrap(std::move(done)));
+}
+
+void ClusterCheck::expect_silence(WallTime last_fetch) {
+    request_last_fetch([this, last_fetch](std::optional<WallTime> time) {
+        if (!time || *time - last_fetch < observer_watch_time / 2) return finish(std::nullopt);
+        finish(
+            fmt::format("another broker with node.id {} is running; stop it, or format an empty "
+                        "directory with another node.id",
+                        config_.node_id));
     });
 }
 

@@ -3,7 +3,7 @@
 // ClusterCheck: before a node opens its data directory, sends DescribeCluster to the controllers in
 // its configuration. It fails if
 // - most addresses are ports for clients or belong to another cluster, and no address is right;
-// - a running controller has the id of this node;
+// - a running controller has the id of this node, or a running broker that of this new node;
 // - the node is a new broker, and no controller responds in initial.broker.registration.timeout.ms.
 // Other nodes do not wait for a controller: they may be needed for the quorum, or find it in their
 // log.
@@ -40,6 +40,9 @@ private:
     void receive(const runtime::Endpoint& at, const Described& response);
     void end_round();
     void check_own_id(const protocol::DescribeClusterResponse& cluster);
+    void check_observers(const protocol::DescribeClusterResponse& cluster);
+    void request_last_fetch(UniqueFunction<void(std::optional<WallTime>)> then);
+    void expect_silence(WallTime last_fetch);
     void finish(std::optional<std::string> mistake);
 
     runtime::Runtime runtime_;

@@ -203,7 +203,7 @@ class ClusterTest(unittest.TestCase):
         self.first.start()
         new = Node(self, self.broker).format()
         twin, clone = new.copy({}), new.copy({"meta.properties": ("node.id=2", "node.id=3")})
-        twin.configure({**twin.settings, "initial.broker.registration.timeout.ms": 3000})
+        before = times_of_change(twin.data)
         clone.configure({**clone.settings, "node.id": 3})
         new.start()
         twin.launch()
@@ -212,7 +212,8 @@ class ClusterTest(unittest.TestCase):
         added = self.first.run("quorum", "add", 2, "--directory-id", CLUSTER, "--endpoint",
                                new.address, code=1)
         self.assertRegex(added.stderr, f"request votes from .*{new.address}\n.*port for clients")
-        twin.logged("another broker with node.id 2 is running; stop one of the two")
+        twin.logged("another broker with node.id 2 is running; stop it, or format")
+        self.assertEqual(times_of_change(twin.data), before)
 
     def test_a_new_broker_waits_for_its_controller(self):
         node = Node(self, self.broker).format()
