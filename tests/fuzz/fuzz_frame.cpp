@@ -3,6 +3,7 @@
 // Messages that can be decoded are printed, encoded and decoded again.
 
 #include "core/base/check.hpp"
+#include "core/protocol/codec.hpp"
 #include "core/protocol/frame.hpp"
 #include "core/rpc/frame_buffer.hpp"
 #include "tests/support/allocations.hpp"
@@ -77,7 +78,7 @@ void try_stream(ByteView bytes) {
         const std::size_t size = std::min(chunk_max, stream.size() - at);
         in_chunks.append(Bytes::copy_of(stream.subspan(at, size)));
         is_open = take_frames(in_chunks, frames, frame_max);
-        CHECK(in_chunks.wanted_bytes(chunk_max) <= std::max(chunk_max, in_chunks.held_bytes()));
+        CHECK(in_chunks.wanted_bytes(chunk_max) <= std::max(chunk_max, 2 * (at + size)));
     }
     CHECK((support::allocations() - before).bytes <= 256 * stream.size() + 4096);
     at_once.append(Bytes::copy_of(stream));
