@@ -18,23 +18,25 @@ namespace {
 namespace fs = std::filesystem;
 
 struct Misread {
+    std::string part;  // of every match: searched first, because std::regex is slow
     std::regex expression;
     std::string instead;
 };
 
 const std::vector<Misread>& misread() {
     static const std::vector<Misread> list{
-        {std::regex(R"(\btold\b)"), "who sends what to whom: 'the leader returns …'"},
-        {std::regex(R"(\banew\b)"), "'again'"},
-        {std::regex(R"(\bis none\b)"), "'does not exist', 'there is no …'"},
-        {std::regex(R"(\bno more([^ ]|$))"), "'no longer …'"},
-        {std::regex(R"(\b[Ww]hoever\b)"), "the noun: 'the node that …'"}};
+        {"told", std::regex(R"(\btold\b)"), "who sends what to whom: 'the leader returns …'"},
+        {"anew", std::regex(R"(\banew\b)"), "'again'"},
+        {"is none", std::regex(R"(\bis none\b)"), "'does not exist', 'there is no …'"},
+        {"no more", std::regex(R"(\bno more([^ ]|$))"), "'no longer …'"},
+        {"hoever", std::regex(R"(\b[Ww]hoever\b)"), "the noun: 'the node that …'"}};
     return list;
 }
 
 std::vector<std::string> findings(const std::string& path, const std::string& line, int number) {
     std::vector<std::string> found;
     for (const Misread& one : misread()) {
+        if (line.find(one.part) == std::string::npos) continue;
         if (!std::regex_search(line, one.expression)) continue;
         found.push_back(fmt::format("{}:{}: {}\n    write {}", path, number, line, one.instead));
     }

@@ -295,14 +295,14 @@ TEST(ReactorTraceTest, ReactorsShareAFileAndHaveDifferentIds) {
 
 TEST(TraceFileTest, StopsAtBlocksThatExpandTooMuch) {
     EventScript script;
-    script.add(1, broker, kinds::DiskState{std::string(500'000, 'x')});
-    const auto file = trace_file(std::vector<Event>(80, script.events().front()));
+    script.add(1, broker, kinds::DiskState{std::string(30'000, 'x')});
+    const auto file = trace_file(std::vector<Event>(4000, script.events().front()));
 
     const auto read = read_trace(file);
 
     ASSERT_TRUE(read && read->error);
     EXPECT_NE(read->error->text().find("the events need more than"), std::string::npos);
-    EXPECT_LT(read->events.size(), 80U);
+    EXPECT_LT(read->events.size(), 4000U);
 }
 
 }  // namespace
