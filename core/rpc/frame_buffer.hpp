@@ -41,7 +41,7 @@ public:
     // Received bytes that next() has not returned.
     std::size_t held_bytes() const { return partial_.size() + chunk_.size(); }
 
-    // The size of the next read: the rest of a large frame, otherwise `usual`.
+    // The size of the next read: `usual`, or more if this frame or the previous one is large.
     std::size_t wanted_bytes(std::size_t usual) const;
 
 private:

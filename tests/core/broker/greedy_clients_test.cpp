@@ -54,6 +54,15 @@ TEST_F(GreedyClientTest, AWaitingFetchUsesNoMemoryForRequests) {
     EXPECT_EQ(lab.reactor().server().memory_bytes(), 0U);
 }
 
+TEST_F(GreedyClientTest, AWideWaitingFetchCountsWithItsResponse) {
+    auto request = fetch_request({"orders", {0}});
+    for (int i = 0; i < 1000; ++i)
+        request.topics.push_back({.topic = "name"});
+
+    EXPECT_TRUE(waits(request));
+    EXPECT_GT(lab.reactor().server().memory_bytes(), 1000 * sizeof(std::string));
+}
+
 TEST_F(GreedyClientTest, AFetchThatIsPaddedWithTopicsDoesNotWait) {
     auto request = fetch_request({"orders", {0}});
     request.topics.push_back({.topic = std::string(30'000, 't')});
