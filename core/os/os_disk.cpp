@@ -5,6 +5,7 @@
 #include "core/os/os_file.hpp"
 #include "core/trace/log.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -170,6 +171,37 @@ void OsDisk::space(const std::string& path, IoDone<Space> done) {
                                       std::move(done));
 }
 
+// --- turns
+
+void OsDisk::take_turn(UniqueFunction<void()> begin) {
+    if (has_free_turn()) {
+        ++turn_count_;
+        return begin();
+    }
+    waiting_turns_.push([this, cause = executor_.cause(), begin = std::move(begin)]() mutable {
+        executor_.run_under(cause, begin);
+    });
+}
+
+void OsDisk::end_turn() {
+    --turn_count_;
+    if (has_free_turn() && !waiting_turns_.empty()) {
+        ++turn_count_;
+        waiting_turns_.pop()();
+    }
+    if (turn_count_ == 0) is_short_of_descriptors_ = false;
+}
+
+bool OsDisk::has_free_turn() const {
+    const std::size_t usual = std::max<std::size_t>(options_.descriptors_max / 8, 4);
+    return turn_count_ < (is_short_of_descriptors_ ? 1 : usual);
+}
+
+bool OsDisk::make_room(bool was_alone) {
+    is_short_of_descriptors_ = true;
+    return files_.release_some() || !was_alone;
+}
+
 // --- writes
 
 void OsDisk::write(FileWrite write) {
@@ -273,7 +305,12 @@ void OsDisk::end_stall() {
 
 void OsDisk::sync(const std::shared_ptr<FileNode>& node, Waiting<void> waiting) {
     node->waiting_for_sync.push_back(std::move(waiting));
-    if (!node->is_syncing) begin_sync(node);
+    if (!node->is_syncing) queue_sync(node);
+}
+
+void OsDisk::queue_sync(const std::shared_ptr<FileNode>& node) {
+    node->is_syncing = true;
+    take_turn([this, node] { begin_sync(node); });
 }
 
 void OsDisk::begin_sync(const std::shared_ptr<FileNode>& node) {
@@ -286,9 +323,9 @@ void OsDisk::begin_sync(const std::shared_ptr<FileNode>& node) {
     if (refused) {
         for (Waiting<void>& waiting : served)
             finish(std::move(waiting), refused);
-        return;
+        node->is_syncing = false;
+        return executor_.post([this] { end_turn(); });
     }
-    node->is_syncing = true;
     run_job<int>([descriptor = *std::move(
                       descriptor)] { return ::fdatasync(descriptor->get()) == 0 ? 0 : errno; },
                  [this, node, served = std::move(served)](int errno_value) mutable {
@@ -307,7 +344,8 @@ void OsDisk::end_sync(const std::shared_ptr<FileNode>& node,
     }
     for (Waiting<void>& waiting : served)
         finish(std::move(waiting), error);
-    if (!node->waiting_for_sync.empty()) begin_sync(node);
+    if (!node->waiting_for_sync.empty()) queue_sync(node);
+    end_turn();
 }
 
 void OsDisk::finish(Waiting<void> waiting, std::optional<IoError> error) {

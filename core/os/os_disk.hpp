@@ -85,8 +85,8 @@ public:
         });
     }
 
-    // The same for a job that opens a file. If no descriptor is left, closes some files and runs it
-    // again.
+    // The same for a job that opens a file. If no descriptor is left, runs it again after closing
+    // some files, or after the other jobs.
     template <typename T>
     void run_opening_job(UniqueFunction<Expected<T, IoError>()> job, runtime::IoDone<T> then) {
         using Result = Expected<T, IoError>;
@@ -96,17 +96,24 @@ public:
             UniqueFunction<Result()> job;
         };
 
-        run_job<Tried>(
-            [job = std::move(job)]() mutable {
-                Result result = job();
-                return Tried{std::move(result), std::move(job)};
-            },
-            [this, then = std::move(then)](Tried tried) mutable {
-                const bool is_limit =
-                    !tried.result && is_out_of_descriptors(tried.result.error().errno_value);
-                if (!is_limit || !files_.release_some()) return then(std::move(tried.result));
-                run_opening_job<T>(std::move(tried.job), std::move(then));
-            });
+        take_turn([this, job = std::move(job), then = std::move(then)]() mutable {
+            run_job<Tried>(
+                [job = std::move(job)]() mutable {
+                    Result result = job();
+                    return Tried{std::move(result), std::move(job)};
+                },
+                [this, was_alone = is_short_of_descriptors_, then = std::move(then)](
+                    Tried tried) mutable {
+                    const bool is_limit =
+                        !tried.result && is_out_of_descriptors(tried.result.error().errno_value);
+                    if (is_limit && make_room(was_alone)) {
+                        run_opening_job<T>(std::move(tried.job), std::move(then));
+                    } else {
+                        then(std::move(tried.result));
+                    }
+                    end_turn();
+                });
+        });
     }
 
     FileTable& files() { return files_; }
@@ -128,8 +135,18 @@ private:
     void await_stall(Instant since);
     void end_stall();
 
+    // Jobs that open or sync a file hold a descriptor that cannot be closed, so only a few run at a
+    // time. `begin` starts one, which must call end_turn() at the end of a later task.
+    void take_turn(UniqueFunction<void()> begin);
+    void end_turn();
+    bool has_free_turn() const;
+
+    // After a job got no descriptor. True if another attempt may get one.
+    bool make_room(bool was_alone);
+
     // One sync serves all requests for the same file that were made before it starts.
     void sync(const std::shared_ptr<FileNode>& node, Waiting<void> waiting);
+    void queue_sync(const std::shared_ptr<FileNode>& node);
     void begin_sync(const std::shared_ptr<FileNode>& node);
     void end_sync(const std::shared_ptr<FileNode>& node,
                   std::vector<Waiting<void>> served,
@@ -141,6 +158,9 @@ private:
     WorkerPool& workers_;
     Options options_;
     FileTable files_;
+    Fifo<UniqueFunction<void()>> waiting_turns_;
+    std::size_t turn_count_ = 0;            // running
+    bool is_short_of_descriptors_ = false;  // then only one turn runs, until all are over
     Fifo<Finished> finished_;
     bool is_finishing_scheduled_ = false;
     WriteQueue writes_;

@@ -1,6 +1,7 @@
 #include "core/os/os_node.hpp"
 
 #include "core/base/check.hpp"
+#include "core/os/directory_work.hpp"
 #include "core/os/null_trace.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_disk.hpp"
@@ -23,9 +24,16 @@ namespace {
 // How long one reactor waits while others, in the same thread, may get work.
 constexpr Duration turn = Duration::milliseconds(1);
 
+// A process can inherit any number of open files.
+std::size_t free_descriptor_count() {
+    const std::size_t most = descriptors_max();
+    const auto in_use = list_directory("/proc/self/fd");
+    return most - std::min(most, in_use ? in_use->size() : 0);
+}
+
 std::size_t descriptors_for(const OsNodeConfig& config) {
     std::size_t share = config.open_files_max;
-    if (share == 0) share = descriptors_max() / 2;
+    if (share == 0) share = free_descriptor_count() / 2;
     return std::max<std::size_t>(share / static_cast<std::size_t>(config.reactors), 4);
 }
 

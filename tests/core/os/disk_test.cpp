@@ -153,6 +153,26 @@ TEST_F(OsDiskTest, ClosesFilesWhenTheProcessHasNoDescriptorLeft) {
     EXPECT_EQ(read(*files_[0]), "content and more");
 }
 
+// All fail at once, and only the first finds files to close.
+TEST_F(OsDiskTest, OpensAndSyncsManyFilesAtOnceWithFewDescriptors) {
+    constexpr std::size_t count = 50;
+    for (int i = 0; i < 4; ++i)
+        open(fmt::format("old-{}", i));
+    const NoDescriptors limit;
+    std::vector<bool> outcomes;
+
+    for (std::size_t i = 0; i < count; ++i) {
+        disk_.open(std::to_string(i), OpenMode::create, [&](auto opened) {
+            if (!opened) return outcomes.push_back(false);
+            files_.push_back(*std::move(opened));
+            files_.back()->sync([&](auto synced) { outcomes.push_back(synced.has_value()); });
+        });
+    }
+    run_until([&] { return outcomes.size() == count; });
+
+    EXPECT_EQ(outcomes, std::vector<bool>(count, true));
+}
+
 TEST_F(OsDiskTest, ReportsTheLimitOfDescriptors) {
     run_until([] { return true; });  // UBSan opens descriptors to check a type for the first time
     const NoDescriptors limit;

@@ -70,7 +70,7 @@ def closed_output(node):
 
 
 def few_descriptors(node):
-    """The broker inherits open files, so that it has fewer left than it plans to use."""
+    """The broker inherits open files, so that it has fewer left than its limit."""
     limit, inherited, partitions = 200, 120, 100
     files = [os.open("/dev/null", os.O_RDONLY) for _ in range(inherited)]
     before = resource.getrlimit(resource.RLIMIT_NOFILE)
