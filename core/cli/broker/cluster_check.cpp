@@ -1,5 +1,6 @@
 #include "core/cli/broker/cluster_check.hpp"
 
+#include "core/cli/broker/stored_voters.hpp"
 #include "core/client/quorum.hpp"
 #include "core/trace/log.hpp"
 
@@ -16,12 +17,29 @@ constexpr Duration cluster_check_timeout = Duration::seconds(2);
 constexpr Duration cluster_check_pause = Duration::milliseconds(200);
 constexpr Duration observer_watch_time = Duration::milliseconds(1500);  // three of its fetches
 
-std::optional<WallTime> last_fetch_of(NodeId node, const protocol::DescribeQuorumResponse& quorum) {
-    std::optional<WallTime> latest;
-    if (quorum.topics.empty() || quorum.topics[0].partitions.empty()) return latest;
-    for (const auto& observer : quorum.topics[0].partitions[0].observers) {
+// An observer of the quorum that has the id or the directory id of this node.
+struct Namesake {
+    NodeId id;
+    WallTime last_fetch;
+    Duration silence;  // since then, by the clock of the leader
+};
+
+// Of several, the one that has fetched last.
+std::optional<Namesake> find_namesake(const raft::ReplicaKey& own,
+                                      const protocol::DescribeQuorumResponse& response) {
+    std::optional<Namesake> latest;
+    if (response.topics.empty() || response.topics[0].partitions.empty()) return latest;
+    const auto& quorum = response.topics[0].partitions[0];
+    std::int64_t now_ms = 0;  // the leader reports it as its own last fetch
+    for (const auto& voter : quorum.current_voters)
+        now_ms = std::max(now_ms, voter.last_fetch_timestamp);
+    for (const auto& observer : quorum.observers) {
+        const bool is_copy =
+            !own.directory.is_zero() && observer.replica_directory_id == own.directory;
+        if (observer.replica_id != own.id && !is_copy) continue;
         const WallTime time = WallTime::from_milliseconds(observer.last_fetch_timestamp);
-        if (observer.replica_id == node) latest = std::max(latest.value_or(time), time);
+        const Duration silence = std::max(WallTime::from_milliseconds(now_ms) - time, Duration());
+        if (!latest || time > latest->last_fetch) latest = {observer.replica_id, time, silence};
     }
     return latest;
 }
@@ -103,7 +121,7 @@ void ClusterCheck::receive(const runtime::Endpoint& at, const Described& respons
 
 void ClusterCheck::end_round() {
     if (2 * mistakes_.size() > addresses_.size()) return finish(mistakes_.front());
-    if (config_.roles.is_controller || directory_.has_metadata_log) return finish(std::nullopt);
+    if (config_.roles.is_controller) return finish(std::nullopt);
     const std::string problem =
         mistakes_.empty()
             ? fmt::format(
@@ -111,11 +129,26 @@ void ClusterCheck::end_round() {
                   setting_,
                   config_.properties.at(setting_))
             : mistakes_.front();
-    if (runtime_.clock.now() >= deadline_) return finish(problem);
-    if (++round_count_ == 1)
+    const bool is_first = ++round_count_ == 1;
+    const bool has_new_addresses = is_first && add_stored_voters();
+    if (!has_new_addresses && runtime_.clock.now() >= deadline_) return finish(problem);
+    if (is_first)
         trace::log(runtime_.trace, trace::LogLevel::warning, "broker", "waiting: " + problem);
     timer_ =
         runtime_.executor.at(runtime_.clock.now() + cluster_check_pause, [this] { begin_round(); });
+}
+
+// The controllers may have been replaced since the configuration was written.
+bool ClusterCheck::add_stored_voters() {
+    const std::size_t count = addresses_.size();
+    const raft::VoterSet voters = stored_voters(config_.log_directory);
+    for (const raft::Voter& voter : voters.all()) {
+        for (const raft::Endpoint& listener : voter.endpoints) {
+            const runtime::Endpoint at{.host = listener.host, .port = listener.port};
+            if (std::ranges::count(addresses_, at) == 0) addresses_.push_back(at);
+        }
+    }
+    return addresses_.size() > count;
 }
 
 // The cluster also lists controllers that have stopped. But this node does not listen yet, so a
@@ -142,42 +175,49 @@ void ClusterCheck::check_own_id(const protocol::DescribeClusterResponse& cluster
     });
 }
 
-// Running brokers fetch the metadata log. The leader also lists those that have stopped, so this
-// check takes time, and a node that restarts skips it.
+// Running brokers fetch the metadata log. The leader also lists those that have stopped, so a
+// broker that restarts at once waits here for the rest of observer_watch_time.
 void ClusterCheck::check_observers(const protocol::DescribeClusterResponse& cluster) {
     using Registered = protocol::DescribeClusterResponse::Broker;
     const auto leader =
         std::ranges::find(cluster.brokers, cluster.controller_id, &Registered::broker_id);
-    if (directory_.has_metadata_log || leader == cluster.brokers.end()) return finish(std::nullopt);
+    if (leader == cluster.brokers.end()) return finish(std::nullopt);
     const runtime::Endpoint at{.host = leader->host,
                                .port = static_cast<std::uint16_t>(leader->port)};
     clients_.push_back(std::make_unique<rpc::Client>(runtime_, at, rpc::ClientConfig()));
-    request_last_fetch([this](std::optional<WallTime> time) {
-        if (!time) return finish(std::nullopt);
-        timer_ = runtime_.executor.at(runtime_.clock.now() + observer_watch_time,
-                                      [this, time] { expect_silence(*time); });
-    });
+    watch_namesake(std::nullopt, 2);
 }
 
-void ClusterCheck::request_last_fetch(UniqueFunction<void(std::optional<WallTime>)> then) {
+// One later fetch proves nothing: a busy leader may have handled it after its sender had ended.
+void ClusterCheck::watch_namesake(std::optional<WallTime> previous_fetch, int confirmations_left) {
     using Response = protocol::DescribeQuorumResponse;
-    auto done = [this, next = std::move(then)](
-                    Expected<rpc::Answered<Response>, rpc::RpcError> got) mutable {
-        next(got ? last_fetch_of(config_.node_id, got->response) : std::nullopt);
+    auto done = [=, this](Expected<rpc::Answered<Response>, rpc::RpcError> got) {
+        const auto seen =
+            got ? find_namesake({config_.node_id, directory_.id}, got->response) : std::nullopt;
+        if (!seen || seen->last_fetch == previous_fetch || seen->silence >= observer_watch_time)
+            return finish(std::nullopt);
+        if (confirmations_left == 0) return finish(namesake_mistake(seen->id));
+        timer_ = runtime_.executor.at(
+            runtime_.clock.now() + (observer_watch_time - seen->silence),
+            [=, this] { watch_namesake(seen->last_fetch, confirmations_left - 1); });
     };
     clients_.back()->send<Response>(client::describe_quorum_request(),
                                     {.timeout = cluster_check_timeout},
                                     gate_.wrap(std::move(done)));
 }
 
-void ClusterCheck::expect_silence(WallTime last_fetch) {
-    request_last_fetch([this, last_fetch](std::optional<WallTime> time) {
-        if (!time || *time - last_fetch < observer_watch_time / 2) return finish(std::nullopt);
-        finish(
-            fmt::format("another broker with node.id {} is running; stop it, or format an empty "
-                        "directory with another node.id",
-                        config_.node_id));
-    });
+std::string ClusterCheck::namesake_mistake(NodeId namesake) const {
+    if (namesake != config_.node_id) {
+        return fmt::format(
+            "broker {} runs with a copy of this directory (directory.id {}); "
+            "format an empty directory for this node",
+            namesake,
+            directory_.id);
+    }
+    return fmt::format(
+        "another broker with node.id {} is running; stop it, or format an empty "
+        "directory with another node.id",
+        namesake);
 }
 
 // Later, because a client must not be destroyed by its callback.

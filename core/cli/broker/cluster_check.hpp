@@ -3,10 +3,10 @@
 // ClusterCheck: before a node opens its data directory, sends DescribeCluster to the controllers in
 // its configuration. It fails if
 // - most addresses are ports for clients or belong to another cluster, and no address is right;
-// - a running controller has the id of this node, or a running broker that of this new node;
-// - the node is a new broker, and no controller responds in initial.broker.registration.timeout.ms.
-// Other nodes do not wait for a controller: they may be needed for the quorum, or find it in their
-// log.
+// - a running node has the id of this node, or a running broker a copy of its directory;
+// - the node is only a broker, and no controller responds, not even one that its metadata log
+//   names, in initial.broker.registration.timeout.ms.
+// Controllers do not wait for each other: they may be needed for the quorum.
 
 #include "core/broker/config.hpp"
 #include "core/cli/broker/start_checks.hpp"
@@ -39,10 +39,11 @@ private:
     void begin_round();
     void receive(const runtime::Endpoint& at, const Described& response);
     void end_round();
+    bool add_stored_voters();
     void check_own_id(const protocol::DescribeClusterResponse& cluster);
     void check_observers(const protocol::DescribeClusterResponse& cluster);
-    void request_last_fetch(UniqueFunction<void(std::optional<WallTime>)> then);
-    void expect_silence(WallTime last_fetch);
+    void watch_namesake(std::optional<WallTime> previous_fetch, int confirmations_left);
+    std::string namesake_mistake(NodeId namesake) const;
     void finish(std::optional<std::string> mistake);
 
     runtime::Runtime runtime_;

@@ -1,6 +1,7 @@
 #include "core/cli/broker/start_checks.hpp"
 
 #include "core/broker/node_options.hpp"
+#include "core/cli/broker/stored_voters.hpp"
 #include "core/cli/session.hpp"
 #include "core/os/directory_work.hpp"
 #include "core/os/listening_sockets.hpp"
@@ -87,8 +88,12 @@ Expected<storage::MetaProperties, InputError> read_own_meta(const broker::Config
     return *meta;
 }
 
-// A controller other than this node that its file quorum-state names.
+// A controller other than this node that its metadata log or its file quorum-state names.
 std::optional<NodeId> other_controller(const broker::Config& config) {
+    const raft::VoterSet voters = stored_voters(config.log_directory);
+    for (const raft::Voter& voter : voters.all()) {
+        if (voter.voter_id != config.node_id) return voter.voter_id;
+    }
     const auto text = os::read_file(fmt::format("{}/{}/{}",
                                                 config.log_directory,
                                                 metadata_log_folder,
@@ -143,7 +148,7 @@ Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& c
     }
     const storage::MetaProperties meta = TRY(read_own_meta(config));
     if (!broker::is_part_of_cluster(config)) TRY(check_single_node(config, entries));
-    return NodeDirectory{meta.cluster_id, has_entry(entries, metadata_log_folder)};
+    return NodeDirectory{meta.cluster_id, meta.directory_id};
 }
 
 Expected<void, IoError> check_lock(const broker::Config& config) {

@@ -13,7 +13,7 @@ namespace glasslog::cli {
 
 struct NodeDirectory {
     std::string cluster_id;  // empty: a single node will format the directory
-    bool has_metadata_log = false;
+    Uuid id;
 };
 
 // Fails if the data directory has foreign files, lacks files, or belongs to another node, or to a

@@ -11,6 +11,7 @@ import sys
 import tempfile
 import time
 import unittest
+import urllib.request
 from pathlib import Path
 
 PROGRAM = sys.argv.pop(1)
@@ -87,6 +88,11 @@ def wait_for(condition):
 
 def times_of_change(folder):
     return {path: path.stat().st_mtime_ns for path in [folder, *folder.rglob("*")]}
+
+
+def free_address():
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        return f"127.0.0.1:{free.getsockname()[1]}"
 
 
 def has_ipv6():
@@ -171,8 +177,7 @@ class Node:
 
 class ClusterTest(unittest.TestCase):
     def setUp(self):
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.controller = f"127.0.0.1:{free.getsockname()[1]}"
+        self.controller = free_address()
         self.broker = {"node.id": 2, "process.roles": "broker", QUORUM: self.controller,
                        "controller.listener.names": "CONTROLLER"}
         self.first = Node(self, {**self.broker, "node.id": 1, "process.roles": "broker,controller",
@@ -199,21 +204,56 @@ class ClusterTest(unittest.TestCase):
 
                 self.assertEqual(times_of_change(node.data), before)
 
-    def test_mistakes_that_only_the_active_controller_can_find(self):
+    def test_a_second_broker_with_one_id_or_directory_changes_no_file(self):
         self.first.start()
-        new = Node(self, self.broker).format()
-        twin, clone = new.copy({}), new.copy({"meta.properties": ("node.id=2", "node.id=3")})
-        before = times_of_change(twin.data)
-        clone.configure({**clone.settings, "node.id": 3})
-        new.start()
-        twin.launch()
+        running = Node(self, self.broker).format().start().stop()
+        twin, copy = Node(self, self.broker).format(), running.copy({})
+        renamed = running.copy({"meta.properties": ("node.id=2", "node.id=3")})
+        renamed.configure({**renamed.settings, "node.id": 3})
+        running.start()
+        same_id = "another broker with node.id 2 is running; stop it, or format"
+        sentences = {twin: same_id, copy: same_id, renamed: "broker 2 runs with a copy .*; format"}
+        before = {node: times_of_change(node.data) for node in sentences}
 
-        self.expect_failure(clone, "a copy of this directory .*; unregister that broker")
+        for node in sentences:
+            node.launch()
+
+        for node, sentence in sentences.items():
+            node.logged(sentence)
+            self.assertEqual(node.process.wait(SECONDS_MAX), 1)
+            self.assertEqual(times_of_change(node.data), before[node])
+
+    def test_a_port_for_clients_is_not_added_as_a_voter(self):
+        self.first.start()
+        new = Node(self, self.broker).format().start()
+
         added = self.first.run("quorum", "add", 2, "--directory-id", CLUSTER, "--endpoint",
                                new.address, code=1)
+
         self.assertRegex(added.stderr, f"request votes from .*{new.address}\n.*port for clients")
-        twin.logged("another broker with node.id 2 is running; stop it, or format")
-        self.assertEqual(times_of_change(twin.data), before)
+
+    def test_a_broker_with_a_dead_address_needs_a_controller_of_its_log(self):
+        self.first.start()
+        node = Node(self, self.broker).format().start().stop()
+        node.configure({**node.settings, QUORUM: "127.0.0.1:1"})
+        node.start().stop()
+        self.first.stop()
+        node.configure({**node.settings, **IMPATIENT})
+        before = times_of_change(node.data)
+
+        self.expect_failure(node, "no controller responds.*:1; start the")
+
+        self.assertEqual(times_of_change(node.data), before)
+
+    def test_a_first_voter_without_its_settings_changes_no_file(self):
+        voters = f"1@{self.controller}:{CLUSTER},2@127.0.0.1:1:a{CLUSTER[1:]}"
+        node = Node(self, self.first.settings).format("--initial-controllers", voters)
+        node.configure({"listeners": "127.0.0.1:0", **IMPATIENT})
+        before = times_of_change(node.data)
+
+        self.expect_failure(node, "quorum with controller 2; start it with its")
+
+        self.assertEqual(times_of_change(node.data), before)
 
     def test_a_new_broker_waits_for_its_controller(self):
         node = Node(self, self.broker).format()
@@ -223,6 +263,19 @@ class ClusterTest(unittest.TestCase):
         self.first.start()
 
         node.logged("listening on")
+
+    def test_the_waiting_fetch_of_a_follower_uses_no_memory_for_requests(self):
+        metrics = free_address()
+        self.first.start()
+        Node(self, self.broker).format().start("--metrics", metrics)
+        self.first.run("topic", "create", "t", "--replica-assignment", "2:1")
+        self.first.run("produce", "t", text="a\n")
+
+        def is_unused():
+            with urllib.request.urlopen(f"http://{metrics}/metrics", timeout=SECONDS_MAX) as page:
+                return b"request_memory_bytes 0\n" in page.read()
+
+        self.assertTrue(wait_for(lambda: all(is_unused() for _ in range(10))))
 
     def test_only_the_owner_can_read_credentials(self):
         self.first.start().stop()
