@@ -1,5 +1,6 @@
 // Valid requests that would take much more memory or time than an honest client needs.
 
+#include "core/broker/handlers/auto_create.hpp"
 #include "core/coordinator/service.hpp"
 #include "core/protocol/messages/delete_records.hpp"
 #include "core/protocol/messages/find_coordinator.hpp"
@@ -121,6 +122,52 @@ TEST_F(GreedyClientTest, DeleteRecordsHandlesAPartitionOnce) {
     request.topics[0].partitions.resize(1000);
 
     EXPECT_EQ(ask(request).value().topics.at(0).partitions.size(), 1U);
+}
+
+TEST_F(GreedyClientTest, AWaitingSyncUsesNoMemoryForRequests) {
+    const auto join = [this](const std::string& instance) {
+        const protocol::JoinGroupRequest
+            request{"g", 10'000, 10'000, "", instance, "test", {{"any"}}};
+        return lab.begin<protocol::JoinGroupResponse>(lab.connect(), request);
+    };
+    const auto first = join("a");
+    const auto second = join("b");
+    ASSERT_TRUE(lab.run_until([&] { return first->is_over && second->is_over; }));
+    const auto& follower = *(first->response.value().members.empty() ? first : second)->response;
+
+    EXPECT_TRUE(waits(protocol::SyncGroupRequest{"g", follower.generation_id, follower.member_id}));
+    EXPECT_EQ(lab.reactor().server().memory_bytes(), 0U);
+}
+
+TEST(GreedyClientsTest, WideFetchesWaitOnlyInHalfOfTheMemory) {
+    BrokerLab lab(1,
+                  {{"queued.max.request.bytes", "200000"}, {"socket.request.max.bytes", "200000"}});
+    lab.create(lab.connect(), "wide", 101);
+    FetchSpec all{"wide"};
+    for (std::int32_t index = 0; index < 101; ++index)
+        all.partitions.push_back(index);
+    const auto waits = [&](const FetchSpec& spec) {
+        const auto answer = lab.begin<protocol::FetchResponse>(lab.connect(), fetch_request(spec));
+        lab.run_for(Duration::milliseconds(50));
+        return !answer->is_over;
+    };
+    lab.run_for(Duration::seconds(2));
+
+    EXPECT_TRUE(waits(all));
+    for (int i = 0; i < 20; ++i)
+        waits(all);
+
+    EXPECT_FALSE(waits(all));
+    EXPECT_TRUE(waits({"wide", {0}}));
+}
+
+TEST(GreedyClientsTest, AutomaticCreationLeavesRoomForOtherCallsBetweenReactors) {
+    BrokerLab lab(2);
+
+    for (int i = 0; i < 1'500; ++i)
+        auto_create_topic(lab.reactor(1), "orders");
+
+    EXPECT_EQ(lab.reactor(1).ask_count(), 1'000U);
 }
 
 }  // namespace

@@ -202,5 +202,33 @@ TEST_F(ConsumerGroupTest, CollectsOnlySubscribedTopicsThatExist) {
     EXPECT_TRUE(subscribed_topics(lab.group(), metadata::Image()).value().empty());
 }
 
+TEST_F(ConsumerGroupTest, AClientIdCannotGrowAtTheMemoryLimit) {
+    const metadata::Image image;
+    const Context roomy{.image = image};
+    const Context full{.image = image, .is_reactor_full = true};
+    const std::vector<Request::Body> joins{joining_beat("a"), join_request("", "host")};
+    for (const Request::Body& join : joins) {
+        Coordinator machine(lab_options());
+        Request request{"g", {"app", "/10.0.0.1", protocol::Version(9)}, join};
+        ignore(machine.handle(request, Token(1), roomy), "only the state matters");
+        const std::int64_t before = machine.state().memory_bytes;
+        request.client.id = std::string(30'000, 'c');
+
+        const Outcome outcome = machine.handle(request, Token(2), full);
+
+        EXPECT_TRUE(std::holds_alternative<Failure>(outcome.replies.at(0).response));
+        EXPECT_EQ(machine.state().memory_bytes, before);
+    }
+}
+
+TEST_F(ConsumerGroupTest, CountsTheMemoryOfAProtocolType) {
+    protocol::JoinGroupRequest join = join_request("", "host");
+    join.protocol_type = std::string(30'000, 'p');
+
+    lab.send(join);
+
+    EXPECT_GT(lab.state().memory_bytes, 30'000);
+}
+
 }  // namespace
 }  // namespace glasslog::coordinator::test
