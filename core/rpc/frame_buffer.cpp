@@ -18,13 +18,25 @@ void FrameBuffer::append(Bytes chunk) {
     chunk_ = Bytes::from(std::move(joined));
 }
 
+// Fills `into` with the first held bytes. False if there are too few.
+bool FrameBuffer::copy_start(std::span<std::uint8_t> into) const {
+    if (held_bytes() < into.size()) return false;
+    const std::size_t early = std::min(partial_.size(), into.size());
+    std::copy_n(partial_.begin(), early, into.data());
+    std::copy_n(chunk_.view().begin(), into.size() - early, into.data() + early);
+    return true;
+}
+
+std::optional<FrameBuffer::Start> FrameBuffer::peek() const {
+    std::uint8_t start[length_bytes + sizeof(std::int16_t)];
+    if (!copy_start(start)) return std::nullopt;
+    return Start{load_be<std::int32_t>(start), load_be<std::int16_t>(start + length_bytes)};
+}
+
 // The length of the next frame, when its four bytes have arrived.
 std::optional<std::int64_t> FrameBuffer::announced() const {
-    if (held_bytes() < length_bytes) return std::nullopt;
     std::uint8_t length[length_bytes];
-    const std::size_t early = std::min(partial_.size(), length_bytes);
-    std::copy_n(partial_.begin(), early, length);
-    std::copy_n(chunk_.view().begin(), length_bytes - early, length + early);
+    if (!copy_start(length)) return std::nullopt;
     return load_be<std::int32_t>(length);
 }
 

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <variant>
 #include <vector>
 
@@ -24,6 +25,12 @@ class FrameBuffer {
 public:
     struct NeedsMore {};
 
+    // The first bytes of a request.
+    struct Start {
+        std::int32_t frame_bytes = 0;
+        std::int16_t api_key = 0;
+    };
+
     using Next = std::variant<NeedsMore, Bytes, BadFrameLength>;
 
     // trusted_bytes: how much memory the length of a frame alone may reserve. A frame up to this
@@ -38,6 +45,9 @@ public:
     // BadFrameLength.
     Next next();
 
+    // The start of the next frame, as soon as it has arrived. It is not validated.
+    std::optional<Start> peek() const;
+
     // Received bytes that next() has not returned.
     std::size_t held_bytes() const { return partial_.size() + chunk_.size(); }
 
@@ -47,6 +57,7 @@ public:
 private:
     static constexpr std::size_t length_bytes = 4;
 
+    bool copy_start(std::span<std::uint8_t> into) const;
     std::optional<std::int64_t> announced() const;
     void collect(std::size_t total);
     Bytes take_from_chunk(std::size_t total);

@@ -407,7 +407,7 @@ std::size_t Server::memory_bytes_left() const {
 std::size_t Server::answer_bytes_left() const {
     const std::size_t used = reactor_->answer_bytes;
     const std::size_t whole = reactor_->limits.answer_bytes_max;
-    return std::min(used < whole ? whole - used : 0, memory_bytes_left());
+    return used < whole ? whole - used : 0;
 }
 
 const ServerCounters& Server::counters() const {

@@ -56,6 +56,11 @@ struct ServerLimits {
     std::size_t memory_bytes_max = 128 * 1024 * 1024;
     Duration stall_max = Duration::seconds(5);
 
+    // Further memory for the requests that others wait for, such as the Fetch of a follower that
+    // ends the wait of Produce requests: any Fetch, and all but Produce on a protected listener.
+    // A connection gets it for one request at a time, of at most a quarter of this size.
+    std::size_t reserve_bytes_max = 16 * 1024 * 1024;
+
     // connections.max.idle.ms: for a connection without traffic and without an unanswered request.
     Duration idle_max = Duration::seconds(600);
 
@@ -206,7 +211,7 @@ public:
     std::size_t memory_bytes() const;
     std::size_t memory_bytes_left() const;
 
-    // The remaining part of answer_bytes_max or of memory_bytes_max, whichever is smaller.
+    // The remaining part of answer_bytes_max. Requests do not reduce it.
     std::size_t answer_bytes_left() const;
     const ServerCounters& counters() const;
 

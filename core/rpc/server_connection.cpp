@@ -2,6 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/protocol/messages/fetch.hpp"
+#include "core/protocol/messages/produce.hpp"
 #include "core/rpc/message_tag.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/log.hpp"
@@ -64,11 +65,12 @@ void ServerConnection::mute(Duration time) {
 }
 
 std::size_t ServerConnection::held_bytes() const {
-    return buffer_bytes_ + waiting_bytes_ + unsent_bytes_;
+    return std::max(buffer_bytes_, reserve_bytes_) + waiting_bytes_ + unsent_bytes_;
 }
 
 void ServerConnection::release_held() {
     context_.budget.release(buffer_bytes_);
+    context_.reserve_bytes -= reserve_bytes_;
     context_.release_answer(waiting_bytes_ + unsent_bytes_);
 }
 
@@ -130,13 +132,35 @@ bool ServerConnection::awaits_fetch() const {
            slots_.back().header.request_api_key == protocol::FetchRequest::key;
 }
 
+// True if the next frame may be read although memory is used up. Produce requests release their
+// memory only after a Fetch of each follower, or after the controller has changed the ISR. The
+// sender of a Fetch is unknown before its last bytes, so consumers get the reserve too.
+bool ServerConnection::take_reserve() {
+    if (!slots_.empty() || unsent_bytes_ > 0) return false;
+    if (reserve_bytes_ > 0) return true;
+    const std::optional<FrameBuffer::Start> start = frames_.peek();
+    if (!start || start->frame_bytes <= 0) return false;
+    const ServerLimits& limits = context_.limits;
+    const protocol::ApiKey key{start->api_key};
+    const bool is_protected = std::ranges::count(limits.protected_listeners, facts_.listener) > 0;
+    const bool is_urgent =
+        is_protected ? key != protocol::ProduceRequest::key : key == protocol::FetchRequest::key;
+    const auto bytes = static_cast<std::size_t>(start->frame_bytes);
+    const std::size_t left = limits.reserve_bytes_max - context_.reserve_bytes;
+    if (!is_urgent || bytes > std::min(left, limits.reserve_bytes_max / 4)) return false;
+    reserve_bytes_ = bytes;
+    context_.reserve_bytes += bytes;
+    return true;
+}
+
 // Passes requests to the handler as far as the limits allow, then continues to read. Responses that
 // the handler gives at once call this function again; only the outermost call loops.
 void ServerConnection::pump() {
     if (is_pumping_) return;
     is_pumping_ = true;
     while (!is_finishing_ && !is_over_ && !mute_.is_armed() && !is_full()) {
-        if (context_.budget.is_used_up() && held_bytes() + in_work_bytes_ > free_bytes) {
+        const bool is_small = held_bytes() + in_work_bytes_ <= free_bytes;
+        if (context_.budget.is_used_up() && !is_small && !take_reserve()) {
             context_.wait_for_memory(number_);
             break;
         }
@@ -249,6 +273,7 @@ void ServerConnection::answer(std::uint64_t sequence, Responder::Answer answer) 
     const Duration taken = context_.runtime.clock.now() - slot.received_at;
     context_.counters.request_times[slot.header.request_api_key].add(taken);
     in_work_bytes_ -= slot.frame_bytes;
+    if (index == 0) context_.reserve_bytes -= std::exchange(reserve_bytes_, 0);
     if (!has_room_for(context_, slot.header.request_api_key, size_of(answer))) {
         trace::log(context_.runtime.trace,
                    trace::LogLevel::warning,

@@ -61,7 +61,8 @@ public:
     ServerLimits limits;
     Handler& handler;
     MemoryBudget budget;
-    std::size_t answer_bytes = 0;  // part of budget
+    std::size_t answer_bytes = 0;   // part of budget
+    std::size_t reserve_bytes = 0;  // the used part of reserve_bytes_max
     ServerCounters counters;
 };
 
@@ -101,7 +102,7 @@ public:
     // one Fetch, which may wait for a long time.
     bool may_be_ended() const { return slots_.empty() || (slots_.size() == 1 && awaits_fetch()); }
 
-    // Bytes of received frames and unsent responses.
+    // Bytes of received frames, or of the reserve for them, and of unsent responses.
     std::size_t held_bytes() const;
 
     const ConnectionFacts& facts() const { return facts_; }
@@ -122,6 +123,7 @@ private:
     bool is_full() const;
     bool awaits_fetch() const;
     void release_held();
+    bool take_reserve();
     void pump();
     void look_ahead();
     bool take_next_frame();
@@ -142,7 +144,8 @@ private:
     ConnectionFacts facts_;
 
     FrameBuffer frames_;
-    std::size_t buffer_bytes_ = 0;  // of frames_, as counted in context_.budget
+    std::size_t buffer_bytes_ = 0;   // of frames_, as counted in context_.budget
+    std::size_t reserve_bytes_ = 0;  // for the oldest request, until it is answered
     bool is_reading_ = false;
     bool is_pumping_ = false;
     bool is_finishing_ = false;  // accepts no further requests

@@ -118,7 +118,7 @@ private:
 
     // At most half of the free memory for responses; with none left, single batches.
     std::int64_t bytes_max() const {
-        const auto room = static_cast<std::int64_t>(reactor_.server().answer_bytes_left() / 2);
+        const auto room = static_cast<std::int64_t>(answer_bytes_left(reactor_, call_) / 2);
         return std::clamp<std::int64_t>(
             std::min<std::int64_t>({room, reactor_.config().fetch_bytes_max, call_.body.max_bytes}),
             0,
@@ -199,6 +199,13 @@ NodeId verified_follower_of(Reactor& reactor, const Call<FetchRequest>& call) {
     const bool is_genuine =
         broker != nullptr && replication::may_be_sender(broker->incarnation_id, call.body.rack_id);
     return is_genuine ? named : reactor.config().node_id;
+}
+
+std::size_t answer_bytes_left(Reactor& reactor, const Call<FetchRequest>& call) {
+    const rpc::Server& server = reactor.server();
+    const NodeId node = verified_follower_of(reactor, call);
+    if (node.value() >= 0 && node != reactor.config().node_id) return server.answer_bytes_left();
+    return std::min(server.answer_bytes_left(), server.memory_bytes_left());
 }
 
 void release_request(Reactor& reactor, Call<FetchRequest>& call) {

@@ -18,7 +18,12 @@ NodeId follower_of(const Call<protocol::FetchRequest>& call);
 // sender. No partition has its leader as a follower, so each one rejects such a Fetch.
 NodeId verified_follower_of(Reactor& reactor, const Call<protocol::FetchRequest>& call);
 
-// For a Fetch that may wait: frees the lists of the request, and stops counting its memory.
+// The memory for the records of a Fetch. Waiting Produce requests do not reduce it for a follower,
+// because they wait for its Fetch.
+std::size_t answer_bytes_left(Reactor& reactor, const Call<protocol::FetchRequest>& call);
+
+// For a Fetch that may wait: frees the lists and long texts of the body, and stops counting its
+// memory.
 void release_request(Reactor& reactor, Call<protocol::FetchRequest>& call);
 
 // Version 13 or later.

@@ -2,7 +2,9 @@
 
 #include "core/client/replicas.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/protocol/batch_builder.hpp"
 #include "core/protocol/messages/fetch.hpp"
+#include "core/protocol/messages/produce.hpp"
 #include "core/replication/follower/fetch_proof.hpp"
 #include "sim/scenario/scenario_cluster.hpp"
 #include "sim/scenario/scenario_parser.hpp"
@@ -22,7 +24,10 @@ protected:
         void start() override {}
     };
 
-    TwoBrokersTest() {
+    explicit TwoBrokersTest(const std::string& settings = "reactors 4")
+        : cluster_(*sim::parse_scenario("cluster brokers 2 controllers 1 " + settings, ""),
+                   1,
+                   history_) {
         cluster_.begin();
         world_.start(world_.add_node({.name = "client"}, [this](auto reactors) {
             runtime_.emplace(reactors.front());
@@ -113,8 +118,7 @@ protected:
     }
 
     sim::History history_;
-    sim::ScenarioCluster cluster_{
-        *sim::parse_scenario("cluster brokers 2 controllers 1 reactors 4", ""), 1, history_};
+    sim::ScenarioCluster cluster_;
     sim::World& world_ = cluster_.world();
     std::optional<runtime::Runtime> runtime_;
 };
@@ -234,6 +238,55 @@ TEST_F(TwoBrokersTest, AFetchInTheNameOfAFollowerCommitsNothing) {
     world_.resume(b2);
     pass(1);
     EXPECT_TRUE(is_acknowledged);
+}
+
+class LittleMemoryTest : public TwoBrokersTest {
+protected:
+    LittleMemoryTest()
+        : TwoBrokersTest(
+              "reactors 1 queued.max.request.bytes=1000000 "
+              "socket.request.max.bytes=1000000") {}
+
+    // With acks=all, and 1 kB for each partition.
+    static protocol::ProduceRequest wide_produce(std::int32_t partition_count) {
+        const std::string value(1000, '.');
+        protocol::ProduceRequest request{.acks = -1, .timeout_ms = 30'000};
+        request.topic_data.push_back({.name = "t"});
+        for (std::int32_t index = 0; index < partition_count; ++index) {
+            protocol::BatchBuilder builder({.base_offset = Offset(0)});
+            builder.append({.timestamp = 1000, .value = as_bytes(value)});
+            request.topic_data[0].partition_data.push_back(
+                {.index = PartitionIndex(index), .records = builder.build()});
+        }
+        return request;
+    }
+};
+
+// The follower's Fetch lists so many changed partitions that it is no small request.
+TEST_F(LittleMemoryTest, AFollowerFetchesWhileWaitingProducesUseUpTheMemory) {
+    call<client::Admin>([&](auto& admin, auto done) {
+        admin.create_topic({.name = "t", .assignment = {200, std::vector{b1, b2}}}, done);
+    });
+    pass(3);
+    rpc::Client producer(*runtime_, {"b1", 9092}, {.in_flight_count_max = 16});
+    int acknowledged_count = 0;
+    const auto count = [&](const auto& got) {
+        const auto& last = got.value().response.responses.at(0).partition_responses.back();
+        if (last.error_code == protocol::WireError::none) ++acknowledged_count;
+    };
+    world_.pause(b2);
+    for (int i = 0; i < 16; ++i) {
+        producer.send<protocol::ProduceResponse>(wide_produce(200),
+                                                 {.version_max = protocol::Version(12)},
+                                                 count);
+    }
+    pass(1);
+    ASSERT_EQ(acknowledged_count, 0);
+
+    world_.resume(b2);
+    world_.run_for(Duration::milliseconds(300));
+
+    EXPECT_EQ(acknowledged_count, 16);
 }
 
 TEST(FetchProofTest, IsNotRequiredOfKafkasBrokers) {

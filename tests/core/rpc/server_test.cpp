@@ -1,5 +1,6 @@
 #include "core/protocol/decoded_size.hpp"
 #include "core/protocol/messages/fetch.hpp"
+#include "core/protocol/messages/produce.hpp"
 #include "tests/core/rpc/rig.hpp"
 
 namespace glasslog::rpc {
@@ -21,6 +22,27 @@ protected:
         all.append(Payload(length_only(60 * 1024)));
         all.append(Payload(Bytes::from(std::vector<std::uint8_t>(more))));
         return all.flatten();
+    }
+
+    RawPeer& send_large(protocol::ApiKey key) {
+        protocol::RequestHeader header;
+        header.request_api_key = key;
+        const Bytes body = Bytes::from(std::vector<std::uint8_t>(100'000));
+        RawPeer& peer = connect();
+        peer.read_all();
+        peer.send(protocol::encode_request_frame(header, Payload(body)).flatten());
+        world_.run_for(Duration::milliseconds(100));
+        return peer;
+    }
+
+    // With one unanswered request. The reserve is enough for four of send_large().
+    void serve_without_memory(std::vector<std::string> protected_listeners = {}) {
+        serve({.request_bytes_max = 200'000,
+               .memory_bytes_max = 200'000,
+               .reserve_bytes_max = 450'000,
+               .protected_listeners = std::move(protected_listeners)});
+        send_large(protocol::ProduceRequest::key);
+        server_->charge(handler_.requests.at(0).responder, 200'000);
     }
 };
 
@@ -212,6 +234,46 @@ TEST_F(ServerTest, ClosesConnectionsWithAWaitingFetchWhenMemoryIsShort) {
     EXPECT_GT(server_->memory_bytes_left(), 100U * 1024);
     EXPECT_LT(server_->counters().stall_closed_count, 40U);
     EXPECT_FALSE(poll.is_ended) << "it holds nothing";
+}
+
+TEST_F(ServerTest, RequestsDoNotUseTheMemoryForResponses) {
+    serve_without_memory();
+
+    EXPECT_EQ(server_->answer_bytes_left(), ServerLimits().answer_bytes_max);
+}
+
+TEST_F(ServerTest, ReadsLargeFetchesWithinTheReserve) {
+    serve_without_memory();
+
+    send_large(protocol::ApiVersionsRequest::key);
+    for (int i = 0; i < 5; ++i)
+        send_large(protocol::FetchRequest::key);
+
+    ASSERT_EQ(handler_.requests.size(), 1U + 4U);
+    EXPECT_EQ(handler_.requests[1].header.request_api_key, protocol::FetchRequest::key);
+    handler_.requests[1].responder.respond({});
+    send_large(protocol::FetchRequest::key);
+    EXPECT_EQ(handler_.requests.size(), 1U + 5U);
+}
+
+TEST_F(ServerTest, AProtectedListenerUsesTheReserveExceptForProduce) {
+    serve_without_memory({"PLAINTEXT"});
+
+    send_large(protocol::ProduceRequest::key);
+    send_large(protocol::ApiVersionsRequest::key);
+
+    ASSERT_EQ(handler_.requests.size(), 2U);
+    EXPECT_EQ(handler_.requests[1].header.request_api_key, protocol::ApiVersionsRequest::key);
+}
+
+TEST_F(ServerTest, ClosesAConnectionWhoseWaitingFetchKeepsTheReserve) {
+    serve_without_memory();
+    RawPeer& greedy = send_large(protocol::FetchRequest::key);
+    ASSERT_EQ(handler_.requests.size(), 2U);
+
+    send_large(protocol::ProduceRequest::key);
+
+    EXPECT_TRUE(run_until([&] { return greedy.is_ended; }));
 }
 
 TEST_F(ServerTest, ClosesAConnectionWhenAResponseIsTooLarge) {
