@@ -191,6 +191,7 @@ bool Reactor::admit(const rpc::ConnectionFacts& from) {
     const std::optional<std::string> exceeded = exceeded_connection_limit(*this, from);
     if (!exceeded) {
         quotas_->charge(QuotaKind::connections, from.peer.host, 1);
+        close_tasks_.try_emplace(from.id);
         return true;
     }
     trace::log(runtime_.trace,
@@ -214,7 +215,13 @@ void Reactor::interrupt(const rpc::ConnectionFacts& from) {
     if (session != nullptr) interrupt_feeds(*this, *session);
 }
 
+void Reactor::on_close(std::uint64_t connection, UniqueFunction<void()> task) {
+    CHECK(is_connected(connection));
+    close_tasks_[connection] = std::move(task);
+}
+
 void Reactor::closed(const rpc::ConnectionFacts& from) {
+    if (auto task = close_tasks_.extract(from.id); task && task.mapped()) task.mapped()();
     if (const FollowerSession* const session = follower_sessions_.find(from.id)) {
         close_feeds(*this, *session);
         follower_sessions_.end(from.id);

@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -98,6 +99,12 @@ public:
     // Runs `task` on the other reactor, in the order of the calls. Retries while its mailbox is
     // full, so the caller must limit the number of tasks.
     void tell(ReactorId target, UniqueFunction<void(Reactor& there)> task);
+
+    // Runs `task` when the connection closes, instead of the task of an earlier call.
+    // Requires is_connected().
+    void on_close(std::uint64_t connection, UniqueFunction<void()> task);
+
+    bool is_connected(std::uint64_t connection) const { return close_tasks_.contains(connection); }
 
     const runtime::Runtime& runtime() const { return runtime_; }
 
@@ -189,6 +196,7 @@ private:
     std::unique_ptr<ClientQuotas> quotas_;
     std::unique_ptr<Activity> activity_;
     Parked parked_;
+    std::map<std::uint64_t, UniqueFunction<void()>> close_tasks_;  // of all open connections
     FollowerSessions follower_sessions_;
     metadata::ImagePtr image_;
     std::string cluster_id_;

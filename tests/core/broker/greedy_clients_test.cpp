@@ -142,9 +142,9 @@ TEST_F(GreedyClientTest, AWaitingSyncUsesNoMemoryForRequests) {
 TEST(GreedyClientsTest, WideFetchesWaitOnlyInHalfOfTheMemory) {
     BrokerLab lab(1,
                   {{"queued.max.request.bytes", "200000"}, {"socket.request.max.bytes", "200000"}});
-    lab.create(lab.connect(), "wide", 101);
+    lab.create(lab.connect(), "wide", 200);
     FetchSpec all{"wide"};
-    for (std::int32_t index = 0; index < 101; ++index)
+    for (std::int32_t index = 0; index < 200; ++index)
         all.partitions.push_back(index);
     const auto waits = [&](const FetchSpec& spec) {
         const auto answer = lab.begin<protocol::FetchResponse>(lab.connect(), fetch_request(spec));
@@ -159,6 +159,45 @@ TEST(GreedyClientsTest, WideFetchesWaitOnlyInHalfOfTheMemory) {
 
     EXPECT_FALSE(waits(all));
     EXPECT_TRUE(waits({"wide", {0}}));
+}
+
+TEST(GreedyClientsTest, FetchesWithLongNamesWaitOnlyInHalfOfTheMemory) {
+    BrokerLab lab(1,
+                  {{"queued.max.request.bytes", "400000"}, {"socket.request.max.bytes", "400000"}});
+    const std::string name(249, 'n');
+    lab.create(lab.connect(), name, 100);
+    auto request = fetch_request({name, {0}});
+    for (std::int32_t index = 1; index < 100; ++index)
+        request.topics.push_back(fetch_request({name, {index}}).topics[0]);
+    lab.run_for(Duration::seconds(2));
+
+    for (int i = 0; i < 20; ++i) {
+        lab.begin<protocol::FetchResponse>(lab.connect(), request);
+        lab.run_for(Duration::milliseconds(50));
+    }
+
+    EXPECT_GT(lab.waiting_fetches(), 0U);
+    EXPECT_GT(lab.reactor().server().memory_bytes_left(), 100'000U);
+}
+
+TEST(GreedyClientsTest, AFetchStopsWaitingWhenItsConnectionCloses) {
+    BrokerLab lab(2);
+    lab.create(lab.connect(), "orders", 16);
+    lab.run_for(Duration::seconds(1));
+    const auto request =
+        fetch_request({"orders", {lab.partition_on("orders", 0), lab.partition_on("orders", 1)}});
+    rpc::Client& client = lab.connect();
+    client.send<protocol::FetchResponse>(
+        request,
+        {.timeout = Duration::seconds(2), .version_max = BrokerLab::by_name},
+        [](const auto&) {});
+    lab.run_for(Duration::seconds(1));
+    ASSERT_EQ(lab.waiting_fetches(), 2U);
+
+    lab.run_for(Duration::seconds(7));  // the client closes the connection at its timeout
+
+    EXPECT_EQ(lab.waiting_fetches(), 0U);
+    EXPECT_EQ(lab.reactor(0).parked().size() + lab.reactor(1).parked().size(), 0U);
 }
 
 TEST(GreedyClientsTest, AutomaticCreationLeavesRoomForOtherCallsBetweenReactors) {

@@ -181,7 +181,7 @@ TEST_P(LongPollTest, ManyWaitingFetchesDoNotBlockProducers) {
     EXPECT_EQ(lab.connections(), count + 1U);
 }
 
-// A disconnect is not noticed while a Fetch waits.
+// A client can disappear without closing its connection.
 TEST_P(LongPollTest, WaitsNoLongerThanAConnectionMayBeIdle) {
     const auto answer = fetch({.topic = "orders", .partitions = all(), .max_wait_ms = INT32_MAX});
 
