@@ -3,6 +3,8 @@
 #include "core/coordinator/group/log_format.hpp"
 #include "core/trace/log.hpp"
 
+#include <utility>
+
 namespace glasslog::coordinator {
 namespace {
 
@@ -11,6 +13,12 @@ bool may_need_member_id(const Request& request) {
     const auto* join = std::get_if<protocol::JoinGroupRequest>(&request.body);
     return (beat != nullptr && beat->member_id.empty()) ||
            (join != nullptr && join->member_id.empty());
+}
+
+// Frees the memory of a request of this type. An assignment would keep the buffers of strings.
+template <typename Body>
+void empty_if(Request& request) {
+    if (std::holds_alternative<Body>(request.body)) std::exchange(request, {.body = Body{}});
 }
 
 // Clients choose these texts, and their length.
@@ -63,8 +71,8 @@ GroupShard::Decision GroupShard::handle(Request& request, Token token, Instant n
         input.random = Uuid::version_4(high, low);
     }
     Outcome outcome = coordinator_.handle(request, token, input);
-    if (auto* join = std::get_if<protocol::JoinGroupRequest>(&request.body)) *join = {};
-    if (auto* sync = std::get_if<protocol::SyncGroupRequest>(&request.body)) *sync = {};
+    empty_if<protocol::JoinGroupRequest>(request);
+    empty_if<protocol::SyncGroupRequest>(request);
     return decide(std::move(outcome), input);
 }
 

@@ -218,6 +218,8 @@ void ServerConnection::accept_frame(const Bytes& frame) {
     in_work_bytes_ += frame.size();
 
     const std::uint64_t sequence = first_sequence_ + slots_.size();
+    // The slot keeps no client id: it can be long, and is not counted after Server::discharge.
+    auto client_id = std::exchange(slot.header.client_id, std::nullopt);
     Request request{
         .header = slot.header,
         .body = std::move(opened->body),
@@ -225,6 +227,7 @@ void ServerConnection::accept_frame(const Bytes& frame) {
         .event = slot.event,
         .responder =
             context_.make_responder(number_, sequence, static_cast<std::uint32_t>(frame.size()))};
+    request.header.client_id = std::move(client_id);
     const runtime::EventId event = slot.event;
     slots_.push_back(std::move(slot));
     // The request is the cause of all events during handle().

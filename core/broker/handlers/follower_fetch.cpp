@@ -82,6 +82,7 @@ public:
             part.max_wait = results_.empty() ? wait : Duration();
         }
         if (results_.empty()) release_request(reactor_, call_);
+        std::string().swap(call_.client_id);  // followers have no quota
         return parts;
     }
 
@@ -211,6 +212,10 @@ std::size_t answer_bytes_left(Reactor& reactor, const Call<FetchRequest>& call) 
 void release_request(Reactor& reactor, Call<FetchRequest>& call) {
     call.body.topics = std::vector<FetchRequest::Topic>();
     call.body.forgotten_topics_data = std::vector<FetchRequest::ForgottenTopic>();
+    call.body.cluster_id.reset();
+    // Only the proof of a follower is read again, which is a UUID.
+    constexpr std::size_t proof_bytes_max = 64;
+    if (call.body.rack_id.size() > proof_bytes_max) std::string().swap(call.body.rack_id);
     reactor.server().discharge(call.responder);
 }
 

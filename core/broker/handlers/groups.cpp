@@ -131,7 +131,7 @@ Body kept_of(const Body& body) {
 template <typename Body>
 void handle_in_group(Reactor& reactor, Call<Body> call) {
     coordinator::Request request{call.body.group_id,
-                                 {call.client_id, "/" + call.client_host, call.version},
+                                 {std::move(call.client_id), "/" + call.client_host, call.version},
                                  std::exchange(call.body, kept_of(call.body))};
     ask_group(
         reactor,

@@ -1,6 +1,7 @@
 // Valid requests that would take much more memory or time than an honest client needs.
 
 #include "core/broker/handlers/auto_create.hpp"
+#include "core/coordinator/group_shard.hpp"
 #include "core/coordinator/service.hpp"
 #include "core/protocol/messages/delete_records.hpp"
 #include "core/protocol/messages/find_coordinator.hpp"
@@ -45,6 +46,25 @@ protected:
 TEST_F(GreedyClientTest, AWaitingJoinUsesNoMemoryForRequests) {
     EXPECT_TRUE(waits(large_join("g")));
     EXPECT_EQ(lab.reactor().server().memory_bytes(), 0U);
+}
+
+TEST_F(GreedyClientTest, AShardKeepsNoTextsOfAWaitingJoinOrSync) {
+    using coordinator::Request;
+    coordinator::Surroundings surroundings{lab.reactor().runtime(),
+                                           {},
+                                           std::make_shared<const metadata::Image>()};
+    coordinator::GroupShard shard(surroundings, {});
+    const std::string text(30'000, 't');
+    Request join{text, {text}, protocol::JoinGroupRequest{text, 10'000, 10'000, text}};
+    Request sync{text, {text}, protocol::SyncGroupRequest{text, 1, text}};
+
+    shard.handle(join, coordinator::Token(1), lab.now(), Offset(0));
+    shard.handle(sync, coordinator::Token(2), lab.now(), Offset(0));
+
+    for (const Request* kept : {&join, &sync})
+        EXPECT_LT(kept->group.capacity() + kept->client.id.capacity(), 100U);
+    EXPECT_LT(std::get<protocol::JoinGroupRequest>(join.body).member_id.capacity(), 100U);
+    EXPECT_LT(std::get<protocol::SyncGroupRequest>(sync.body).member_id.capacity(), 100U);
 }
 
 TEST_F(GreedyClientTest, AWaitingFetchUsesNoMemoryForRequests) {
