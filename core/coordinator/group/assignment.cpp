@@ -162,7 +162,13 @@ std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
                                            const Target& target,
                                            const std::optional<Partitions>& reported,
                                            const OwnerCounts& owners) {
-    if (current.state == MemberState::stable && current.epoch == target.epoch) return std::nullopt;
+    // A target can lose partitions within its epoch, when the member unsubscribes from a topic.
+    const auto is_in_target = [&](const auto& entry) {
+        return target.partitions.contains(entry.first);
+    };
+    if (current.state == MemberState::stable && current.epoch == target.epoch &&
+        std::ranges::all_of(current.assigned, is_in_target))
+        return std::nullopt;
     if (may_still_read(reported, current.revoking)) return std::nullopt;
 
     CurrentAssignment next{.epoch = current.epoch, .previous_epoch = current.epoch};

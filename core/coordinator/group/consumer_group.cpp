@@ -107,6 +107,17 @@ bool is_target_due(const Step& step) {
                          step.options.consumer.assignment_interval);
 }
 
+// The target of a member without the topics that it no longer subscribes to. They differ while the
+// next target is postponed. Source: KAFKA-19431.
+Partitions subscribed_target(const Step& step, const std::string& id) {
+    TopicSizes sizes;
+    Subscriber subscriber = subscriber_of(step, id, sizes);
+    std::erase_if(subscriber.previous, [&](const TopicIdPartition& partition) {
+        return !subscriber.topics.contains(partition.topic);
+    });
+    return std::move(subscriber.previous);
+}
+
 // Kafka requires this order when it loads the records.
 void delete_member_records(Step& step, const std::string& id) {
     step.write(AssignmentRecord{id});
@@ -179,10 +190,12 @@ void advance_member(Step& step, const std::string& id, const std::optional<Parti
     step.set_timer({TimerKind::session, id}, session_timeout_of(step, id));
     notice_new_topics(step);
     if (is_target_due(step)) compute_target(step);
+    const bool is_postponed = stored.assignment_epoch() != stored.epoch->epoch;
+    const Partitions subscribed = is_postponed ? subscribed_target(step, id) : Partitions();
     const OwnerCounts nobody;
     auto next =
         reconcile(stored.assignment_of(id),
-                  {stored.assignment_epoch(), stored.target_of(id)},
+                  {stored.assignment_epoch(), is_postponed ? subscribed : stored.target_of(id)},
                   reported,
                   step.options.rules.handover == Handover::at_once ? nobody : stored.owners);
     if (!next) return;

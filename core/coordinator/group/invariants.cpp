@@ -37,6 +37,8 @@ Violation check_consumer_member(const Group& group, const std::string& id) {
     if (current.epoch < group.stored.assignment_epoch()) return std::nullopt;
     const Partitions assigned = partitions_of(current.assigned);
     if (!std::ranges::includes(target, assigned)) return "valid-member-epoch";
+    // Until the next target, a member lacks the topics that it has unsubscribed from.
+    if (group.stored.assignment_epoch() < group.stored.epoch->epoch) return std::nullopt;
     if (current.state == MemberState::stable && assigned != target) return "valid-stable-state";
     return std::nullopt;
 }

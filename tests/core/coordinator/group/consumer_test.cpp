@@ -102,6 +102,47 @@ TEST_F(ConsumerGroupTest, ComputesOneTargetForManyJoiningMembers) {
     EXPECT_EQ(lab.beat(joining_beat("39")).member_epoch, 41);
 }
 
+// More than 32 members postpone the next target. "a" owns all of "orders". Source: KAFKA-19431.
+class PostponedTargetTest : public GroupTest {
+protected:
+    PostponedTargetTest() {
+        lab.beat(joining_beat("a", "host-1"));
+        for (int i = 0; i < 40; ++i)
+            lab.beat(joining_other(std::to_string(i)));
+        epoch = lab.beat(owning_beat("a", 2, all)).member_epoch;
+    }
+
+    static Beat joining_other(const std::string& member, std::optional<std::string> instance = {}) {
+        Beat join = joining_beat(member, std::move(instance));
+        join.subscribed_topic_names = std::vector<std::string>{"other"};
+        return join;
+    }
+
+    const Partitions all = orders({0, 1, 2, 3});
+    std::int32_t epoch = 0;
+};
+
+TEST_F(PostponedTargetTest, AMemberRevokesATopicWhenItUnsubscribes) {
+    Beat change = owning_beat("a", epoch, all);
+    change.subscribed_topic_names = std::vector<std::string>{"other"};
+
+    EXPECT_TRUE(assigned(lab.beat(change)).empty());
+    change.topic_partitions->clear();
+    lab.beat(change);
+
+    EXPECT_TRUE(lab.group().stored.owners.empty());
+    EXPECT_EQ(lab.group_state(), "Assigning");
+}
+
+TEST_F(PostponedTargetTest, AStaticMemberThatReturnsWithOtherTopicsDoesNotGetItsOldOnes) {
+    Beat leave = joining_beat("a", "host-1");
+    leave.member_epoch = -2;
+    lab.beat(leave);
+
+    EXPECT_TRUE(assigned(lab.beat(joining_other("b", "host-1"))).empty());
+    EXPECT_EQ(lab.group_state(), "Assigning");
+}
+
 TEST_F(ConsumerGroupTest, ConvertsAClassicGroupAndBack) {
     form_pair();
 
