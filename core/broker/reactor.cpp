@@ -8,10 +8,10 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/coordinator/service.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace glasslog::broker {
@@ -62,7 +62,7 @@ std::size_t connection_limit(const Reactor& reactor, const std::string& key, std
             reactor.image().configs_of({metadata::ConfigResourceType::broker, name});
         const auto found = values.find(key);
         if (found == values.end()) continue;
-        std::from_chars(found->second.data(), found->second.data() + found->second.size(), limit);
+        limit = metadata::parse_integer(found->second).value_or(limit);
     }
     return share_of_reactor(reactor.config(), std::max<std::int64_t>(limit, 1));
 }

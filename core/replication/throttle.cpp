@@ -1,12 +1,12 @@
 #include "core/replication/throttle.hpp"
 
+#include "core/metadata/configs/values.hpp"
 #include "core/replication/isr.hpp"
 #include "core/replication/requests.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 namespace glasslog::replication {
@@ -20,9 +20,7 @@ std::optional<std::int64_t> configured_rate(const metadata::Image& image,
         const auto& values = image.configs_of({metadata::ConfigResourceType::broker, name});
         const auto at = values.find(key);
         if (at == values.end()) continue;
-        std::int64_t rate = 0;
-        const char* const end = at->second.data() + at->second.size();
-        if (std::from_chars(at->second.data(), end, rate).ptr == end) return rate;
+        if (const auto rate = metadata::parse_integer(at->second)) return rate;
     }
     return std::nullopt;
 }

@@ -4,9 +4,9 @@
 
 #include "core/coordinator/group/step.hpp"
 #include "core/coordinator/group/subscriptions.hpp"
+#include "core/metadata/configs/values.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <tuple>
 
 namespace glasslog::coordinator {
@@ -22,11 +22,8 @@ Duration group_setting(const Step& step, std::string_view key, Duration fallback
         step.context.image.configs_of({metadata::ConfigResourceType::group, step.id()});
     const auto found = values.find(key);
     if (found == values.end()) return fallback;
-    const std::string& text = found->second;
-    const std::size_t begin = std::min(text.find_first_not_of(" \t+"), text.size());
-    std::int32_t ms = -1;
-    std::from_chars(text.data() + begin, text.data() + text.size(), ms);
-    return ms < 0 ? fallback : Duration::milliseconds(ms);
+    const std::int64_t ms = metadata::parse_integer(found->second).value_or(-1);
+    return ms < 0 || ms > INT32_MAX ? fallback : Duration::milliseconds(ms);
 }
 
 // As in Kafka, the first assignment of a member does not contain the topics of a new expression.

@@ -14,10 +14,14 @@ namespace {
 constexpr std::int64_t decimal_exponent_max = 324;
 constexpr std::size_t decimal_digits_max = 100;
 
+// Like Java's String.trim(), removes all characters up to the space.
 std::string_view trimmed(std::string_view text) {
-    const auto first = text.find_first_not_of(" \t");
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(" \t") - first + 1);
+    const auto is_blank = [](char c) { return static_cast<unsigned char>(c) <= ' '; };
+    while (!text.empty() && is_blank(text.front()))
+        text.remove_prefix(1);
+    while (!text.empty() && is_blank(text.back()))
+        text.remove_suffix(1);
+    return text;
 }
 
 bool equals_ignoring_case(std::string_view text, std::string_view lower) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// The text of one setting's value. As in Kafka, blanks around a value or a word of a list do not
-// count.
+// The text of one setting's value. As in Kafka, blanks and control characters around a value or a
+// word of a list do not count.
 
 #include "core/metadata/configs/configs.hpp"
 

@@ -70,6 +70,16 @@ TEST(AlterConfigsAtABrokerTest, RejectsThreadPoolSizesThatChangeByMoreThanAFacto
     EXPECT_THAT(alter(lab, {broker("1", "num.io.threads", "240")}), ElementsAre(WireError::none));
 }
 
+// Source: KAFKA-20532.
+TEST(AlterConfigsAtABrokerTest, IgnoresLineBreaksAroundAValue) {
+    BrokerLab lab(1, {{"num.io.threads", "60"}});
+
+    EXPECT_THAT(alter(lab, {broker("1", "num.io.threads", "\n121")}),
+                ElementsAre(WireError::invalid_request));
+    EXPECT_THAT(alter(lab, {broker("1", "num.io.threads", "\n120\r\n")}),
+                ElementsAre(WireError::none));
+}
+
 // Each entry alone would be accepted.
 TEST(AlterConfigsAtABrokerTest, RejectsBothEntriesOfARepeatedResource) {
     BrokerLab lab;

@@ -82,7 +82,7 @@ TEST_F(ConsumerGroupTest, AssignsNewTopicsThatMatchTheRegularExpression) {
 
 TEST_F(ConsumerGroupTest, UsesTheSettingsOfTheGroup) {
     lab.configure_group(
-        {{"consumer.session.timeout.ms", "50000"}, {"consumer.heartbeat.interval.ms", "7000"}});
+        {{"consumer.session.timeout.ms", "50000"}, {"consumer.heartbeat.interval.ms", "\n7000"}});
 
     EXPECT_EQ(lab.beat(joining_beat("a")).heartbeat_interval_ms, 7000);
     lab.run_for(Duration::seconds(49));
