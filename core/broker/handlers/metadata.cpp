@@ -98,6 +98,7 @@ public:
 
     MetadataResponse make() {
         const auto& topics = call_.body.topics;
+        if (topics && uses_ids_too_early(*topics)) return reject_all(*topics);
         // In version 0 the list cannot be null: an empty list requests all.
         const bool asks_all = !topics || (call_.version == Version(0) && topics->empty());
         if (asks_all) {
@@ -119,10 +120,28 @@ private:
         return call_.body.include_topic_authorized_operations ? topic_operations : not_asked;
     }
 
+    // Versions 10 and 11 have the fields for topic ids, but do not support them (KAFKA-12701).
+    bool uses_ids_too_early(const std::vector<MetadataRequest::Topic>& topics) const {
+        if (call_.version < Version(10) || call_.version >= Version(12)) return false;
+        return std::ranges::any_of(topics, [](const MetadataRequest::Topic& topic) {
+            return !topic.name || !topic.topic_id.is_zero();
+        });
+    }
+
+    static MetadataResponse reject_all(const std::vector<MetadataRequest::Topic>& topics) {
+        MetadataResponse response;
+        for (const MetadataRequest::Topic& topic : topics) {
+            response.topics.push_back({.error_code = WireError::invalid_request,
+                                       .name = topic.name.value_or(""),
+                                       .topic_id = topic.topic_id});
+        }
+        return response;
+    }
+
     void add(const MetadataRequest::Topic& asked) {
         const bool by_id = call_.version >= Version(12) && !asked.topic_id.is_zero();
         if (by_id) return add_by_id(asked.topic_id);
-        if (!asked.name && call_.version >= Version(10)) {
+        if (!asked.name && call_.version >= Version(12)) {
             is_malformed_ = true;
             return add_error(WireError::unknown_server_error, "");
         }
