@@ -80,6 +80,16 @@ TEST_F(ConsumerGroupTest, AssignsNewTopicsThatMatchTheRegularExpression) {
     EXPECT_EQ(assigned(lab.beat({.member_id = "a", .member_epoch = 3})).size(), 5U);
 }
 
+TEST_F(ConsumerGroupTest, AcceptsNamedGroupsInJavasSyntax) {
+    Beat join = joining_beat("a");
+    join.subscribed_topic_names.reset();
+    join.subscribed_topic_regex = "(?<first>ord)(?<rest>.*)";
+
+    ASSERT_EQ(lab.error_of(join), WireError::none);
+
+    EXPECT_EQ(assigned(lab.beat({.member_id = "a", .member_epoch = 2})).size(), 4U);
+}
+
 TEST_F(ConsumerGroupTest, UsesTheSettingsOfTheGroup) {
     lab.configure_group(
         {{"consumer.session.timeout.ms", "50000"}, {"consumer.heartbeat.interval.ms", "\n7000"}});
