@@ -37,7 +37,8 @@ void begin_join_phase(Step& step) {
         group.initial_delay = InitialDelay{step.context.now + group.rebalance_timeout()};
         wait_initially(step);
     } else {
-        step.set_timer({TimerKind::join}, group.rebalance_timeout());
+        // The first generation does not wait for pending members (KAFKA-7909).
+        step.set_timer({TimerKind::join}, is_first ? Duration() : group.rebalance_timeout());
     }
     enter(step, ClassicState::preparing_rebalance);
 }

@@ -34,6 +34,16 @@ TEST_F(ClassicGroupTest, ExtendsTheInitialDelayWhileMembersArrive) {
     EXPECT_EQ(joined(join).members.size(), 2U);
 }
 
+// Source: KAFKA-7909.
+TEST_F(ClassicGroupTest, APendingMemberDoesNotDelayTheFirstGeneration) {
+    lab.new_member();
+
+    const Token join = lab.send(join_request(lab.new_member()));
+    lab.run_for(Duration::milliseconds(1));
+
+    EXPECT_TRUE(lab.is_answered(join));
+}
+
 TEST_F(ClassicGroupTest, ExpelsASilentMemberAndRefusesItsCommit) {
     form_pair();
     lab.run_for(Duration::seconds(9));
