@@ -51,6 +51,13 @@ std::vector<DiskOp> make_durably(const std::string& path) {
     return operations;
 }
 
+// Segments, indexes and snapshots begin with an offset of 20 digits.
+bool is_file_of_partition(const runtime::DirectoryEntry& entry) {
+    return entry.name.find_first_not_of("0123456789") == 20 ||
+           entry.name.starts_with("partition.metadata") ||
+           entry.name.starts_with("leader-epoch-checkpoint");
+}
+
 Bytes bytes_of(const std::string& text) {
     return Bytes::copy_of(as_bytes(text));
 }
@@ -139,6 +146,7 @@ private:
     void read_checkpoint(CheckpointKind kind);
     void sort_folders();
     void read_next_topic_id();
+    void check_is_partition(const std::string& folder);
     void opened();
     void fail_open(IoError error);
     IoError unusable(std::string_view file, std::string detail) const;
@@ -367,14 +375,32 @@ void LogDirectory::State::read_next_topic_id() {
     const FoundPartition& partition = opening_->result.partitions[opening_->next_partition];
     read_file(partition.path + "/partition.metadata", [this](Expected<Content, IoError> content) {
         if (!content) return fail_open(content.error());
-        if (content->has_value()) {
-            const auto id = decode_partition_metadata((*content)->view());
-            auto& found = opening_->result.partitions[opening_->next_partition];
-            if (id) found.topic_id = *id;
-        }
+        auto& found = opening_->result.partitions[opening_->next_partition];
+        // The metadata log never has this file.
+        if (!content->has_value() && found.name.topic != "__cluster_metadata")
+            return check_is_partition(found.path);
+        const auto id = decode_partition_metadata(content->value_or(Bytes()).view());
+        if (id) found.topic_id = *id;
         ++opening_->next_partition;
         read_next_topic_id();
     });
+}
+
+// A folder of the operator, such as backup-2024, can have the name of a partition.
+void LogDirectory::State::check_is_partition(const std::string& folder) {
+    auto listed = [this, folder](Expected<std::vector<runtime::DirectoryEntry>, IoError> entries) {
+        if (!entries) return fail_open(entries.error());
+        if (entries->empty() || std::ranges::any_of(*entries, is_file_of_partition)) {
+            ++opening_->next_partition;
+            return read_next_topic_id();
+        }
+        const std::string text = fmt::format("ignoring {}, which is not a partition", folder);
+        trace::log(runtime_.trace, trace::LogLevel::warning, "storage", text);
+        opening_->result.stray.push_back(folder);
+        std::erase_if(opening_->result.partitions, [&](auto& one) { return one.path == folder; });
+        read_next_topic_id();
+    };
+    runtime_.disk.list(folder, gate_.wrap(std::move(listed)));
 }
 
 void LogDirectory::State::opened() {
