@@ -7,6 +7,7 @@
 #include "core/os/listening_sockets.hpp"
 #include "core/os/process.hpp"
 #include "core/raft/quorum_state.hpp"
+#include "core/raft/snapshot_file.hpp"
 #include "core/storage/log_directory.hpp"
 
 #include <algorithm>
@@ -38,10 +39,40 @@ Expected<DirectoryEntries, InputError> list_node_directory(const broker::Config&
     return Unexpected{unreadable(entries.error(), "a directory")};
 }
 
+Unexpected<InputError> other_files(const std::string& directory,
+                                   const runtime::DirectoryEntry& example,
+                                   std::string_view setting) {
+    return Unexpected{InputError{
+        directory,
+        fmt::format("contains other files, such as {}, and no meta.properties", example.name),
+        "an empty directory, or the data directory of a broker",
+        fmt::format("choose another one with {}", setting)}};
+}
+
+bool is_written_by_node(const std::string& directory, const runtime::DirectoryEntry& entry) {
+    if (entry.is_directory) {
+        return entry.name == metadata_log_folder ||
+               os::path_exists(fmt::format("{}/{}/partition.metadata", directory, entry.name));
+    }
+    std::string_view file = entry.name;
+    if (file.ends_with(".tmp")) file.remove_suffix(4);
+    return file == "meta.properties" || file == "bootstrap.checkpoint" ||
+           file.ends_with("-offset-checkpoint");
+}
+
+bool has_new_metadata_log(const broker::Config& config) {
+    const std::string folder = fmt::format("{}/{}", config.log_directory, metadata_log_folder);
+    if (!os::path_exists(folder)) return true;
+    const auto entries = os::list_directory(folder);
+    const std::string first = raft::snapshot_file_name({raft::bootstrap_snapshot, {}});
+    return entries && entries->size() == (has_entry(*entries, first) ? 1U : 0U);
+}
+
 // A directory without meta.properties may only have what an interrupted first start leaves.
 Expected<void, InputError> check_unformatted(const broker::Config& config,
                                              const DirectoryEntries& entries) {
     if (broker::is_part_of_cluster(config)) {
+        TRY(check_foreign_files(config.log_directory));
         return wrong_directory(config,
                                "the directory is not formatted; correct log.dirs, or for a new "
                                "node run glasslog storage format --config FILE --cluster-id ID");
@@ -55,11 +86,7 @@ Expected<void, InputError> check_unformatted(const broker::Config& config,
         if (entry.name == "lost+found" || entry.name == ".lock" ||
             entry.name == "meta.properties.tmp")
             continue;
-        return Unexpected{InputError{
-            config.log_directory,
-            fmt::format("contains other files, such as {}, and no meta.properties", entry.name),
-            "an empty directory, or the data directory of a broker",
-            "choose another one with --data"}};
+        return other_files(config.log_directory, entry, "--data");
     }
     return {};
 }
@@ -140,6 +167,16 @@ Expected<void, InputError> check_single_node(const broker::Config& config,
 
 }  // namespace
 
+Expected<void, InputError> check_foreign_files(const std::string& directory) {
+    const auto entries = os::list_directory(directory);
+    if (!entries) return {};  // it is created, or the first write reports the error
+    for (const runtime::DirectoryEntry& entry : *entries) {
+        if (entry.name == "lost+found" || entry.name.starts_with('.')) continue;
+        if (!is_written_by_node(directory, entry)) return other_files(directory, entry, "log.dirs");
+    }
+    return {};
+}
+
 Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& config) {
     const DirectoryEntries entries = TRY(list_node_directory(config));
     if (!has_entry(entries, "meta.properties")) {
@@ -148,7 +185,7 @@ Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& c
     }
     const storage::MetaProperties meta = TRY(read_own_meta(config));
     if (!broker::is_part_of_cluster(config)) TRY(check_single_node(config, entries));
-    return NodeDirectory{meta.cluster_id, meta.directory_id};
+    return NodeDirectory{meta.cluster_id, meta.directory_id, has_new_metadata_log(config)};
 }
 
 Expected<void, IoError> check_lock(const broker::Config& config) {

@@ -14,7 +14,12 @@ namespace glasslog::cli {
 struct NodeDirectory {
     std::string cluster_id;  // empty: a single node will format the directory
     Uuid id;
+    bool is_new = false;  // its metadata log has only what `storage format` has written
 };
+
+// For a directory without meta.properties: fails if it has files that no node has written. Hidden
+// files are accepted, because volumes can have some that cannot be removed.
+Expected<void, InputError> check_foreign_files(const std::string& directory);
 
 // Fails if the data directory has foreign files, lacks files, or belongs to another node, or to a
 // cluster that the configuration does not name.

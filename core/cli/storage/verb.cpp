@@ -2,6 +2,7 @@
 // options of kafka-storage.
 
 #include "core/cli/broker/node_flags.hpp"
+#include "core/cli/broker/start_checks.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/storage/config.hpp"
 #include "core/cli/storage/info.hpp"
@@ -322,6 +323,8 @@ ExitCode format(const StorageFlags& flags) {
     std::vector<std::string> fresh;
     for (const std::string& directory : plan->config.directories()) {
         if (!os::path_exists(directory + "/meta.properties")) {
+            if (const auto usable = check_foreign_files(directory); !usable)
+                return complain("storage format", usable.error());
             fresh.push_back(directory);
             continue;
         }
