@@ -50,9 +50,10 @@ private:
 
 std::vector<std::string> static_setting_warnings(const broker::Config& config) {
     std::vector<std::string> warnings = unknown_setting_warnings(config);
-    Diagnoses unused;
-    diagnose_unused_settings(config, unused);
-    for (const Diagnosis& one : unused)
+    Diagnoses found;
+    diagnose_unused_settings(config, found);
+    diagnose_advertised_ports(config, found);
+    for (const Diagnosis& one : found)
         warnings.push_back(one.text);
     return warnings;
 }

@@ -29,15 +29,60 @@ bool is_loopback_host(std::string_view name) {
     return name.starts_with("127.") || name == "::1" || name == "localhost";
 }
 
+// Only a warning, because a proxy on this host may forward the port.
+bool is_other_port(const runtime::Endpoint& bound, const runtime::Endpoint& published) {
+    return published.port != 0 && published.port != bound.port &&
+           is_same_host(bound.host, published.host);
+}
+
+Diagnosis other_port_warning(const runtime::ListenerConfig& bind,
+                             const runtime::Endpoint& published,
+                             std::string_view setting) {
+    return {Severity::warning,
+            "ports",
+            fmt::format("{} listens on {}, but {} has {}; use the same port, unless a proxy "
+                        "forwards it",
+                        bind.name,
+                        bind.endpoint.text(),
+                        setting,
+                        published.text())};
+}
+
 }  // namespace
+
+bool is_same_host(std::string_view left, std::string_view right) {
+    const auto is_first_loopback = [](std::string_view host) {
+        return host == "127.0.0.1" || host == "localhost";
+    };
+    return left == right || (is_first_loopback(left) && is_first_loopback(right));
+}
 
 std::int64_t connections_within(std::size_t descriptor_count_max) {
     const auto half = static_cast<std::int64_t>(descriptor_count_max / 2);
     return std::max<std::int64_t>(half - reserved_descriptors, 1);
 }
 
+void diagnose_advertised_ports(const broker::Config& config, Diagnoses& out) {
+    for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
+        for (const auto& [bind, advertised] : *group) {
+            if (is_other_port(bind.endpoint, advertised))
+                out.push_back(other_port_warning(bind, advertised, "advertised.listeners"));
+        }
+    }
+    const auto& voters = config.quorum.voters;
+    const auto own = std::ranges::find(voters, config.node_id, &broker::ConfiguredVoter::id);
+    if (own == voters.end()) return;
+    for (const auto& [bind, advertised] : config.quorum.listeners) {
+        if (bind.name != config.quorum.listener_name || advertised == own->endpoint) continue;
+        if (is_other_port(bind.endpoint, own->endpoint))
+            out.push_back(other_port_warning(bind, own->endpoint, "controller.quorum.voters"));
+    }
+}
+
 void diagnose_advertised(const broker::Config& config, Diagnoses& out) {
+    diagnose_advertised_ports(config, out);
     for (const auto& [bind, advertised] : config.listeners) {
+        if (is_other_port(bind.endpoint, advertised)) continue;
         out.push_back(
             warn_if(is_loopback_host(advertised.host) && !is_loopback_host(bind.endpoint.host),
                     "ports",

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::cli {
@@ -38,7 +39,11 @@ struct ClockFacts {
 // broker would have to stop.
 std::int64_t connections_within(std::size_t descriptor_count_max);
 
-// Each function appends its findings.
+// True for equal names, and for localhost and 127.0.0.1.
+bool is_same_host(std::string_view left, std::string_view right);
+
+// Each function appends its findings. The first is a part of the second.
+void diagnose_advertised_ports(const broker::Config& config, Diagnoses& out);
 void diagnose_advertised(const broker::Config& config, Diagnoses& out);
 void diagnose_limits(const broker::Config& config, const LimitFacts& facts, Diagnoses& out);
 void diagnose_disk(const os::DiskFacts& facts, Diagnoses& out);
