@@ -77,6 +77,16 @@ private:
     runtime::Timer timer_;
 };
 
+std::vector<std::unique_ptr<Flusher>> flushers_of(os::OsNode& node,
+                                                  const std::vector<BrokerTrace*>& traces) {
+    std::vector<std::unique_ptr<Flusher>> flushers;
+    for (const runtime::Runtime& runtime : node.runtimes()) {
+        const auto index = static_cast<std::size_t>(runtime.reactor.value());
+        flushers.push_back(std::make_unique<Flusher>(runtime, *traces.at(index)));
+    }
+    return flushers;
+}
+
 // Calls `on_end` when the parent process has ended. PR_SET_PDEATHSIG would already report the end
 // of the thread that started this process, and test frameworks start it from short-lived threads.
 class ParentWatch {
@@ -163,6 +173,11 @@ ExitCode conclude(const broker::Config& config,
     return ExitCode::failed;
 }
 
+bool has_quorum_leader(broker::Broker& node) {
+    metadata::Service* const service = node.metadata();
+    return service != nullptr && service->log().state().leader != no_node;
+}
+
 // `parent` is the process that a temporary broker runs for.
 ExitCode serve(broker::Config config,
                const NodeDirectory& directory,
@@ -189,11 +204,7 @@ ExitCode serve(broker::Config config,
     trace::emit(*traces.front(), start_of(config));
     std::optional<IoError> failure;
     {
-        std::vector<std::unique_ptr<Flusher>> flushers;
-        for (const runtime::Runtime& runtime : node.runtimes()) {
-            const auto index = static_cast<std::size_t>(runtime.reactor.value());
-            flushers.push_back(std::make_unique<Flusher>(runtime, *traces.at(index)));
-        }
+        const auto flushers = flushers_of(node, traces);
         broker::Broker broker(node.runtimes(), config);
         const auto abandon = [&](IoError error) {
             failure = std::move(error);
@@ -221,7 +232,10 @@ ExitCode serve(broker::Config config,
         ClusterCheck cluster_check(node.runtimes().front(), config, directory);
         cluster_check.start([&](const Expected<void, IoError>& passed) {
             if (!passed) return abandon(passed.error());
-            if (!is_stopping) broker.start(on_started);
+            if (is_stopping) return;
+            broker.start(on_started);
+            cluster_check.watch([&] { return has_quorum_leader(broker); },
+                                [&](const auto& failed) { abandon(failed.error()); });
         });
         node.run();
     }
