@@ -128,7 +128,7 @@ void ReplicatedLog::Driver::send_request(const Send& what,
         .send<WireResponse>(std::move(request), sending, gate_.wrap(std::move(done)));
 }
 
-// Warns once, not for every retry.
+// Warns once, not for every retry. The mistake is probably on the side of the minority.
 void ReplicatedLog::Driver::warn_about_cluster_id(const runtime::Endpoint& at,
                                                   protocol::WireError error) {
     if (error != protocol::WireError::inconsistent_cluster_id) {
@@ -138,15 +138,23 @@ void ReplicatedLog::Driver::warn_about_cluster_id(const runtime::Endpoint& at,
     if (other_cluster_endpoints_.size() >= other_cluster_endpoints_max)
         other_cluster_endpoints_.erase(other_cluster_endpoints_.begin());
     if (!other_cluster_endpoints_.insert(at).second) return;
+    const std::size_t voter_count = state().voters().size();
+    const std::size_t count = voter_count > 0 ? voter_count : options_.bootstrap_servers.size();
+    const char* const remedy =
+        2 * other_cluster_endpoints_.size() > count
+            ? "most controllers have another id, so correct their addresses, or format an empty "
+              "directory for this node with their id"
+            : "correct the address, or, if most controllers have this id, format an empty "
+              "directory for that node with it";
     trace::log(runtime_.trace,
                trace::LogLevel::warning,
                "raft",
                fmt::format("the node at {}:{} belongs to a different cluster; this node was "
-                           "formatted for cluster {}; correct the address, or format an empty "
-                           "directory with the id of that cluster",
+                           "formatted for cluster {}; {}",
                            at.host,
                            at.port,
-                           context_.cluster_id));
+                           context_.cluster_id,
+                           remedy));
 }
 
 // Fast detection: after a lost connection to the leader, opens a new one. If it is refused, the

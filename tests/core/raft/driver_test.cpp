@@ -424,8 +424,9 @@ TEST(DriverTest, WarnsOnceAboutANodeOfAnotherCluster) {
     EXPECT_THAT((*lines)[NodeId(3)],
                 ElementsAre(testing::HasSubstr("belongs to a different cluster; this node was "
                                                "formatted for cluster another"),
-                            testing::HasSubstr("belongs to a different cluster")));
-    EXPECT_THAT((*lines)[lab.leader()], SizeIs(1));
+                            testing::HasSubstr("format an empty directory for this node")));
+    EXPECT_THAT((*lines)[lab.leader()],
+                ElementsAre(testing::HasSubstr("format an empty directory for that node")));
 }
 
 // Records that a listener has received are never lost, whatever the power loss removes from the
