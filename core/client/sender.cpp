@@ -4,6 +4,8 @@
 #include "core/client/partitioner.hpp"
 #include "core/trace/event.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -310,6 +312,18 @@ ClientError Producer::Sender::unanswered(const TopicPartition& partition,
     if (!is_silent || !cluster_.view().leader_of(partition)) return error;
     if (error.cause == Cause::unreachable) error.code = protocol::WireError::leader_not_available;
     error.detail = cluster_.view().silent_leader_text(partition);
+    // The leader's own timeout is not shorter than this one, so a leader that waits is silent too.
+    const PartitionView& view = *cluster_.view().find_partition(partition);
+    const bool may_wait = error.cause == Cause::timed_out && was_sent(failure) &&
+                          config_.acks == Acks::all && view.isr.size() > 1;
+    if (!may_wait) return error;
+    error.detail = fmt::format(
+        "{} was not acknowledged within {}; its leader, node {}, waits for all in-sync replicas "
+        "({}), and one of them is probably down",
+        partition.text(),
+        cluster_.config().request_timeout,
+        view.leader,
+        fmt::join(view.isr, ", "));
     return error;
 }
 
