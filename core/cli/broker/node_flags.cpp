@@ -3,11 +3,14 @@
 #include "core/cli/doctor/settings_table.hpp"
 #include "core/cli/session.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/metadata/configs/protections.hpp"
 #include "core/os/machine.hpp"
 #include "core/os/process.hpp"
 #include "sim/scenario/scenario_parser.hpp"
 
 #include <algorithm>
+#include <cctype>
+#include <utility>
 
 namespace glasslog::cli {
 namespace {
@@ -28,7 +31,57 @@ std::string nearest_setting(const std::string& key) {
         known.emplace_back(definition.name);
     for (const DescribedSetting& setting : own_settings().settings)
         known.emplace_back(setting.key);
-    return sim::nearest_word(key, known);
+    const std::string nearest = sim::nearest_word(key, known);
+    return nearest == "log.dir" ? "log.dirs" : nearest;
+}
+
+// True if at most `edit_count` inserted, removed or replaced characters make the texts equal.
+bool is_within_edits(std::string_view left, std::string_view right, int edit_count) {
+    const auto common =
+        static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
+    left.remove_prefix(common);
+    right.remove_prefix(common);
+    if (left.empty() || right.empty())
+        return std::cmp_less_equal(left.size() + right.size(), edit_count);
+    return edit_count > 0 && (is_within_edits(left.substr(1), right, edit_count - 1) ||
+                              is_within_edits(left, right.substr(1), edit_count - 1) ||
+                              is_within_edits(left.substr(1), right.substr(1), edit_count - 1));
+}
+
+// Stricter than nearest_setting(), because plugins have their own keys, such as audit.class.name.
+bool is_misspelling(std::string typed, std::string_view key) {
+    constexpr int edit_count_max = 3;
+    for (char& c : typed)
+        c = c == '_' || c == '-' ? '.'
+                                 : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return is_within_edits(typed, key, edit_count_max);
+}
+
+// A misspelled protection is as absent as one that is not implemented.
+Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
+                                                        const std::string& where) {
+    constexpr std::string_view of_listener = "listener.name.";
+    std::vector<std::string_view> protective{"max.connections"};  // only that of a listener
+    for (const metadata::Protection& protection : metadata::unsupported_protections())
+        protective.push_back(protection.key);
+    for (const auto& [key, value] : properties) {
+        const std::size_t begin =
+            key.starts_with(of_listener) ? key.find('.', of_listener.size()) + 1 : 0;
+        const std::string typed = key.substr(begin);
+        if (metadata::find_broker_config(typed) != nullptr) continue;
+        for (const std::string_view candidate : protective) {
+            if (!is_misspelling(typed, candidate)) continue;
+            const auto refusal =
+                metadata::protection_complaint(key.substr(0, begin).append(candidate), value);
+            if (!refusal) continue;
+            return Unexpected{
+                InputError{where,
+                           fmt::format("'{}' is probably misspelled, and {}", key, *refusal),
+                           {},
+                           {}}};
+        }
+    }
+    return {};
 }
 
 }  // namespace
@@ -77,6 +130,7 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
     if (flags.reactors > 0) properties["glasslog.reactors"] = fmt::format("{}", flags.reactors);
     const std::string where = flags.config_file.empty() ? "command line" : flags.config_file;
     TRY(check_identity(properties, where));
+    TRY(check_misspelled_protections(properties, where));
     const bool has_directory = properties.contains("log.dirs") || properties.contains("log.dir");
     if (!has_directory) {
         return Unexpected{InputError{"--data",
@@ -102,8 +156,8 @@ Expected<void, InputError> check_identity(const broker::Properties& properties,
     }
     for (const std::string& key : broker::unknown_keys({.properties = properties})) {
         const std::string nearest = nearest_setting(key);
-        if (has(nearest) || std::ranges::count(identity_keys, std::string_view(nearest)) == 0)
-            continue;
+        const bool is_set = has(nearest) || (nearest == "log.dirs" && has("log.dir"));
+        if (is_set || std::ranges::count(identity_keys, std::string_view(nearest)) == 0) continue;
         return reject(fmt::format("unknown broker setting '{}'", key),
                       fmt::format("did you mean '{}'?", nearest));
     }
@@ -124,10 +178,10 @@ std::vector<std::string> unknown_setting_warnings(const broker::Config& config) 
     std::vector<std::string> warnings;
     for (const std::string& key : broker::unknown_keys(config)) {
         const std::string nearest = nearest_setting(key);
-        warnings.push_back(
-            fmt::format("unknown broker setting '{}' is ignored{}",
-                        key,
-                        nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest)));
+        std::string hint = nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest);
+        if (const auto of_topics = topic_setting_warning(key))
+            hint = fmt::format(": {}", *of_topics);
+        warnings.push_back(fmt::format("unknown broker setting '{}' is ignored{}", key, hint));
     }
     return warnings;
 }

@@ -240,9 +240,22 @@ bool has_effect(std::string_view key) {
     return is_default_of_topics(key);
 }
 
+std::optional<std::string> topic_setting_warning(const std::string& key) {
+    const metadata::ConfigDefinition* const definition = metadata::find_topic_config(key);
+    if (definition == nullptr || metadata::find_broker_config(key) != nullptr) return std::nullopt;
+    for (const std::string_view synonym : definition->synonyms) {
+        if (!synonym.empty())
+            return fmt::format("{} is a topic setting; for brokers use {}", key, synonym);
+    }
+    return fmt::format("{} is a topic setting; set it for each topic", key);
+}
+
 std::optional<std::string> dynamic_setting_warning(protocol::ConfigResourceType type,
                                                    const std::string& key,
                                                    std::string_view value) {
+    if (type == protocol::ConfigResourceType::broker) {
+        if (auto warning = topic_setting_warning(key)) return warning;
+    }
     if (key.ends_with("cleanup.policy") && value.find("compact") != std::string_view::npos) {
         const bool has_retention = value.find("delete") != std::string_view::npos;
         return fmt::format(

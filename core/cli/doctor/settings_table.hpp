@@ -35,6 +35,9 @@ std::span<const DescribedSetting> described_topic_settings();
 // setting.
 bool has_effect(std::string_view key);
 
+// A warning if a setting that is given to a broker exists only for topics.
+std::optional<std::string> topic_setting_warning(const std::string& key);
+
 // A warning if a running cluster stores this setting, but does not apply it.
 std::optional<std::string> dynamic_setting_warning(protocol::ConfigResourceType type,
                                                    const std::string& key,
