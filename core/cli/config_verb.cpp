@@ -83,6 +83,12 @@ std::optional<protocol::Float64> parse_quota(const std::string& text) {
 
 Expected<void, InputError> check_quotas(const SettingChanges& changes) {
     for (const auto& [key, value] : changes) {
+        if (key == "connection_creation_rate") {
+            return Unexpected{InputError{key,
+                                         "a quota of IP addresses, not of clients",
+                                         {},
+                                         "set it with: kafka-configs --entity-type ips"}};
+        }
         if (std::ranges::count(client_quota_keys, std::string_view(key)) == 0) {
             const std::string known = fmt::format("one of {}", fmt::join(client_quota_keys, ", "));
             return Unexpected{InputError{key, "unknown quota", known, {}}};
@@ -149,11 +155,11 @@ public:
                 continue;
             }
             fmt::print(stderr,
-                       "glasslog {}: {} was not set; --{} had {}{}\n",
+                       "glasslog {}: {} was not set for {}; {}{}\n",
                        verb_,
                        key,
-                       own_source(),
-                       own.empty() ? "no settings" : "",
+                       subject_text(),
+                       own.empty() ? "nothing was set" : "these were: ",
                        fmt::join(own, ", "));
             code = ExitCode::failed;
         }
@@ -163,12 +169,20 @@ public:
 private:
     bool is_quota() const { return flags_.client_id || flags_.is_for_all_clients; }
 
-    // The source of the settings that this command changes, which is also the name of its option.
+    // The source of the settings that this command changes.
     const char* own_source() const {
         if (is_quota()) return flags_.client_id ? "client" : "all-clients";
         if (flags_.topic) return "topic";
         if (flags_.group) return "group";
         return flags_.broker ? "broker" : "all-brokers";
+    }
+
+    std::string subject_text() const {
+        if (flags_.client_id) return fmt::format("client {}", *flags_.client_id);
+        if (flags_.topic) return fmt::format("topic {}", *flags_.topic);
+        if (flags_.group) return fmt::format("group {}", *flags_.group);
+        if (flags_.broker) return fmt::format("broker {}", *flags_.broker);
+        return flags_.is_for_all_clients ? "all clients" : "all brokers";
     }
 
     ConfigResourceType resource_type() const {

@@ -121,6 +121,7 @@ public:
             pump();
         }
         finish();
+        throttle_notice_.check("produce", producer_.cluster());
         return report();
     }
 
@@ -141,9 +142,11 @@ private:
             warn_of_outages(*topic);
             return {};
         }
-        return Unexpected{client::refused(
-            WireError::unknown_topic_or_partition,
-            fmt::format("{} has {} partitions", flags_.topic, topic->partitions.size()))};
+        return Unexpected{
+            client::refused(WireError::unknown_topic_or_partition,
+                            fmt::format("{} has {}",
+                                        flags_.topic,
+                                        counted(topic->partitions.size(), "partition")))};
     }
 
     // Records wait for a leader until the delivery timeout, which is long.
@@ -165,6 +168,7 @@ private:
     void check_for_stall_later() {
         const runtime::Runtime runtime = session_.runtime();
         const auto check = [this, before = producer_.counters()] {
+            throttle_notice_.check("produce", producer_.cluster());
             const bool was_waiting = before.record_count > before.acked_count + before.failed_count;
             if (was_waiting && producer_.counters().acked_count == before.acked_count)
                 producer_.cluster().refresh([this](const auto&) { explain_stall(); });
@@ -271,17 +275,17 @@ private:
         const client::ProducerCounters& counters = producer_.counters();
         if (error_.has_value()) {
             fmt::print(stderr,
-                       "glasslog produce: {} records acknowledged, {} failed\n",
-                       counters.acked_count,
+                       "glasslog produce: {} acknowledged, {} failed\n",
+                       counted(counters.acked_count, "record"),
                        counters.failed_count);
             return fail("produce", *error_, flags_.client);
         }
         if (!flags_.is_quiet) {
             fmt::print(stderr,
-                       "{} records {} in {} batches, {} bytes\n",
-                       counters.acked_count,
+                       "{} {} in {}, {} bytes\n",
+                       counted(counters.acked_count, "record"),
                        config_.acks == client::Acks::none ? "sent" : "acknowledged",
-                       counters.batch_count,
+                       counted(counters.batch_count, "batch"),
                        counters.batch_bytes);
         }
         return ExitCode::done;
@@ -294,6 +298,7 @@ private:
     std::optional<client::ClientError> error_;
     std::uint64_t line_count_ = 0;
     std::set<PartitionIndex> warned_;  // each partition is reported once
+    ThrottleNotice throttle_notice_;
     runtime::Timer stall_timer_;
 };
 

@@ -45,8 +45,9 @@ std::string connection_advice(const client::ClientError& error, const ClientFlag
     if (config->bootstrap.size() > 1)
         return "restart the brokers that are down, or correct the addresses in --bootstrap-server";
     return fmt::format(
-        "is a broker running at {0}? start one with: glasslog broker --data DIR --listen {0}; "
-        "or name another broker of the cluster with --bootstrap-server",
+        "is a broker running at {0}? restart it, or name another broker of the cluster with "
+        "--bootstrap-server; if you have no cluster yet, run: glasslog broker --data DIR --listen "
+        "{0}",
         flags.bootstrap);
 }
 
@@ -63,7 +64,7 @@ std::string advice(const std::string& verb,
         return "see the quotas with: glasslog config describe --client ID";
     if (error.cause == client::Cause::timed_out) {
         if (verb == "produce") {
-            return "restart the node if it is down, or allow more time with --delivery-timeout MS";
+            return "restart the nodes that are down, or allow more time with --delivery-timeout MS";
         }
         return "allow more time with --request-timeout MS";
     }
@@ -136,6 +137,26 @@ bool Session::pause(Duration time) {
     const runtime::Timer timer =
         one.executor.at(one.clock.now() + time, [&is_over] { is_over = true; });
     return node_.run_until([&is_over] { return is_over; });
+}
+
+void ThrottleNotice::check(std::string_view verb, const client::Cluster& cluster) {
+    if (is_printed_) return;
+    for (const auto& [node, endpoint] : cluster.view().brokers()) {
+        if (cluster.throttled_until(node) == Instant()) continue;
+        fmt::print(stderr,
+                   "glasslog {0}: node {1} throttles this client, which is over its quota; see: "
+                   "glasslog config describe --client {2}\n",
+                   verb,
+                   node,
+                   cluster.config().client_id);
+        is_printed_ = true;
+        return;
+    }
+}
+
+std::string counted(std::uint64_t count, std::string_view noun) {
+    const char* const plural = noun.ends_with("ch") ? "es" : "s";
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : plural);
 }
 
 ExitCode fail(const std::string& verb, const client::ClientError& error, const ClientFlags& flags) {

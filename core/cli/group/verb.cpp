@@ -67,6 +67,7 @@ private:
     Session session_;
     client::Admin admin_;
     client::GroupAdmin group_;
+    std::size_t member_count_ = 0;  // set by check_before_reset()
 };
 
 Expected<client::GroupDescription, ClientError> GroupCommand::description() {
@@ -167,7 +168,8 @@ Expected<void, ClientError> GroupCommand::check_before_reset() {
         return {};
     }
     if (!group) return Unexpected{group.error()};
-    if (!flags_.executes || group->members.empty()) return {};
+    member_count_ = group->members.size();
+    if (!flags_.executes || member_count_ == 0) return {};
     return Unexpected{client::refused(WireError::non_empty_group, "group " + flags_.group)};
 }
 
@@ -229,7 +231,11 @@ void GroupCommand::print_reset(const CommittedOffsets& before,
     }
     fmt::print("{}", flags_.is_json ? to_text(json) + '\n' : aligned_text(rows));
     std::fflush(stdout);
-    if (!flags_.executes) fmt::print(stderr, "nothing was changed; add --execute to commit\n");
+    if (flags_.executes) return;
+    const std::string first = member_count_ == 0 ? ""
+                                                 : fmt::format("stop the {} of the group, then ",
+                                                               counted(member_count_, "member"));
+    fmt::print(stderr, "nothing was changed; {}add --execute to commit\n", first);
 }
 
 GroupCommand::Outcome GroupCommand::reset() {

@@ -46,8 +46,8 @@ struct Throughput {
     }
 
     std::string text() const {
-        return fmt::format("{} records in {:.3f} s: {:.0f} records/s, {:.2f} MB/s",
-                           record_count,
+        return fmt::format("{} in {:.3f} s: {:.0f} records/s, {:.2f} MB/s",
+                           counted(record_count, "record"),
                            seconds(),
                            per_second(record_count),
                            per_second(bytes) / 1e6);
@@ -101,6 +101,7 @@ public:
         ignore(
             session_.node().run_until([this] { return is_flushed_ || is_interrupted_ || error_; }),
             "it has no time limit");
+        throttle_notice_.check("perf produce", producer_.cluster());
         print();
         if (error_) return fail("perf produce", *error_, flags_.client);
         return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
@@ -111,6 +112,7 @@ private:
     static constexpr int burst_count = 256;
 
     void send_some() {
+        throttle_notice_.check("perf produce", producer_.cluster());
         const Instant now = runtime_.clock.now();
         for (int i = 0; i < burst_count; ++i) {
             if (sent_count_ == flags_.record_count)
@@ -177,6 +179,7 @@ private:
     std::int64_t sent_count_ = 0;
     Throughput total_;
     Latencies latencies_;
+    ThrottleNotice throttle_notice_;
     std::optional<client::ClientError> error_;
     bool is_flushed_ = false;
     bool is_interrupted_ = false;
