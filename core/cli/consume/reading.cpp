@@ -99,8 +99,11 @@ public:
         client::ConsumerConfig config;
         if (std::holds_alternative<Offset>(start)) config.out_of_range = client::OutOfRange::fail;
         alone_.emplace(session_.runtime(), session_.config(), config);
-        for (const client::TopicPartition& partition : *partitions)
-            alone_->add({partition, start});
+        for (const client::TopicPartition& partition : *partitions) {
+            if (const auto inside = check_start(partition, start); !inside)
+                return fail(verb_, inside.error(), flags_.client);
+            if (!unavailable_.contains(partition)) alone_->add({partition, start});
+        }
         started_at_ = now();
         return loop();
     }
@@ -154,18 +157,38 @@ private:
         }
         for (const std::int32_t index : flags_.partitions) {
             if (!topic->partitions.contains(PartitionIndex{index})) {
-                return Unexpected{client::refused(
-                    protocol::WireError::unknown_topic_or_partition,
-                    fmt::format("{} has {} partitions", flags_.topic, topic->partitions.size()))};
+                return Unexpected{
+                    client::refused(protocol::WireError::unknown_topic_or_partition,
+                                    fmt::format("{} has {}",
+                                                flags_.topic,
+                                                counted(topic->partitions.size(), "partition")))};
             }
             partitions.push_back({flags_.topic, PartitionIndex{index}});
         }
         return partitions;
     }
 
+    // Fails only if no partition is available; the others are still read.
     Expected<void, client::ClientError> find_ends(
         const std::vector<client::TopicPartition>& partitions) {
         client::Admin admin(session_.runtime(), session_.config());
+        const auto all = list_ends(admin, partitions);
+        if (all || all.error().cause == client::Cause::closed) return all;
+        std::map<NodeId, std::vector<client::TopicPartition>> by_leader;
+        for (const client::TopicPartition& one : partitions)
+            by_leader[admin.cluster().view().leader_of(one).value_or(no_node)].push_back(one);
+        if (by_leader.size() == 1) return all;
+        for (const auto& [leader, led] : by_leader) {
+            if (leader == no_node || !list_ends(admin, led))
+                unavailable_.insert(led.begin(), led.end());
+        }
+        if (ends_.empty()) return all;
+        unavailable_error_ = all.error();
+        return {};
+    }
+
+    Expected<void, client::ClientError> list_ends(
+        client::Admin& admin, const std::vector<client::TopicPartition>& partitions) {
         const auto ends = session_.wait<std::vector<client::ListedOffset>>([&](auto done) {
             admin.list_offsets(partitions, client::latest_timestamp, std::move(done));
         });
@@ -173,6 +196,21 @@ private:
         for (const client::ListedOffset& end : *ends)
             ends_[end.partition] = end.offset;
         return {};
+    }
+
+    // With --exit-at-end no Fetch would be sent, so no broker would report this.
+    Expected<void, client::ClientError> check_start(const client::TopicPartition& partition,
+                                                    const client::StartAt& start) const {
+        const Offset* const offset = std::get_if<Offset>(&start);
+        const auto end = ends_.find(partition);
+        if (offset == nullptr || end == ends_.end() || *offset <= end->second) return {};
+        return Unexpected{client::ClientError{
+            .cause = client::Cause::out_of_range,
+            .code = protocol::WireError::offset_out_of_range,
+            .detail = fmt::format("{} at offset {}; the partition ends at offset {}",
+                                  partition.text(),
+                                  *offset,
+                                  end->second)}};
     }
 
     UniqueFunction<void(const client::PartitionSet&)> listen(const char* change) {
@@ -208,13 +246,33 @@ private:
             });
             if (!records) return fail(verb_, records.error(), flags_.client);
             if (!deliver(*records)) return ExitCode::failed;
+            if (alone_) throttle_notice_.check(verb_, alone_->cluster());
             const std::int64_t idle_ms = (now() - progress_at_).milliseconds();
             if (idle_ms >= flags_.timeout_ms.value_or(INT64_MAX)) return give_up();
             report_outage(notice_delay);
             if (idle_ms >= notice_delay.milliseconds()) explain_first_join();
             if (idle_ms >= 2 * flags_.client.timeout_ms) warn_if_not_joined();
         }
-        return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
+        if (is_interrupted_) return ExitCode::interrupted;
+        return records_wanted() > 0 ? report_unread() : ExitCode::done;
+    }
+
+    // Fails if --exit-at-end has not reached the end of a partition.
+    ExitCode report_unread() const {
+        client::PartitionSet unread = unavailable_;
+        for (const auto& [partition, end] : ends_) {
+            if (consumer().position(partition).value_or(no_offset) < end) unread.insert(partition);
+        }
+        std::erase_if(unread, [this](const client::TopicPartition& partition) {
+            return member_ && !member_->assignment().contains(partition);
+        });
+        if (unread.empty()) return ExitCode::done;
+        fmt::print(stderr,
+                   "glasslog {}: not read to the end: {}\n",
+                   verb_,
+                   partition_set_text(unread));
+        if (unavailable_.empty()) return ExitCode::failed;
+        return fail(verb_, *unavailable_error_, flags_.client);
     }
 
     bool deliver(const Records& records) {
@@ -282,7 +340,9 @@ private:
         report_outage(Duration());
         warn_if_not_joined();
         if (is_outside_group()) return ExitCode::failed;
-        if (!flags_.messages_max.has_value()) return ExitCode::done;
+        if (!flags_.messages_max.has_value() && flags_.stops_at_end) return report_unread();
+        if (!flags_.messages_max.has_value())
+            return consumer().outage() ? ExitCode::failed : ExitCode::done;
         fmt::print(stderr,
                    "glasslog {}: received {} of {} records, then none for {} ms (--timeout)\n",
                    verb_,
@@ -299,6 +359,9 @@ private:
     std::optional<client::Consumer> alone_;  // one of these two
     std::optional<client::GroupConsumer> member_;
     std::map<client::TopicPartition, Offset> ends_;
+    client::PartitionSet unavailable_;  // their ends could not be listed
+    std::optional<client::ClientError> unavailable_error_;
+    ThrottleNotice throttle_notice_;
     Instant started_at_ = Instant::never();
     Instant progress_at_;  // of the last record or rebalance
     Instant outage_since_ = Instant::never();
