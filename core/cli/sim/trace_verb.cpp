@@ -30,7 +30,7 @@ struct TraceFlags {
     std::vector<std::string> files;  // or directories
     std::string file;
     std::string other;
-    std::uint64_t event = 0;
+    std::optional<std::uint64_t> event;
     std::string from;
     std::string to;
     std::string node;
@@ -130,6 +130,20 @@ Expected<std::optional<Instant>, InputError> time_of(const std::string& flag,
     return std::optional<Instant>(Instant::from_nanoseconds(nanoseconds));
 }
 
+// The kinds that contain the first letters of `word`; all kinds if none does.
+std::string kinds_hint(const std::string& word) {
+    constexpr std::size_t stem_bytes = 5;
+    std::vector<std::string_view> all;
+    std::vector<std::string_view> similar;
+    for (const trace::KindType* type : trace::all_kinds()) {
+        all.emplace_back(type->facts.name);
+        if (all.back().find(word.substr(0, stem_bytes)) != std::string_view::npos)
+            similar.push_back(all.back());
+    }
+    if (!similar.empty()) return fmt::format("did you mean {}?", fmt::join(similar, " or "));
+    return fmt::format("the kinds are {}", fmt::join(all, ", "));
+}
+
 Expected<trace::Selection, InputError> selection_of(const TraceFlags& flags) {
     trace::Selection selection;
     selection.from = TRY(time_of("--from", flags.from));
@@ -140,8 +154,8 @@ Expected<trace::Selection, InputError> selection_of(const TraceFlags& flags) {
     if (selection.kind.has_value()) return selection;
     return Unexpected{InputError{"--kind",
                                  fmt::format("'{}' is not a kind of event", flags.kind),
-                                 "a kind from the output of `trace show`",
-                                 "for example batch_appended"}};
+                                 {},
+                                 kinds_hint(flags.kind)}};
 }
 
 // Finds a node by name or number.
@@ -190,20 +204,37 @@ ExitCode export_events(const TraceFlags& flags) {
     return outcome_of(*file);
 }
 
+// The first violation, else the first failed expectation, else the verdict.
+std::optional<trace::EventId> event_to_explain(const std::vector<trace::Event>& events) {
+    std::optional<trace::EventId> failed;
+    std::optional<trace::EventId> verdict;
+    for (const trace::Event& event : events) {
+        if (trace::decode<trace::kinds::InvariantViolated>(event)) return event.id;
+        const auto expectation = trace::decode<trace::kinds::Expectation>(event);
+        if (expectation && !expectation->is_met && !failed) failed = event.id;
+        if (trace::decode<trace::kinds::Verdict>(event)) verdict = event.id;
+    }
+    return failed ? failed : verdict;
+}
+
 ExitCode explain(const TraceFlags& flags) {
     auto file = open_traces({flags.file});
     if (!file) return complain("sim trace why", file.error());
     trace::Timeline timeline;
     file->events.resize(std::min(file->events.size(), trace::Timeline::events_max));
+    const std::optional<trace::EventId> chosen =
+        flags.event ? trace::EventId{*flags.event} : event_to_explain(file->events);
     CHECK(timeline.append(std::move(file->events)));
-    const trace::EventId id{flags.event};
-    if (!timeline.find(id).has_value()) {
+    if (!chosen || !timeline.find(*chosen).has_value()) {
+        const std::string missing = flags.event ? fmt::format("event {}", *flags.event)
+                                                : "violation, failed expectation or verdict";
         return complain("sim trace why",
                         InputError{"EVENT",
-                                   fmt::format("no event {} in {}", flags.event, flags.file),
+                                   fmt::format("no {} in {}", missing, flags.file),
                                    "an id from the output of `trace show`",
                                    {}});
     }
+    const trace::EventId id = *chosen;
     put(flags.shows_all ? trace::why_text(timeline, id) : trace::explanation_text(timeline, id));
     return outcome_of(*file);
 }
@@ -268,10 +299,14 @@ void add_trace_verb(CLI::App& sim, Action& action) {
 
     verb = trace->add_subcommand("why", "Explain an event by the faults and changes before it");
     verb->add_option("file", flags->file, "Trace file, or a directory of traces")->required();
-    verb->add_option("event", flags->event, "Id of the event, from the output of `trace show`")
-        ->required();
+    verb->add_option("event",
+                     flags->event,
+                     "Id of the event, from the output of `trace show` (default: the first "
+                     "violation, else the failed "
+                     "expectation, else the verdict)");
     verb->add_flag("--all", flags->shows_all, "Print the recorded chain of causes, with messages");
-    verb->footer("Examples:\n  glasslog sim trace why run.trace 1234");
+    verb->footer(
+        "Examples:\n  glasslog sim trace why run.trace\n  glasslog sim trace why run.trace 1234");
     verb->callback([flags, &action] { action = [flags] { return explain(*flags); }; });
 
     verb = trace->add_subcommand("diff", "Show where the events of two runs differ");

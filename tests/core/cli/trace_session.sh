@@ -122,6 +122,11 @@ a_violation() {
     expect 0 glasslog sim trace why "$place/lesson.trace" "$(grep -m 1 -oP '" +#\K[0-9]+' "$place/said")"
     says 'b1 lost power'
     says 'b1 had not synced'
+    mv "$place/said" "$place/by_id"
+    expect 0 glasslog sim trace why "$place/lesson.trace"
+    same "$place/said" "$place/by_id"
+    expect 2 glasslog sim trace show "$place/lesson.trace" --kind violation
+    says 'did you mean invariant_violated?'
 }
 
 a_violation
