@@ -35,6 +35,12 @@ MISTAKES = [
     ("member", {QUORUM: "{client}"}, {}, "{client} is a port for clients; set controller.quorum"),
     ("member", {QUORUM: "b:1", "advertised.listeners": "b:1"}, {}, "b:1 is a port for clients; "),
     ("new", {QUORUM: "127.0.0.1:1", **IMPATIENT}, {}, "no controller responds.*:1; start the"),
+    ("member", {"advertised.listeners": "{client}"}, {},
+     "advertised as {client}, where node 1 responds; correct advertised.listeners"),
+    ("new", {"process.roles": "controller", "listeners": "CONTROLLER://127.0.0.1:0",
+             "advertised.listeners": "CONTROLLER://{controller}"}, {}, "where node 1 responds; "),
+    ("new", {"process.roles": "broker,controller", "listeners": "127.0.0.1:0,CONTROLLER://:0",
+             QUORUM: "127.0.0.1:2", **IMPATIENT}, {}, "no controller responds.*:2; start the"),
     # A missing or misspelled line.
     ("member", {"node.id": None}, {}, "node.id is missing; add it"),
     ("member", {"process.roles": None}, {}, "process.roles is missing; set it"),
@@ -43,6 +49,7 @@ MISTAKES = [
     ("member", {QUORUM: None, "process.roles": None}, {}, "with controller 1; start it with its"),
     ("new", {QUORUM: None, "process.roles": None}, {}, "node of a cluster; start it with its"),
     ("single", {"node.ids": 4}, {}, "'node.ids'; did you mean 'node.id'"),
+    ("single", {"log.dirs": None, "log.dirz": "d"}, {}, "'log.dirz'; did you mean 'log.dirs'"),
     ("member", {"broker.id": 3}, {}, "broker.id differ; remove one"),
     # Two nodes with one id.
     ("new", {"node.id": 1}, {"meta.properties": ("node.id=2", "node.id=1")},
@@ -71,6 +78,9 @@ MISTAKES = [
                          ("max.connections.per.ip.overrides", "b:1"),
                          ("listener.name.a.max.connections", 5),
                          ("listener.name.a.max.connection.creation.rate", 5)]],
+    *[("single", {key: 5}, {}, f"'{key}' is probably misspelled, and .* is not supported, so ")
+      for key in ["authoriser.class.name", "AUTHORIZER_CLASS_NAME", "max.conection.creation.rates",
+                  "listener.name.a.max.connection"]],
 ]
 
 
@@ -277,6 +287,23 @@ class ClusterTest(unittest.TestCase):
 
         self.assertTrue(wait_for(lambda: all(is_unused() for _ in range(10))))
 
+    def test_a_directory_with_foreign_files_is_not_formatted(self):
+        node = Node(self, self.broker)
+        (node.data / "lost+found").mkdir(parents=True)
+        (node.data / "backup-2024").mkdir()
+        (node.data / "backup-2024/db.sql").touch()
+        before = set(node.data.rglob("*"))
+
+        for command in ["broker"], ["doctor"], ["storage", "format", "-t", CLUSTER]:
+            done = glasslog(*command, "--config", node.file)
+            self.assertNotEqual(done.returncode, 0)
+            self.assertIn("other files, such as backup-2024", done.stdout + done.stderr)
+
+        self.assertEqual(set(node.data.rglob("*")), before)
+        shutil.rmtree(node.data / "backup-2024")
+        (node.format().data / "meta.properties").unlink()  # as after an interrupted format
+        node.format()
+
     def test_only_the_owner_can_read_credentials(self):
         self.first.start().stop()
 
@@ -286,7 +313,164 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(modes, {0o600, 0o700})
 
 
+class QuorumTest(unittest.TestCase):
+    def setUp(self):
+        addresses = {number: free_address() for number in (1, 2, 3)}
+        self.voters = ",".join(f"{n}@{at}:{n}{CLUSTER[1:]}" for n, at in addresses.items())
+        self.nodes = [Node(self, {
+            "node.id": number, "process.roles": "broker,controller",
+            QUORUM: ",".join(addresses.values()), "controller.listener.names": "CONTROLLER",
+            "listeners": f"127.0.0.1:0,CONTROLLER://{at}"}) for number, at in addresses.items()]
+
+    def start(self, nodes):
+        for node in nodes:
+            node.format("--initial-controllers", self.voters).launch()
+        for node in nodes:
+            node.address = node.logged(r"listening on (\S+)\n")[1]
+
+    def test_a_replaced_disk_does_not_start_a_second_cluster(self):
+        new, used = (Node(self, self.nodes[2].settings).format("--standalone") for _ in range(2))
+        used.start().stop().start().stop()
+        self.start(self.nodes[:2])
+
+        for node in new, used:
+            before = times_of_change(node.data)
+            node.launch().logged("already form this cluster; format an empty directory with -N")
+            self.assertEqual(node.process.wait(SECONDS_MAX), 1)
+            self.assertEqual(times_of_change(node.data), before)
+
+        self.nodes[2].format("-N").start()
+
+    def test_a_standalone_controller_starts_before_and_after_its_observers(self):
+        first, second = self.nodes[0].format("--standalone"), self.nodes[1].format("-N")
+        second.launch().logged("waiting: no controller responds")
+
+        first.start()
+        second.logged("listening on")
+        first.stop().start()
+        first.run("quorum", "add", "--config", second.file, "--request-timeout", 20000)
+        first.process.kill()
+        first.process.wait()
+        first.start()
+
+    def test_a_first_controller_of_another_cluster_ends_when_the_others_run(self):
+        wrong = self.nodes[0].format("--initial-controllers", self.voters)
+        meta = wrong.data / "meta.properties"
+        meta.write_text(meta.read_text().replace(CLUSTER, "other"))
+        wrong.launch()
+        self.assertTrue(wait_for((wrong.data / ".lock").exists))
+
+        self.start(self.nodes[1:])
+
+        wrong.logged(f"formatted for cluster other, but .* --cluster-id {CLUSTER}")
+        self.assertEqual(wrong.process.wait(SECONDS_MAX), 1)
+        logs = "".join(node.log.read_text() for node in self.nodes[1:])
+        self.assertNotRegex(logs, "directory (for this node|with the id of that cluster)")
+
+    def test_a_producer_names_the_replicas_that_its_leader_waits_for(self):
+        self.start(self.nodes)
+        leader = self.nodes[1]
+        leader.run("topic", "create", "t", "--replica-assignment", "2:1:3")
+        leader.run("produce", "t", text="a\n")
+        for node in self.nodes[0], self.nodes[2]:
+            node.process.send_signal(signal.SIGSTOP)
+
+        done = leader.run("produce", "t", "--no-idempotent", "--request-timeout", 1000,
+                          "--delivery-timeout", 500, text="b\n", code=1)
+
+        self.assertIn("its leader, node 2, waits for all in-sync replicas (", done.stderr)
+        self.assertNotIn("does not respond", done.stderr)
+
+    def test_a_consumer_reads_the_available_partitions_and_fails(self):
+        self.start(self.nodes)
+        node = self.nodes[0]
+        node.run("topic", "create", "t", "--replica-assignment", "1,3")
+        node.run("produce", "t", "--partition", 0, text="a\n")
+        self.nodes[2].stop()
+
+        for limit in ["--exit-at-end"], ["--timeout", 1000]:
+            with self.subTest(limit):
+                done = node.run("consume", "t", "--from-beginning", "--request-timeout", 1000,
+                                *limit, code=1)
+
+                self.assertEqual(done.stdout, "a\n")
+                self.assertIn("t-1", done.stderr)
+
+
 class SingleNodeTest(unittest.TestCase):
+    def test_a_foreign_folder_with_the_name_of_a_partition_is_not_renamed(self):
+        node = Node(self, {}).start().stop()
+        for file in "backup-2024/db.log", f"lost-0/{0:020}.log":
+            (node.data / file).parent.mkdir()
+            (node.data / file).touch()
+
+        node.start().logged("stray partition directory lost-0")
+
+        self.assertIn("backup-2024, which is not a partition", node.stop().log.read_text())
+        self.assertTrue((node.data / "backup-2024/db.log").exists())
+
+    def test_another_advertised_port_on_the_same_host_causes_a_warning(self):
+        node = Node(self, {"advertised.listeners": "localhost:1"})
+        warning = "but advertised.listeners has localhost:1; use the same port"
+
+        self.assertRegex(glasslog("doctor", "--config", node.file).stdout, f"warning.*{warning}")
+        self.assertIn(warning, node.start().log.read_text())
+
+    def test_the_key_of_a_plugin_or_of_a_topic_causes_only_a_warning(self):
+        node = Node(self, {"auditor.class.name": "A", "authoriser.class.name": "", "segment.ms": 5})
+
+        done = node.start().run("config", "set", "--all-brokers", "retention.ms=5")
+
+        self.assertIn("retention.ms is a topic setting; for brokers use log.retention.ms",
+                      done.stderr)
+        node.logged("segment.ms is a topic setting; for brokers use log.roll.ms")
+
+    def test_an_offset_after_the_end_is_out_of_range(self):
+        node = Node(self, {}).start()
+        node.fill("t")
+
+        node.run("consume", "t", "--offset", 1, "-e")
+        done = node.run("consume", "t", "--offset", 2, "-e", code=1)
+
+        self.assertIn("out of range: t-0 at offset 2; the partition ends at offset 1", done.stderr)
+
+    def test_a_throttled_client_reports_its_quota_once(self):
+        node = Node(self, {}).start()
+        node.run("topic", "create", "t")
+        node.run("config", "set", "--all-clients", "producer_byte_rate=1000",
+                 "consumer_byte_rate=1000")
+        self.assertTrue(wait_for(lambda: "1000" in node.run("config", "describe",
+                                                            "--all-clients").stdout))
+
+        for command in (["produce", "t"], ["perf", "consume", "t"],
+                        ["perf", "produce", "t", "-n", 1, "--record-bytes", 12000]):
+            done = node.run(*command, text="a" * 12000)
+            self.assertEqual(done.stderr.count("node 1 throttles this client"), 1, command)
+
+    def test_messages_count_and_name_things_in_plain_words(self):
+        node = Node(self, {}).start()
+        node.run("topic", "create", "t", "--config", "retention.ms=5000")
+
+        for command, code, sentence in [
+                (["produce", "t"], 0, "1 record acknowledged in 1 batch, "),
+                (["config", "unset", "--topic", "t", "x"], 1, "for topic t; these were: retention"),
+                (["config", "set", "--all-clients", "connection_creation_rate=1"], 2, "type ips")]:
+            with self.subTest(sentence):
+                self.assertIn(sentence, node.run(*command, text="a\n", code=code).stderr)
+
+    def test_the_preview_of_a_reset_names_the_members_that_prevent_it(self):
+        node = Node(self, {"offsets.topic.num.partitions": 1,
+                           "group.initial.rebalance.delay.ms": 0}).start()
+        node.fill("t")
+        member = self.enterContext(subprocess.Popen([PROGRAM, "consume", "t", "-g", "g", "-b",
+                                                     node.address]))
+        self.addCleanup(member.kill)
+        node.logged('group "g" is Stable')
+
+        done = node.run("group", "reset", "g", "--topic", "t", "--to-earliest")
+
+        self.assertIn("stop the 1 member of the group, then add --execute", done.stderr)
+
     def test_a_setting_works_or_is_rejected_or_causes_a_warning(self):
         node = Node(self, {"num.io.threads": 8, "authorizer.class.name": ""}).start()
         node.logged("without effect here: .*num.io.threads")
