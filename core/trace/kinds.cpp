@@ -6,6 +6,7 @@
 #include "core/trace/json.hpp"
 #include "core/trace/kinds/fencing.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/lesson.hpp"
 
 #include <fmt/format.h>
 
@@ -91,6 +92,11 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::Expectation,
                           kinds::Verdict,
                           kinds::TimeReached,
+                          kinds::Asked,
+                          kinds::Revealed,
+                          kinds::Highlighted,
+                          kinds::PanesShown,
+                          kinds::Suggested,
                           kinds::LogLine,
                           kinds::QuorumRoleChanged,
                           kinds::QuorumVoteAnswered,
