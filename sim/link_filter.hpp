@@ -51,6 +51,9 @@ struct Drop {
 
 using Verdict = std::variant<Pass, Deliver, Drop>;
 
+// Called once for each message that a node writes, with all its bytes. Must not change the world.
+using Tap = UniqueFunction<void(const Packet& message, const Bytes& bytes)>;
+
 class LinkFilter {
 public:
     virtual ~LinkFilter() = default;

@@ -53,6 +53,8 @@ public:
     void add_filter(LinkFilter& filter);
     void remove_filter(LinkFilter& filter);
 
+    void tap(Tap tap) { tap_ = std::move(tap); }
+
 private:
     class Attached;
     class Stream;     // a runtime::Connection
@@ -255,6 +257,7 @@ private:
     NetworkConfig config_;
     std::vector<Machine> machines_;  // of node i + 1
     std::vector<LinkFilter*> filters_;
+    Tap tap_;
     std::vector<ActiveFault*> faults_;
     std::map<std::pair<NodeId, NodeId>, Link> links_;
     std::vector<std::unique_ptr<Joint>> joints_;  // by id - 1

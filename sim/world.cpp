@@ -297,6 +297,10 @@ void World::remove_filter(LinkFilter& filter) {
     parts_->network.remove_filter(filter);
 }
 
+void World::tap(Tap tap) {
+    parts_->network.tap(std::move(tap));
+}
+
 DiskImage& World::disk(NodeId node) {
     return parts_->at(node).drive().image();
 }

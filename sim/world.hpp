@@ -130,6 +130,9 @@ public:
     void add_filter(LinkFilter& filter);
     void remove_filter(LinkFilter& filter);
 
+    // Replaces the previous tap. It is called before the message_sent event of the message.
+    void tap(Tap tap);
+
     DiskImage& disk(NodeId node);
 
     // The next random number of the node, from the same sequence as runtime::Random: H(seed,
