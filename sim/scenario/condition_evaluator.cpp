@@ -78,6 +78,7 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"consumed", Subject::consumer},
                                                      {"gaps", Subject::consumer},
                                                      {"repeats", Subject::consumer},
+                                                     {"reordered", Subject::consumer},
                                                      {"behind", Subject::consumer},
                                                      {"assigned", Subject::member},
                                                      {"processed-by", Subject::member},
@@ -98,6 +99,8 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"topics-lost", Subject::creator},
                                                      {"voters-changed", Subject::changer},
                                                      {"reassigned", Subject::mover},
+                                                     {"led-by", Subject::server},
+                                                     {"in-sync-on", Subject::server},
                                                      {"epoch", Subject::server},
                                                      {"committed", Subject::server},
                                                      {"elections", Subject::server},
@@ -150,9 +153,7 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
             values.synced = e.to.value();
         },
         [&](const kinds::LeaderChanged& e) { partitions_[partition_text(e)].see_leader(e); },
-        [&](const kinds::IsrChanged& e) {
-            partitions_[partition_text(e)].isr = std::ranges::count(e.isr, ',') + 1;
-        },
+        [&](const kinds::IsrChanged& e) { partitions_[partition_text(e)].isr = e.isr; },
         [&](const kinds::QuorumRoleChanged& e) {
             QuorumMemberValues& values = members_[node];
             values.epoch = e.epoch.value();
@@ -189,7 +190,7 @@ PartitionValues ConditionEvaluator::partition(const std::string& name) const {
     values.leader = partition.leader.value();
     const std::vector<NodeId> following = followers(name);
     if (!following.empty()) values.follower = following.front().value();
-    values.isr = partition.isr;
+    values.isr = partition.isr.empty() ? 0 : std::ranges::count(partition.isr, ',') + 1;
     return values;
 }
 
@@ -246,11 +247,24 @@ std::int64_t ConditionEvaluator::of_member(const Call& call,
         const auto level = bound.find(fmt::format("metadata-version {}", node->second));
         return level == bound.end() ? -1 : level->second;
     }
-    const auto found = members_.find(NodeId(static_cast<std::int32_t>(node->second)));
+    const NodeId id(static_cast<std::int32_t>(node->second));
+    if (call.function == "led-by" || call.function == "in-sync-on")
+        return of_broker(call.function, id);
+    const auto found = members_.find(id);
     const QuorumMemberValues values =
         found == members_.end() ? QuorumMemberValues() : found->second;
     if (call.function == "epoch") return values.epoch;
     return call.function == "committed" ? values.committed : values.elections;
+}
+
+std::int64_t ConditionEvaluator::of_broker(const std::string& function, NodeId broker) const {
+    return std::ranges::count_if(partitions_, [&](const auto& entry) {
+        const auto& [name, partition] = entry;
+        if (name.starts_with("__")) return false;
+        if (function == "led-by") return partition.leader == broker;
+        return fmt::format(",{},", partition.isr).find(fmt::format(",{},", broker.value())) !=
+               std::string::npos;
+    });
 }
 
 std::int64_t ConditionEvaluator::of_group(const std::string& function,
@@ -320,6 +334,7 @@ std::int64_t ConditionEvaluator::call(const Call& call,
     const auto consumer = history_.consumers().find(call.argument);
     if (consumer != history_.consumers().end()) {
         if (call.function == "consumed") return consumer->second.consumed;
+        if (call.function == "reordered") return consumer->second.reordered;
         if (call.function == "gaps") return consumer->second.gaps;
         if (call.function == "repeats") return consumer->second.repeats;
     }

@@ -36,7 +36,7 @@ struct ReplicatedPartition {
     NodeId leader = no_node;
     NodeId last_leader = no_node;  // also while the partition is offline
     LeaderEpoch leader_epoch = no_leader_epoch;
-    std::int64_t isr = 0;
+    std::string isr;  // "1,3,2"
 
     void see_leader(const trace::kinds::LeaderChanged& change);
 };
@@ -88,6 +88,7 @@ private:
     std::int64_t call(const Call& call, const std::map<std::string, std::int64_t>& bound) const;
     std::int64_t of_member(const Call& call,
                            const std::map<std::string, std::int64_t>& bound) const;
+    std::int64_t of_broker(const std::string& function, NodeId broker) const;
     std::int64_t of_topics(const std::string& function, const std::string& creator) const;
     std::int64_t of_partition(const std::string& function, const PartitionValues& values) const;
 

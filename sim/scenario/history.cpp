@@ -15,6 +15,20 @@ std::uint64_t hash_of(const std::optional<Bytes>& value) {
     return value ? StableHash().add(value->view()).value() : 0;
 }
 
+// Reads what record_value() has written.
+AuditedRecord identify(const client::ConsumedRecord& record) {
+    AuditedRecord found{record.offset, hash_of(record.value), {}, -1};
+    if (!record.value) return found;
+    const std::string_view text = as_text(record.value->view());
+    const std::size_t slash = text.find('/');
+    const std::size_t blank = text.find(' ');
+    if (slash != std::string_view::npos && blank != std::string_view::npos && slash < blank) {
+        found.producer = text.substr(0, slash);
+        std::from_chars(text.data() + slash + 1, text.data() + blank, found.number);
+    }
+    return found;
+}
+
 }  // namespace
 
 Bytes record_value(const std::string& producer, std::int64_t number, std::size_t size) {
@@ -69,10 +83,14 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
     }
     Offset& furthest = consumer.furthest.try_emplace(record.partition, record.offset).first->second;
     if (record.offset < furthest) ++consumer.repeats;
+    const AuditedRecord found = identify(record);
+    std::int64_t& newest = consumer.newest.try_emplace(found.producer, -1).first->second;
+    if (record.offset >= furthest && found.number < newest) ++consumer.reordered;
+    newest = std::max(newest, found.number);
     next->second = record.offset + 1;
     furthest = std::max(furthest, next->second);
     ++consumer.consumed;
-    consumer.seen[record.partition].push_back({record.offset, hash_of(record.value)});
+    consumer.seen[record.partition].push_back({record.offset, found.value_hash});
     notify();
 }
 
@@ -119,16 +137,7 @@ bool History::may_be_deleted(const TopicPartition& partition, Offset offset) con
 }
 
 void History::audited(const client::ConsumedRecord& record) {
-    AuditedRecord found{record.offset, hash_of(record.value), {}, -1};
-    if (record.value) {
-        const std::string_view text = as_text(record.value->view());
-        const std::size_t slash = text.find('/');
-        const std::size_t blank = text.find(' ');
-        if (slash != std::string_view::npos && blank != std::string_view::npos && slash < blank) {
-            found.producer = text.substr(0, slash);
-            std::from_chars(text.data() + slash + 1, text.data() + blank, found.number);
-        }
-    }
+    AuditedRecord found = identify(record);
     std::vector<AuditedRecord>& log = log_[record.partition];
     // Old records can be deleted during the audit, which then continues at the new log start.
     const bool is_gap = !log.empty() && record.offset != log.back().offset + 1;

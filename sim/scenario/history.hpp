@@ -46,10 +46,12 @@ struct ConsumerHistory {
     std::map<TopicPartition, std::vector<SeenRecord>> seen;
     std::map<TopicPartition, Offset> next;
     std::int64_t consumed = 0;
-    std::map<TopicPartition, Offset> furthest;  // the highest `next` so far
-    std::int64_t gaps = 0;                      // times that offsets were skipped
-    std::int64_t repeats = 0;                   // records that were received again
-    std::string first_fault;                    // "orders-0: 17 after 12"
+    std::map<TopicPartition, Offset> furthest;   // the highest `next` so far
+    std::int64_t gaps = 0;                       // times that offsets were skipped
+    std::int64_t repeats = 0;                    // records that were received again
+    std::map<std::string, std::int64_t> newest;  // the highest number from each producer
+    std::int64_t reordered = 0;  // new records that came after a later one of their producer
+    std::string first_fault;     // "orders-0: 17 after 12"
 };
 
 // A record that was in the log at the end.

@@ -2,6 +2,7 @@
 
 #include "core/metadata/image/features.hpp"
 #include "core/trace/log.hpp"
+#include "sim/scenario/token_reader.hpp"
 
 #include <map>
 #include <utility>
@@ -44,6 +45,32 @@ void OperatorProgram::grow(const GrowStep& step, UniqueFunction<void()> done) {
         if (grown) done();
     };
     admin_.create_partitions(step.topic, step.partitions, gate_.wrap(std::move(answered)));
+}
+
+void OperatorProgram::configure(const SetTopicStep& step) {
+    std::map<std::string, std::optional<std::string>> changes;
+    for (const auto& [key, value] : step.configs)
+        changes[key] = value;
+    admin_.alter_configs({.name = step.topic}, changes, gate_.wrap([this, step](const auto& set) {
+        this->report("set " + step.topic, set);
+    }));
+}
+
+void OperatorProgram::reassign(const std::string& partition, std::vector<NodeId> brokers) {
+    const std::size_t dash = partition.rfind('-');
+    const auto index = static_cast<std::int32_t>(*to_integer(partition.substr(dash + 1)));
+    const client::TopicPartition moved{partition.substr(0, dash), PartitionIndex(index)};
+    auto answered = [this, moved](Expected<client::PartitionResults, client::ClientError> results) {
+        const client::PartitionResult result =
+            results ? (*results)[moved] : client::PartitionResult();
+        if (result.error == protocol::WireError::none)
+            return report("reassign " + moved.text(), results);
+        trace::log(runtime_.trace,
+                   trace::LogLevel::warning,
+                   "operator",
+                   "reassign " + moved.text() + ": " + result.message);
+    };
+    replicas_.reassign({{moved, std::move(brokers)}}, gate_.wrap(std::move(answered)));
 }
 
 // The deletion can fail because its first response was lost, so only the creation decides.

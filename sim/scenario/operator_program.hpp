@@ -1,8 +1,10 @@
 #pragma once
 
-// OperatorProgram: the admin client that executes the steps `finalize`, `grow` and `recreate`.
+// OperatorProgram: the admin client that executes the steps `finalize`, `grow`, `recreate`,
+// `reassign`, and `set` for a topic.
 
 #include "core/client/admin.hpp"
+#include "core/client/replicas.hpp"
 #include "core/runtime/gate.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world.hpp"
@@ -15,7 +17,7 @@ namespace glasslog::sim {
 class OperatorProgram final : public Program {
 public:
     OperatorProgram(const runtime::Runtime& runtime, const client::ClusterConfig& cluster)
-        : runtime_(runtime), admin_(runtime, cluster) {}
+        : runtime_(runtime), admin_(runtime, cluster), replicas_(runtime, cluster) {}
 
     void start() override {}
 
@@ -28,6 +30,11 @@ public:
     // Adds partitions to a topic. `done` is called if this succeeds.
     void grow(const GrowStep& step, UniqueFunction<void()> done);
 
+    void configure(const SetTopicStep& step);
+
+    // Begins to move a partition, "orders-0", to these brokers.
+    void reassign(const std::string& partition, std::vector<NodeId> brokers);
+
 private:
     void replace(const client::NewTopic& topic);
 
@@ -36,6 +43,7 @@ private:
 
     runtime::Runtime runtime_;
     client::Admin admin_;
+    client::ReplicaAdmin replicas_;
     runtime::Gate gate_;
 };
 

@@ -2,7 +2,6 @@
 
 #include "core/base/check.hpp"
 #include "core/trace/diff.hpp"
-#include "core/trace/log.hpp"
 #include "core/trace/writer.hpp"
 #include "sim/scenario/condition_evaluator.hpp"
 #include "sim/scenario/expectations.hpp"
@@ -59,6 +58,7 @@ struct Run::Parts {
     void see(const trace::Event& event) {
         if (writer) writer->add(event);
         if (options.observe) options.observe(event);
+        if (event.id == options.last_event) is_aborted = true;
         const trace::AnyKind kind = decode_if_relevant(event);
         if (kind.empty()) return;
         expectations.see(event.node, kind);
@@ -68,13 +68,16 @@ struct Run::Parts {
         if (conditions.see(event.node, kind)) steps.poke();
     }
 
-    // True when a state machine broke one of its rules: no further event runs.
+    // True when a state machine broke one of its rules, or after RunOptions::last_event: no further
+    // event runs.
     bool is_aborted = false;
+    bool has_ended = false;  // the time of `end at` has passed
+    std::size_t next_branch = 0;
 
     void add_applications();
     void abort_run(const BrokenRule& rule);
     bool run_until(UniqueFunction<bool()> finished, Duration limit);
-    void command(const Step& step);
+    void run_branch(const Step& step);
     void check_final_state();
     void end_of_run(RunReport& report);
     void wait_for_quiet();
@@ -109,10 +112,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
         parts.writer.emplace(*parts.options.sink, header);
     }
     for (const TopicSpec& topic : scenario.topics) {
-        const bool deletes = std::ranges::any_of(topic.configs, [](const auto& config) {
-            return config.first == "retention.ms" || config.first == "retention.bytes";
-        });
-        if (deletes) parts.history.topic_deletes(topic.name);
+        if (has_retention(topic.configs)) parts.history.topic_deletes(topic.name);
     }
     for (const LoadSpec& load : scenario.loads) {
         if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;
@@ -162,7 +162,24 @@ void Run::run_until(Instant when) {
 
 bool Run::Parts::run_until(UniqueFunction<bool()> finished, Duration limit) {
     const auto is_over = [this, &finished] { return is_aborted || finished(); };
-    return cluster.world().run_until(is_over, limit);
+    World& world = cluster.world();
+    const Instant deadline = world.now() + limit;
+    for (; next_branch < scenario.branches.size(); ++next_branch) {
+        const Branch& branch = scenario.branches[next_branch];
+        const Instant when = Instant() + branch.time;
+        if (when > deadline) break;
+        if (world.run_until(is_over, when - world.now())) return true;
+        run_branch(branch.step);
+    }
+    return world.run_until(is_over, deadline - world.now());
+}
+
+// A branch is planned only when its time has come: each planned event of the world draws a random
+// number, which would change the order of earlier events.
+void Run::Parts::run_branch(const Step& step) {
+    if (has_ended) return steps.skip(step, "the scenario has ended");
+    World& world = cluster.world();
+    world.at(world.now(), [this, &step] { steps.command(step); });
 }
 
 // The event is emitted in the middle of the step, so that the trace shows what caused it.
@@ -183,21 +200,12 @@ void Run::plan(std::optional<Instant> when, std::vector<Step> steps) {
     target.at(std::max(when.value_or(target.now()), target.now()),
               [this, steps = std::move(steps)] {
                   for (const Step& step : steps)
-                      parts_->command(step);
+                      parts_->steps.command(step);
               });
 }
 
 std::optional<std::string> Run::refusal_of(const Step& step) {
     return parts_->steps.refusal_of(step);
-}
-
-void Run::Parts::command(const Step& step) {
-    const auto refusal = steps.refusal_of(step);
-    if (!refusal) return steps.perform(step);
-    cluster.world().emit(no_node,
-                         trace::kinds::LogLine{static_cast<std::int8_t>(trace::LogLevel::warning),
-                                               "serve",
-                                               fmt::format("{}: {}", print(step), *refusal)});
 }
 
 void Run::flush() {
@@ -277,6 +285,7 @@ std::optional<std::string> Run::Parts::audit() {
 
 // What only holds, or can only be read, after the end of the scenario.
 void Run::Parts::check_final_state() {
+    has_ended = true;
     steps.end();
     wait_for_quiet();
     if (group_checks) wait_for_groups();
@@ -318,6 +327,7 @@ void Run::Parts::end_of_run(RunReport& report) {
         const bool is_asked_for = !steps.is_by_chance(fault.id);
         report.are_random.push_back(!is_asked_for);
         if (fault.bites > 0 || !is_asked_for || !report.problems.empty()) continue;
+        if (next_branch > 0) continue;  // a branch is an experiment, not a test
         report.code = RunCode::false_green;
         report.verdict =
             "the fault '" + report.fault_texts.back() + "' had no effect, so it was not tested";

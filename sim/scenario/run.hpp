@@ -56,11 +56,15 @@ struct RunOptions {
     // Receives the trace while it grows. nullptr: the events are only hashed.
     trace::Sink* sink = nullptr;
 
-    // Called with each narration when its step runs.
+    // Called with each line of narration when its step runs: sentences, questions, choices,
+    // answers.
     UniqueFunction<void(Instant at, const std::string& en, const std::string& pt)> say;
 
     // Called with each event; for comparing two runs.
     Observer observe;
+
+    // The run ends early, when the event with this id is emitted. Its verdict then has no meaning.
+    std::optional<trace::EventId> last_event;
 };
 
 class Run {

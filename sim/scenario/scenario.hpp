@@ -6,6 +6,7 @@
 #include "core/base/time.hpp"
 #include "sim/config.hpp"
 #include "sim/crash_model.hpp"
+#include "sim/scenario/steps.hpp"
 
 #include <cstdint>
 #include <map>
@@ -16,107 +17,6 @@
 #include <vector>
 
 namespace glasslog::sim {
-
-// A position in the text, counted from 1.
-struct TextPlace {
-    std::int32_t line = 0;
-    std::int32_t column = 0;
-};
-
-// In the order of the text.
-using Settings = std::vector<std::pair<std::string, std::string>>;
-
-// --- conditions
-
-struct Number {
-    std::int64_t value = 0;
-};
-
-// The name of a `let` or a node.
-struct Name {
-    std::string name;
-    TextPlace place;
-};
-
-// log-end(orders-0), lost(p1), …; see condition_evaluator.hpp.
-struct Call {
-    std::string function;
-    std::string argument;
-    TextPlace place;
-};
-
-using Term = std::variant<Number, Name, Call>;
-
-enum class Relation : std::uint8_t { equal, unequal, less, at_most, more, at_least };
-
-struct Comparison {
-    Term left;
-    Relation relation = Relation::equal;
-    Term right;
-};
-
-// All comparisons must hold.
-using Condition = std::vector<Comparison>;
-
-// --- steps
-
-// Narration; pt may be empty.
-struct SayStep {
-    std::string en;
-    std::string pt;
-};
-
-// A fault: its verb (kind_of(Fault), or "stop": an orderly stop) and the verb's arguments. Nodes
-// are resolved when the step runs: "b1", "controller", or "{L}" of a let. label: `as split`.
-// lasting: `for 2s`.
-struct FaultStep {
-    std::string verb;
-    std::string first;
-    std::string second;
-    std::int64_t number = 0;
-    Duration time;
-    std::string path;
-    std::string release;  // of `upgrade`; empty: the newest
-    std::optional<CrashModel> model;
-    std::optional<Duration> lasting;
-    std::string label;
-    TextPlace place;
-};
-
-struct HealStep {
-    std::string label;
-    TextPlace place;
-};
-
-// Gives a name to a value. A name can be set once.
-struct LetStep {
-    std::string name;
-    Term value;
-    TextPlace place;
-};
-
-// The condition must hold when the step runs.
-struct CheckStep {
-    Condition condition;
-    TextPlace place;
-};
-
-// Requests the feature levels of the newest release.
-struct FinalizeStep {};
-
-// Deletes a topic and creates it again.
-struct RecreateStep {
-    std::string topic;
-};
-
-// Increases the number of partitions of a topic to `partitions`.
-struct GrowStep {
-    std::string topic;
-    std::int32_t partitions = 0;
-};
-
-using Step = std::
-    variant<SayStep, FaultStep, FinalizeStep, RecreateStep, GrowStep, HealStep, LetStep, CheckStep>;
 
 // At this time of the simulated world.
 struct At {
@@ -143,6 +43,13 @@ struct Block {
     TextPlace place;
 };
 
+// A step that does not belong to a block. It runs after all other events up to its time, so it
+// cannot change them.
+struct Branch {
+    Duration time;
+    Step step;
+};
+
 // --- the cluster and its clients
 
 struct TopicSpec {
@@ -154,12 +61,15 @@ struct TopicSpec {
 
 struct ProduceLoad {
     std::int64_t rate_per_second = 100;
+    std::optional<Duration> every;  // the time between two records, in place of the rate
     std::int64_t size_bytes = 100;
     std::string acks = "all";
     bool is_idempotent = false;
     bool is_keyed = false;              // each record has its number as key
+    std::string key;                    // of all records; empty: see is_keyed
     std::optional<std::int64_t> count;  // none: until the end
     Duration linger = Duration::milliseconds(5);
+    bool starts_later = false;  // by a `restart` step
 };
 
 // is_repeating: starts at the earliest record again after a restart, like an application that does
@@ -181,6 +91,7 @@ struct MemberLoad {
     Duration heartbeat_interval = Duration::seconds(3);  // classic only
     Duration poll_interval_max = Duration::seconds(300);
     Duration request_timeout = Duration::seconds(30);
+    Duration fetch_wait_max = Duration::milliseconds(500);
     bool is_static = false;     // its name is its group.instance.id
     bool starts_later = false;  // by a `restart` step
 };
@@ -248,9 +159,18 @@ struct ExpectCondition {
 
 using Expect = std::variant<ExpectViolation, ExpectCondition>;
 
+// The place of a lesson in the course. Both count from 1; 0: not in the course.
+struct CoursePosition {
+    std::int32_t session = 0;
+    std::int32_t position = 0;
+};
+
 struct Scenario {
     std::string title;
+    std::string title_pt;
     std::string about;
+    std::string about_pt;
+    CoursePosition course;
     std::string level;
     std::int32_t minutes = 0;
     std::string model = "keyed/1";
@@ -260,8 +180,9 @@ struct Scenario {
     std::string focus;    // what the GUI shows first: a partition, "orders-0", or "quorum"
 
     std::vector<std::string> brokers;
-    std::vector<std::string> controllers;  // empty: b1 is the only controller
-    bool is_combined = false;              // `controllers` are the brokers
+    std::vector<std::string> late_brokers;  // of `brokers`: started by a `restart` step
+    std::vector<std::string> controllers;   // empty: b1 is the only controller
+    bool is_combined = false;               // `controllers` are the brokers
     std::int32_t reactors = 1;
     std::string release;  // of all servers at the start, "3.9"; empty: the newest
     Settings broker_configs;
@@ -273,6 +194,7 @@ struct Scenario {
     std::vector<Chaos> chaos;
 
     std::vector<Block> blocks;
+    std::vector<Branch> branches;  // by time, then in the order of the text
     std::vector<Always> always;
     std::vector<Expect> expects;
     Duration end = Duration::seconds(10);
@@ -280,6 +202,9 @@ struct Scenario {
 
 // The names of all servers: brokers, then separate controllers, in the order of their node ids.
 std::vector<std::string> server_names(const Scenario& scenario);
+
+// True if these configurations of a topic set a limit for its old records.
+bool has_retention(const Settings& configs);
 
 // The scenario as a file that parses to the same value.
 std::string print(const Scenario& scenario);

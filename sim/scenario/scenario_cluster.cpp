@@ -92,8 +92,10 @@ PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string&
 
 ScenarioCluster::ScenarioCluster(const Scenario& scenario, std::uint64_t seed, History& history)
     : scenario_(scenario), history_(history), world_(world_config(scenario, seed)) {
-    for (const std::string& name : scenario_.brokers)
-        client_config_.bootstrap.push_back({name, broker_port});
+    for (const std::string& name : scenario_.brokers) {
+        if (!is_one_of(scenario_.late_brokers, name))
+            client_config_.bootstrap.push_back({name, broker_port});
+    }
     for (const std::string& name : server_names(scenario_))
         add_server(name);
     for (const std::string& name : server_names(scenario_)) {
@@ -250,21 +252,6 @@ bool ScenarioCluster::is_outdated(const std::string& name) {
     });
 }
 
-OperatorProgram& ScenarioCluster::operator_client() {
-    if (!world_.find_node("operator")) {
-        const auto program = [this](std::vector<runtime::Runtime> reactors) {
-            return std::make_unique<OperatorProgram>(reactors.front(), client_config_);
-        };
-        world_.start(world_.add_node(node_config("operator", "admin"), program));
-    }
-    return dynamic_cast<OperatorProgram&>(*world_.program(*world_.find_node("operator")));
-}
-
-void ScenarioCluster::grow(const GrowStep& step) {
-    TopicSpec& topic = *std::ranges::find(scenario_.topics, step.topic, &TopicSpec::name);
-    operator_client().grow(step, [&topic, step] { topic.partitions = step.partitions; });
-}
-
 bool ScenarioCluster::has_damaged_server() {
     return std::ranges::any_of(server_names(scenario_), [this](const std::string& name) {
         return has_disk_fault(*world_.find_node(name)) || has_running_copy(name);
@@ -328,7 +315,7 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
                                                    [](const auto&) { return "admin"; }},
                                         load.work);
     world_.add_node(node_config(load.client, role),
-                    [this, load](std::vector<runtime::Runtime> reactors) {
+                    [this, &load](std::vector<runtime::Runtime> reactors) {
                         stopping_.erase(*world_.find_node(load.client));
                         return load_program(load, reactors.front());
                     });
@@ -408,8 +395,9 @@ void ScenarioCluster::add_auditor() {
 }
 
 void ScenarioCluster::begin() {
-    for (const std::string& name : server_names(scenario_))
-        world_.start(*world_.find_node(name));
+    for (const std::string& name : server_names(scenario_)) {
+        if (!is_one_of(scenario_.late_brokers, name)) world_.start(*world_.find_node(name));
+    }
     world_.start(*world_.find_node("admin"));
 }
 
@@ -418,8 +406,10 @@ void ScenarioCluster::start_loads() {
     if (are_loads_finished_) return;
     for (const LoadSpec& load : scenario_.loads) {
         const auto* const member = std::get_if<MemberLoad>(&load.work);
-        if (member == nullptr || !member->starts_later)
-            world_.restart(*world_.find_node(load.client));
+        const auto* const producer = std::get_if<ProduceLoad>(&load.work);
+        if (member != nullptr && member->starts_later) continue;
+        if (producer != nullptr && producer->starts_later) continue;
+        world_.restart(*world_.find_node(load.client));
     }
 }
 

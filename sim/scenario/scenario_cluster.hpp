@@ -42,7 +42,7 @@ public:
         broken_rule_ = std::move(report);
     }
 
-    // Starts the brokers, the controllers and the admin client.
+    // Starts the brokers except the late ones, the controllers and the admin client.
     void begin();
 
     // The names of brokers, controllers and clients.
@@ -76,6 +76,10 @@ public:
 
     // Adds partitions to a topic. The audit also reads these.
     void grow(const GrowStep& step);
+
+    // Execute `set` steps.
+    void configure(const SetTopicStep& step);
+    void configure(const SetProducerStep& step);
 
     // Stops the node. It starts again with this release (empty: the newest), and without the
     // scenario's mistake.

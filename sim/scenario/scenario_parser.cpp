@@ -4,16 +4,18 @@
 #include "core/metadata/configs/configs.hpp"
 #include "sim/scenario/chaos.hpp"
 #include "sim/scenario/groups/member_parser.hpp"
+#include "sim/scenario/lessons/lesson_parser.hpp"
 #include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/scenario_cluster.hpp"
+#include "sim/scenario/setting_parser.hpp"
 #include "sim/scenario/step_parser.hpp"
 #include "sim/scenario/token_reader.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
-#include <span>
 #include <utility>
 
 namespace glasslog::sim {
@@ -24,15 +26,57 @@ using Read = Expected<T, InputError>;
 
 constexpr std::int64_t partitions_max = 1'000;
 constexpr std::int64_t members_max = 9;
-constexpr Duration every_min = Duration::milliseconds(1);
-constexpr std::int64_t size_max = 10'000'000;  // bytes of a record
+
+const std::vector<std::string>& header_words() {
+    static const std::vector<std::string> words{"scenario",
+                                                "scenario.pt",
+                                                "about",
+                                                "about.pt",
+                                                "course",
+                                                "level",
+                                                "minutes",
+                                                "model",
+                                                "seed",
+                                                "twin-of",
+                                                "mistake",
+                                                "focus"};
+    return words;
+}
 
 const std::vector<std::string>& openers() {
-    static const std::vector<std::string> words{
-        "scenario", "about", "level",   "minutes", "model",  "seed",   "twin-of",
-        "mistake",  "focus", "cluster", "net",     "disk",   "topic",  "load",
-        "chaos",    "at",    "when",    "after",   "always", "expect", "end"};
+    static const std::vector<std::string> words = [] {
+        std::vector<std::string> all = header_words();
+        for (const char* word : {"cluster",
+                                 "net",
+                                 "disk",
+                                 "topic",
+                                 "load",
+                                 "chaos",
+                                 "at",
+                                 "when",
+                                 "after",
+                                 "branch",
+                                 "always",
+                                 "expect",
+                                 "end"})
+            all.emplace_back(word);
+        return all;
+    }();
     return words;
+}
+
+// "2.3".
+Read<CoursePosition> take_course(TokenReader& line) {
+    const std::string expected = "a session and a position in it, from 1.1 to 99.99";
+    const std::string_view text = line.peek().text;
+    const std::size_t dot = text.find('.');
+    if (dot == std::string_view::npos) return Unexpected{line.error(expected)};
+    const std::int64_t session = to_integer(text.substr(0, dot)).value_or(0);
+    const std::int64_t position = to_integer(text.substr(dot + 1)).value_or(0);
+    if (std::min(session, position) < 1 || std::max(session, position) > 99)
+        return Unexpected{line.error(expected)};
+    TRY(line.take_word(expected));
+    return CoursePosition{static_cast<std::int32_t>(session), static_cast<std::int32_t>(position)};
 }
 
 class Parser {
@@ -54,11 +98,16 @@ public:
                                          {}}};
         }
         TRY(check_focus());
+        TRY(read_branches());
         return std::move(scenario_);
     }
 
 private:
     Read<void> read_line(TokenReader& line) {
+        if (line.skip("branch")) {
+            branch_lines_.push_back(line);
+            return {};
+        }
         if (line.is_indented() && !scenario_.blocks.empty()) return read_step(line);
         const TextPlace place = line.place();
         if (std::ranges::find(step_words(), line.peek().text) != step_words().end()) {
@@ -94,18 +143,12 @@ private:
 
     // Header words may share a line: "level intermediate   seed 7".
     Read<void> read_header(TokenReader& line, std::string word) {
-        static const std::vector<std::string> headers{"scenario",
-                                                      "about",
-                                                      "level",
-                                                      "minutes",
-                                                      "model",
-                                                      "seed",
-                                                      "twin-of",
-                                                      "mistake",
-                                                      "focus"};
         while (true) {
             if (word == "scenario") scenario_.title = TRY(line.take_text());
             if (word == "about") scenario_.about = TRY(line.take_text());
+            if (word == "scenario.pt") scenario_.title_pt = TRY(line.take_text());
+            if (word == "about.pt") scenario_.about_pt = TRY(line.take_text());
+            if (word == "course") scenario_.course = TRY(take_course(line));
             if (word == "twin-of") scenario_.twin_of = TRY(line.take_text());
             if (word == "level") {
                 scenario_.level = TRY(line.take_one_of({"beginner", "intermediate", "advanced"}));
@@ -121,7 +164,7 @@ private:
             }
             if (word == "mistake") scenario_.mistake = TRY(line.take_one_of(mistake_names()));
             if (line.is_at_end()) return {};
-            word = TRY(line.take_one_of(headers));
+            word = TRY(line.take_one_of(header_words()));
         }
     }
 
@@ -157,7 +200,7 @@ private:
     static bool is_cluster_word(const TokenReader& line) {
         const std::string& text = line.peek().text;
         return text == "reactors" || text == "controllers" || text == "release" ||
-               text.find('=') != std::string::npos;
+               text == "later" || text.find('=') != std::string::npos;
     }
 
     Read<void> take_names(TokenReader& line, std::vector<std::string>& into) {
@@ -178,14 +221,16 @@ private:
                 scenario_.reactors = static_cast<std::int32_t>(TRY(line.take_count(1, 8)));
             } else if (line.skip("controllers")) {
                 TRY(read_controllers(line));
+            } else if (line.skip("later")) {
+                TRY(take_late_broker(line));
             } else if (!scenario_.controllers.empty() && line.skip("release")) {
                 scenario_.release = TRY(take_release(line));
             } else if (line.peek().text.find('=') != std::string::npos) {
                 TRY(take_setting(line, scenario_.broker_configs));
             } else {
-                return Unexpected{
-                    line.error("controllers, release (after controllers), reactors or key=value",
-                               {"controllers", "reactors"})};
+                return Unexpected{line.error(
+                    "controllers, release (after controllers), reactors, later or key=value",
+                    {"controllers", "reactors"})};
             }
         }
         if (scenario_.brokers.size() > 1 && scenario_.controllers.empty()) {
@@ -203,13 +248,21 @@ private:
         for (const std::string& name : server_names(scenario_)) {
             const auto config = TRY(broker::config_from(server_properties(scenario_, name), where));
             for (const std::string& key : broker::unknown_keys(config)) {
-                return Unexpected{unknown_setting(line,
-                                                  place,
-                                                  fmt::format("unknown broker setting {}", key),
-                                                  key,
-                                                  metadata::broker_config_table())};
+                return Unexpected{
+                    line.error_at(place,
+                                  fmt::format("unknown broker setting {}", key),
+                                  {},
+                                  similar_setting(key, metadata::broker_config_table()))};
             }
         }
+        return {};
+    }
+
+    // The first broker always starts, so that clients have a bootstrap server.
+    Read<void> take_late_broker(TokenReader& line) {
+        const std::vector<std::string> others(scenario_.brokers.begin() + 1,
+                                              scenario_.brokers.end());
+        scenario_.late_brokers.push_back(TRY(line.take_name("a broker except the first", others)));
         return {};
     }
 
@@ -241,43 +294,6 @@ private:
             into.push_back(name);
         }
         return {};
-    }
-
-    Read<void> take_setting(TokenReader& line, Settings& into) {
-        const TextPlace place = line.place();
-        const std::string text = TRY(line.take_word("key=value"));
-        const std::size_t equals = text.find('=');
-        if (equals == std::string::npos || equals == 0) {
-            return Unexpected{
-                line.error_at(place, fmt::format("unexpected word '{}'", text), "key=value", {})};
-        }
-        into.emplace_back(text.substr(0, equals), text.substr(equals + 1));
-        return {};
-    }
-
-    static InputError unknown_setting(const TokenReader& line,
-                                      TextPlace place,
-                                      const std::string& what,
-                                      const std::string& key,
-                                      std::span<const metadata::ConfigDefinition> table) {
-        std::vector<std::string> known;
-        for (const metadata::ConfigDefinition& definition : table)
-            known.emplace_back(definition.name);
-        const std::string nearest = nearest_word(key, known);
-        const std::string hint = nearest.empty() ? "" : fmt::format("did you mean '{}'?", nearest);
-        return line.error_at(place, what, {}, hint);
-    }
-
-    Read<void> take_topic_setting(TokenReader& line, Settings& into) {
-        const TextPlace place = line.place();
-        TRY(take_setting(line, into));
-        const auto complaint = metadata::topic_config_complaint({into.back()});
-        if (!complaint) return {};
-        const std::string& key = into.back().first;
-        if (metadata::find_topic_config(key) != nullptr)
-            return Unexpected{line.error_at(place, *complaint, {}, {})};
-        return Unexpected{
-            unknown_setting(line, place, *complaint, key, metadata::topic_config_table())};
     }
 
     Read<Latency> take_latency(TokenReader& line) {
@@ -341,8 +357,8 @@ private:
                                             "for example cluster brokers b1 controllers 3")};
         }
         if (work == "topics" || work == "voters") {
-            if (work == "topics") load.work = TRY(read_topics(line));
-            if (work == "voters") load.work = VotersLoad{TRY(read_every(line))};
+            if (work == "topics") load.work = TRY(take_topics_load(line));
+            if (work == "voters") load.work = VotersLoad{TRY(take_every(line))};
             scenario_.loads.push_back(std::move(load));
             return {};
         }
@@ -351,90 +367,16 @@ private:
             topics.push_back(topic.name);
         load.topic = TRY(line.take_name("a topic defined above", topics));
         if (work == "produce") {
-            load.work = TRY(read_produce(line));
+            load.work = TRY(take_produce_load(line));
         } else if (work == "consume" && line.skip("group")) {
             load.work = TRY(take_member_load(line));
         } else if (work == "consume") {
-            load.work = TRY(read_consume(line));
+            load.work = TRY(take_consume_load(line));
         } else {
-            load.work = ReassignLoad{TRY(read_every(line))};
+            load.work = ReassignLoad{TRY(take_every(line))};
         }
         scenario_.loads.push_back(std::move(load));
         return {};
-    }
-
-    Read<ProduceLoad> read_produce(TokenReader& line) {
-        static const std::vector<std::string> words{"rate",
-                                                    "size",
-                                                    "count",
-                                                    "linger",
-                                                    "acks=all",
-                                                    "acks=1",
-                                                    "acks=0",
-                                                    "idempotent",
-                                                    "keyed"};
-        ProduceLoad load;
-        while (!line.is_at_end()) {
-            const std::string word = TRY(line.take_one_of(words));
-            if (word == "rate") load.rate_per_second = TRY(take_rate(line));
-            if (word == "size") load.size_bytes = TRY(line.take_count(1, size_max));
-            if (word == "count") load.count = TRY(line.take_count(0));
-            if (word == "linger") load.linger = TRY(line.take_duration());
-            if (word == "idempotent") load.is_idempotent = true;
-            if (word == "keyed") load.is_keyed = true;
-            if (word.starts_with("acks=")) load.acks = word.substr(5);
-        }
-        if (load.is_idempotent && load.acks != "all") {
-            return Unexpected{line.error_at(line.place(),
-                                            "an idempotent producer with acks=" + load.acks,
-                                            "acks=all",
-                                            "Kafka rejects this combination, too")};
-        }
-        return load;
-    }
-
-    Read<TopicsLoad> read_topics(TokenReader& line) {
-        TopicsLoad load;
-        while (!line.is_at_end()) {
-            const std::string word = TRY(line.take_one_of({"rate", "partitions", "count"}));
-            if (word == "rate") load.rate_per_second = TRY(take_rate(line));
-            if (word == "partitions") load.partitions = TRY(line.take_count(1, 100));
-            if (word == "count") load.count = TRY(line.take_count(0));
-        }
-        return load;
-    }
-
-    // How often a load changes something.
-    Read<Duration> read_every(TokenReader& line) {
-        if (!line.skip("every")) return Duration::seconds(1);
-        const Duration every = TRY(line.take_duration());
-        if (every < every_min)
-            return Unexpected{line.error_at(line.place(),
-                                            fmt::format("every {}", every),
-                                            fmt::format("at least {}", every_min),
-                                            "each change waits for the previous one")};
-        return every;
-    }
-
-    Read<std::int64_t> take_rate(TokenReader& line) {
-        const std::string expected = "a rate such as 200/s, at most 100000/s";
-        const std::string& text = line.peek().text;
-        const std::size_t slash = text.find("/s");
-        const auto rate = to_integer(std::string_view(text).substr(0, slash));
-        if (slash == std::string::npos || slash + 2 != text.size() || !rate || *rate < 1 ||
-            *rate > 100'000) {
-            return Unexpected{line.error(expected)};
-        }
-        TRY(line.take_word(expected));
-        return *rate;
-    }
-
-    Read<ConsumeLoad> read_consume(TokenReader& line) {
-        const ConsumeLoad load{line.skip("forgetful")};
-        if (!load.is_repeating && !line.is_at_end())
-            return Unexpected{line.error("group or forgetful", {"group", "forgetful"})};
-        TRY(line.take_end());
-        return load;
     }
 
     Read<void> read_chaos(TokenReader& line) {
@@ -480,20 +422,10 @@ private:
 
     Read<void> read_step(TokenReader& line) {
         std::vector<Step>& steps = scenario_.blocks.back().steps;
-        if (line.skip("say.pt")) {
-            SayStep* const say = steps.empty() ? nullptr : std::get_if<SayStep>(&steps.back());
-            const TextPlace place = line.place();
-            const std::string text = TRY(line.take_text());
-            if (say == nullptr) {
-                return Unexpected{line.error_at(place,
-                                                "say.pt without a say step",
-                                                "a say step directly before it",
-                                                {})};
-            }
-            say->pt = text;
-            return line.take_end();
-        }
+        if (TRY(take_translation(line, steps))) return line.take_end();
+        const TextPlace place = line.place();
         Step step = TRY(take_step(line, vocabulary()));
+        TRY(check_lesson_order(line, place, step, scenario_.blocks));
         if (const auto* let = std::get_if<LetStep>(&step)) {
             if (!names_.insert(let->name).second) {
                 return Unexpected{line.error_at(line.place(),
@@ -509,6 +441,22 @@ private:
         }
         steps.push_back(std::move(step));
         return line.take_end();
+    }
+
+    // Called at the end, because a branch may use names that are defined below it.
+    Read<void> read_branches() {
+        Vocabulary words = vocabulary();
+        words.has_commands = true;
+        std::multimap<Duration, Step> by_time;
+        for (TokenReader& line : branch_lines_) {
+            TRY(line.take_one_of({"at"}));
+            const Duration time = TRY(line.take_duration());
+            by_time.emplace(time, TRY(take_step(line, words)));
+            TRY(line.take_end());
+        }
+        for (auto& [time, step] : by_time)
+            scenario_.branches.push_back({time, std::move(step)});
+        return {};
     }
 
     Vocabulary vocabulary() const {
@@ -552,6 +500,7 @@ private:
     std::set<std::string> names_;
     std::vector<std::string> lets_;
     std::vector<std::string> labels_;
+    std::vector<TokenReader> branch_lines_;
 };
 
 }  // namespace

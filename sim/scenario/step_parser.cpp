@@ -2,9 +2,12 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/metadata/image/releases.hpp"
+#include "sim/scenario/lessons/lesson_parser.hpp"
 #include "sim/scenario/scenario_parser.hpp"
+#include "sim/scenario/setting_parser.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -65,25 +68,6 @@ const Verb* find_verb(const std::string& word) {
     const auto found =
         std::ranges::find_if(verbs, [&](const Verb& verb) { return verb.name == word; });
     return found == verbs.end() ? nullptr : &*found;
-}
-
-Read<std::string> take_node(TokenReader& line, const Vocabulary& words) {
-    if (line.skip("{")) {
-        const std::string name = TRY(line.take_name("a name defined by a let above", words.lets));
-        TRY(line.take_sign("}"));
-        return "{" + name + "}";
-    }
-    if (line.is_at_call()) {
-        const std::string role =
-            TRY(line.take_one_of({"leader", "follower", "followers", "coordinator"}));
-        TRY(line.take_sign("("));
-        const std::string of =
-            TRY(role == "coordinator" ? line.take_name("a group", words.groups)
-                                      : line.take_name("a partition", words.partitions));
-        TRY(line.take_sign(")"));
-        return role + "(" + of + ")";
-    }
-    return line.take_name("a node", words.nodes);
 }
 
 Read<std::string> take_server(TokenReader& line, const Vocabulary& words) {
@@ -278,6 +262,17 @@ Read<Step> take_fault(TokenReader& line, const Vocabulary& words, const Verb& ve
     return Step(std::move(step));
 }
 
+Read<Step> take_reassign(TokenReader& line, const Vocabulary& words) {
+    ReassignStep step;
+    step.place = line.place();
+    step.partition = TRY(line.take_name("a partition", words.partitions));
+    TRY(line.take_one_of({"to"}));
+    do {
+        step.brokers.push_back(TRY(take_server(line, words)));
+    } while (!line.is_at_end());
+    return Step(std::move(step));
+}
+
 constexpr std::array<std::pair<const char*, Unsynced>, 5> fates{
     {{"keep", Unsynced::kept},
      {"lose-unsynced", Unsynced::lost},
@@ -289,13 +284,33 @@ constexpr std::array<std::pair<const char*, Unsynced>, 5> fates{
 
 const std::vector<std::string>& step_words() {
     static const std::vector<std::string> list = [] {
-        std::vector<std::string>
-            words{"say", "say.pt", "let", "heal", "check", "finalize", "recreate", "grow"};
+        std::vector<std::string> words = lesson_words();
+        words.insert(words.end(),
+                     {"let", "heal", "check", "finalize", "recreate", "grow", "set", "reassign"});
         for (const Verb& verb : verbs)
             words.emplace_back(verb.name);
         return words;
     }();
     return list;
+}
+
+Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary& words) {
+    if (line.skip("{")) {
+        const std::string name = TRY(line.take_name("a name defined by a let above", words.lets));
+        TRY(line.take_sign("}"));
+        return "{" + name + "}";
+    }
+    if (line.is_at_call()) {
+        const std::string role =
+            TRY(line.take_one_of({"leader", "follower", "followers", "coordinator"}));
+        TRY(line.take_sign("("));
+        const std::string of =
+            TRY(role == "coordinator" ? line.take_name("a group", words.groups)
+                                      : line.take_name("a partition", words.partitions));
+        TRY(line.take_sign(")"));
+        return role + "(" + of + ")";
+    }
+    return line.take_name("a node", words.nodes);
 }
 
 Vocabulary vocabulary_of(const Scenario& scenario) {
@@ -330,7 +345,10 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
 Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words) {
     const TextPlace place = line.place();
     const std::string word = TRY(line.take_one_of(step_words()));
-    if (word == "say") return Step(SayStep{TRY(line.take_text()), {}});
+    if (std::ranges::count(lesson_words(), word) > 0)
+        return take_lesson_step(line, words, word, place);
+    if (word == "set") return take_set_step(line, words);
+    if (word == "reassign") return take_reassign(line, words);
     if (word == "let") {
         LetStep let;
         let.place = place;
@@ -469,22 +487,38 @@ std::string print_fault(const FaultStep& step) {
     return out;
 }
 
+std::string print_set(const SetTopicStep& step) {
+    std::string out = "set " + step.topic;
+    for (const auto& [key, value] : step.configs)
+        out += fmt::format(" {}={}", key, value);
+    return out;
+}
+
+std::string print_set(const SetProducerStep& step) {
+    std::string out = "set " + step.producer;
+    if (!step.acks.empty()) out += " acks=" + step.acks;
+    if (step.rate_per_second) out += fmt::format(" rate={}/s", *step.rate_per_second);
+    return out;
+}
+
 }  // namespace
 
 std::string print(const Step& step) {
     return std::visit(
         overloaded{
-            [](const SayStep& s) {
-                const std::string en = fmt::format("say \"{}\"", s.en);
-                return s.pt.empty() ? en : fmt::format("{}\n         say.pt \"{}\"", en, s.pt);
-            },
             [](const FaultStep& s) { return print_fault(s); },
             [](const FinalizeStep&) { return std::string("finalize"); },
             [](const RecreateStep& s) { return "recreate " + s.topic; },
             [](const GrowStep& s) { return fmt::format("grow {} to {}", s.topic, s.partitions); },
+            [](const SetTopicStep& s) { return print_set(s); },
+            [](const SetProducerStep& s) { return print_set(s); },
+            [](const ReassignStep& s) {
+                return fmt::format("reassign {} to {}", s.partition, fmt::join(s.brokers, " "));
+            },
             [](const HealStep& s) { return "heal " + s.label; },
             [](const LetStep& s) { return fmt::format("let {} = {}", s.name, print(s.value)); },
-            [](const CheckStep& s) { return "check " + print(s.condition); }},
+            [](const CheckStep& s) { return "check " + print(s.condition); },
+            [](const auto& s) { return print_lesson_step(s); }},
         step);
 }
 

@@ -40,6 +40,9 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
 Expected<Condition, InputError> take_condition(TokenReader& line, const Vocabulary& words);
 Expected<CrashModel, InputError> take_crash_model(TokenReader& line);
 
+// "b1", "{L}" or "leader(orders-0)".
+Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary& words);
+
 // A release of Kafka, such as "3.9".
 Expected<std::string, InputError> take_release(TokenReader& line);
 

@@ -1,6 +1,7 @@
 #include "sim/scenario/step_runner.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/trace/log.hpp"
 #include "sim/scenario/step_parser.hpp"
 
 #include <fmt/format.h>
@@ -80,7 +81,8 @@ StepRunner::StepRunner(const Scenario& scenario,
       cluster_(cluster),
       conditions_(conditions),
       expectations_(expectations),
-      chaos_(cluster.world(), [this](const ChaosPlay::Happening& what) { happen(what); }) {}
+      chaos_(cluster.world(), [this](const ChaosPlay::Happening& what) { happen(what); }),
+      narrator_(cluster.world(), [this](const std::string& name) { return nodes_of(name); }) {}
 
 void StepRunner::begin() {
     arm(0);
@@ -122,8 +124,13 @@ void StepRunner::arm(std::size_t block) {
 }
 
 void StepRunner::fire(std::size_t block) {
-    for (const Step& step : scenario_.blocks[block].steps)
-        perform(step);
+    for (const Step& step : scenario_.blocks[block].steps) {
+        if (has_commands_) {
+            command(step);
+        } else {
+            perform(step);
+        }
+    }
     arm(block + 1);
 }
 
@@ -188,14 +195,25 @@ const std::map<std::string, std::int64_t>& StepRunner::bound() {
 
 // --- steps --------------------------------------------------------------------------------------
 
+void StepRunner::command(const Step& step) {
+    if (const auto refusal = refusal_of(step)) return skip(step, *refusal);
+    has_commands_ = true;
+    perform(step);
+}
+
+void StepRunner::skip(const Step& step, const std::string& reason) {
+    const auto level = static_cast<std::int8_t>(trace::LogLevel::warning);
+    const std::string text = fmt::format("{}: {}", print(step), reason);
+    cluster_.world().emit(no_node, trace::kinds::LogLine{level, "serve", text});
+}
+
 void StepRunner::perform(const Step& step) {
-    World& world = cluster_.world();
+    const auto configure = [&](const auto& change) {
+        cluster_.world().emit(no_node, trace::kinds::FaultInjected{print(step)});
+        cluster_.configure(change);
+    };
     std::visit(
         overloaded{
-            [&](const SayStep& s) {
-                world.emit(no_node, trace::kinds::Said{s.en, s.pt});
-                if (say_) say_(s.en, s.pt);
-            },
             [&](const FaultStep& s) { inject(s); },
             [&](const FinalizeStep&) { cluster_.operator_client().finalize(); },
             [&](const RecreateStep& s) {
@@ -203,6 +221,9 @@ void StepRunner::perform(const Step& step) {
                 cluster_.operator_client().recreate(*topic);
             },
             [&](const GrowStep& s) { cluster_.grow(s); },
+            [&](const SetTopicStep& s) { configure(s); },
+            [&](const SetProducerStep& s) { configure(s); },
+            [&](const ReassignStep& s) { reassign(s); },
             [&](const HealStep& s) {
                 const auto found = labels_.find(s.label);
                 if (found != labels_.end()) {
@@ -213,24 +234,44 @@ void StepRunner::perform(const Step& step) {
                         fmt::format("heal {}: there is no fault with this name yet", s.label));
                 }
             },
-            [&](const LetStep& s) {
-                const auto value = conditions_.value(s.value, bound());
-                if (value) {
-                    bound_.emplace(s.name, *value);
-                    bound_.emplace("{" + s.name + "}", *value);
-                    return;
-                }
-                expectations_.problem(fmt::format("line {}: {}: this value does not exist yet",
-                                                  s.place.line,
-                                                  print(Step(s))));
-            },
+            [&](const LetStep& s) { define(s); },
             [&](const CheckStep& s) {
                 if (conditions_.holds(s.condition, bound())) return;
                 expectations_.problem(fmt::format("line {}: expected {}",
                                                   s.place.line,
                                                   conditions_.why_not(s.condition, bound())));
-            }},
+            },
+            [&](const auto& s) { narrator_.perform(s); }},
         step);
+}
+
+void StepRunner::define(const LetStep& step) {
+    const auto value = conditions_.value(step.value, bound());
+    if (!value) {
+        return expectations_.problem(fmt::format("line {}: {}: this value does not exist yet",
+                                                 step.place.line,
+                                                 print(Step(step))));
+    }
+    bound_.emplace(step.name, *value);
+    bound_.emplace("{" + step.name + "}", *value);
+    narrator_.define(step, *value);
+}
+
+void StepRunner::reassign(const ReassignStep& step) {
+    if (const auto refusal = refusal_of(Step(step))) {
+        return expectations_.problem(
+            fmt::format("line {}: {}: {}", step.place.line, print(Step(step)), *refusal));
+    }
+    ReassignStep resolved{step.partition, {}, step.place};
+    std::vector<NodeId> replicas;
+    for (const std::string& name : step.brokers) {
+        for (const NodeId node : nodes_of(name)) {
+            replicas.push_back(node);
+            resolved.brokers.push_back(cluster_.world().name_of(node));
+        }
+    }
+    cluster_.world().emit(no_node, trace::kinds::FaultInjected{print(Step(resolved))});
+    cluster_.operator_client().reassign(step.partition, std::move(replicas));
 }
 
 std::optional<std::string> StepRunner::refusal_of(const Step& step) {
@@ -238,15 +279,23 @@ std::optional<std::string> StepRunner::refusal_of(const Step& step) {
         if (labels_.contains(heal->label)) return std::nullopt;
         return fmt::format("there is no fault named '{}'", heal->label);
     }
+    if (const auto* move = std::get_if<ReassignStep>(&step)) {
+        for (const std::string& name : move->brokers) {
+            if (nodes_of(name).empty()) return missing_node(name);
+        }
+    }
     const auto* const fault = std::get_if<FaultStep>(&step);
     return fault == nullptr ? std::nullopt : refusal_of(*fault);
 }
 
 std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
     World& world = cluster_.world();
-    const bool has_many =
-        step.first.starts_with(followers_of) || step.second.starts_with(followers_of);
-    if (has_many) return std::nullopt;
+    if (step.first.starts_with(followers_of) || step.second.starts_with(followers_of)) {
+        const bool has_second = step.verb != "bit-rot" && !step.second.empty();
+        if (nodes_of(step.first).empty() || (has_second && nodes_of(step.second).empty()))
+            return "no such node at this time";
+        return std::nullopt;
+    }
     const auto node = node_of(step.first);
     const auto second = step.verb == "bit-rot" || step.second.empty() ? node : node_of(step.second);
     if (!node || !second) return "no such node at this time";
@@ -256,6 +305,8 @@ std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
     if (must_run && !world.is_running(*node)) return step.first + " is not running";
     if (step.verb == "restart" && world.is_running(*node))
         return step.first + " is already running";
+    if (step.verb == "stop" && cluster_.is_stopping(*node))
+        return step.first + " is already stopping";
     if (step.verb == "pause" && world.is_paused(*node)) return step.first + " is already paused";
     if (step.verb == "resume" && !world.is_paused(*node)) return step.first + " is not paused";
     if (step.verb == "power-loss" && !world.is_running(*node) && !world.disk(*node).has_unsynced())
@@ -283,14 +334,21 @@ std::optional<NodeId> StepRunner::node_of(const std::string& name) {
     return NodeId(static_cast<std::int32_t>(value));
 }
 
+std::vector<NodeId> StepRunner::nodes_of(const std::string& name) {
+    if (name.starts_with(followers_of)) {
+        return conditions_.followers(
+            name.substr(followers_of.size(), name.size() - followers_of.size() - 1));
+    }
+    const auto node = node_of(name);
+    return node ? std::vector{*node} : std::vector<NodeId>();
+}
+
 // "crash followers(orders-0)" is one fault for each follower.
 bool StepRunner::inject_for_each(const FaultStep& step) {
     for (std::string FaultStep::*const which : {&FaultStep::first, &FaultStep::second}) {
         const std::string name = step.*which;
         if (!name.starts_with(followers_of)) continue;
-        const std::string partition =
-            name.substr(followers_of.size(), name.size() - followers_of.size() - 1);
-        for (const NodeId node : conditions_.followers(partition)) {
+        for (const NodeId node : nodes_of(name)) {
             FaultStep one = step;
             one.*which = cluster_.world().name_of(node);
             inject(one);

@@ -5,6 +5,7 @@
 #include "sim/scenario/chaos.hpp"
 #include "sim/scenario/condition_evaluator.hpp"
 #include "sim/scenario/expectations.hpp"
+#include "sim/scenario/lessons/narrator.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/scenario_cluster.hpp"
 
@@ -32,20 +33,23 @@ public:
     // observers.
     void poke();
 
-    // Runs one step now. Called within an event of the world.
-    void perform(const Step& step);
+    // Runs a step of a branch or of `sim serve` now; called within an event of the world. If the
+    // step is not possible, a log line reports that. Once a command has run, the steps of the
+    // scenario are skipped in the same way.
+    void command(const Step& step);
+
+    // Emits the warning that a step is skipped.
+    void skip(const Step& step, const std::string& reason);
 
     // The reason why a command is not possible now: the fault or node is unknown, or the process is
-    // already in this state. A step of the scenario itself is executed anyway, and reported as a
-    // problem.
+    // already in this state. Without commands, a step of the scenario itself is executed anyway,
+    // and reported as a problem.
     std::optional<std::string> refusal_of(const Step& step);
 
     // Reports blocks that never ran as problems.
     void end();
 
-    void on_say(UniqueFunction<void(const std::string& en, const std::string& pt)> callback) {
-        say_ = std::move(callback);
-    }
+    void on_say(Narrator::Listener listener) { narrator_.on_line(std::move(listener)); }
 
     // Values of lets ("L", "{L}") and of nodes ("b1"; "controller", while there is an active one),
     // "running b1", and "metadata-version 1" with the number of a node.
@@ -63,6 +67,9 @@ private:
     void fire(std::size_t block);
     void evaluate();
     void give_up(std::size_t block);
+    void perform(const Step& step);
+    void define(const LetStep& step);
+    void reassign(const ReassignStep& step);
     void inject(const FaultStep& step);
     bool inject_for_each(const FaultStep& step);
     void lasts(const Injected& injected, const FaultStep& step);
@@ -76,6 +83,7 @@ private:
     void resume(NodeId node);
     std::optional<std::string> refusal_of(const FaultStep& step);
     std::optional<NodeId> node_of(const std::string& name);
+    std::vector<NodeId> nodes_of(const std::string& name);
     std::optional<Fault> fault_of(const FaultStep& step);
 
     const Scenario& scenario_;
@@ -86,11 +94,12 @@ private:
     bool is_waiting_ = false;
     bool has_lost_data_ = false;  // a broker, by a random fault, since all were in sync
     bool is_poke_planned_ = false;
+    bool has_commands_ = false;
     std::map<std::string, std::int64_t> bound_;
     std::map<std::string, std::vector<Injected>> labels_;
     std::set<FaultId> by_chance_;
     ChaosPlay chaos_;
-    UniqueFunction<void(const std::string&, const std::string&)> say_;
+    Narrator narrator_;
 };
 
 }  // namespace glasslog::sim

@@ -1,5 +1,7 @@
 #include "sim/scenario/workload.hpp"
 
+#include "core/base/clear_in_order.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -184,7 +186,8 @@ client::ProducerConfig producer_config(const ProduceLoad& work) {
     config.acks = client::Acks::all;
     if (work.acks == "0") config.acks = client::Acks::none;
     if (work.acks == "1") config.acks = client::Acks::leader;
-    config.idempotence = work.is_idempotent ? client::Idempotence::on : client::Idempotence::off;
+    const bool is_idempotent = work.is_idempotent && work.acks == "all";
+    config.idempotence = is_idempotent ? client::Idempotence::on : client::Idempotence::off;
     config.linger = work.linger;
     return config;
 }
@@ -196,14 +199,38 @@ ProducerProgram::ProducerProgram(const runtime::Runtime& runtime,
                                  const LoadSpec& load,
                                  History& history)
     : runtime_(runtime),
+      cluster_(cluster),
       load_(load),
       work_(std::get<ProduceLoad>(load.work)),
-      history_(history),
-      producer_(runtime, cluster, producer_config(work_)) {
+      history_(history) {
+    open_producer();
+}
+
+ProducerProgram::~ProducerProgram() {
+    clear_in_order(producers_);
+}
+
+// The promises for all records of a load are those of its weakest settings.
+void ProducerProgram::open_producer() {
+    const client::ProducerConfig config = producer_config(work_);
+    producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));
     ProducerHistory& mine = history_.producer(load_.client);
+    const bool was_idempotent = mine.starts.empty() || mine.is_idempotent;
     mine.starts.push_back(std::ssize(mine.records));
-    mine.is_idempotent = work_.is_idempotent;
-    mine.is_acked_by_offset = work_.acks != "0";
+    mine.is_idempotent = was_idempotent && config.idempotence == client::Idempotence::on;
+    mine.is_acked_by_offset = mine.is_acked_by_offset && work_.acks != "0";
+}
+
+void ProducerProgram::change(const ProduceLoad& work) {
+    const bool has_other_acks = work.acks != work_.acks;
+    work_ = work;
+    if (has_other_acks) open_producer();
+    next_ = std::min(next_, runtime_.clock.now() + gap());
+    timer_ = runtime_.executor.at(next_, [this] { tick(); });
+}
+
+Duration ProducerProgram::gap() const {
+    return work_.every.value_or(Duration::nanoseconds(1'000'000'000 / work_.rate_per_second));
 }
 
 void ProducerProgram::start() {
@@ -212,13 +239,12 @@ void ProducerProgram::start() {
 }
 
 void ProducerProgram::tick() {
-    const Duration gap = Duration::nanoseconds(1'000'000'000 / work_.rate_per_second);
     const Instant now = runtime_.clock.now();
     while (!is_finished_ && next_ <= now) {
         const auto so_far = std::ssize(history_.producer(load_.client).records);
         if (work_.count && so_far >= *work_.count) return;
         produce_one();
-        next_ = next_ + gap;
+        next_ = next_ + gap();
     }
     if (is_finished_) return;
     // At most once in a millisecond: a high rate produces several records at a time.
@@ -231,9 +257,10 @@ void ProducerProgram::produce_one() {
     client::NewRecord record;
     record.topic = load_.topic;
     if (work_.is_keyed) record.key = Bytes::copy_of(as_bytes(std::to_string(number)));
+    if (!work_.key.empty()) record.key = Bytes::copy_of(as_bytes(work_.key));
     record.value = record_value(load_.client, number, static_cast<std::size_t>(work_.size_bytes));
     ++outstanding_;
-    const auto taken = producer_.produce(
+    const auto taken = producers_.back()->produce(
         std::move(record),
         gate_.wrap([this, number](Expected<client::RecordPlace, client::ClientError> place) {
             --outstanding_;

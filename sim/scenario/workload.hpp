@@ -164,22 +164,30 @@ public:
                     const client::ClusterConfig& cluster,
                     const LoadSpec& load,
                     History& history);
+    ~ProducerProgram() override;
 
     void start() override;
+
+    // Continues with these settings. For other acks it opens a second client; the first one
+    // completes the records that it has accepted.
+    void change(const ProduceLoad& work);
 
     void finish() override { is_finished_ = true; }
 
     bool is_idle() const override { return outstanding_ == 0; }
 
 private:
+    void open_producer();
+    Duration gap() const;
     void tick();
     void produce_one();
 
     runtime::Runtime runtime_;
+    client::ClusterConfig cluster_;
     LoadSpec load_;
     ProduceLoad work_;
     History& history_;
-    client::Producer producer_;
+    std::vector<std::unique_ptr<client::Producer>> producers_;  // the last one gets new records
     Instant next_;
     std::int64_t outstanding_ = 0;
     bool is_finished_ = false;

@@ -25,6 +25,7 @@ Expected<void, InputError> take_member_option(TokenReader& line, MemberLoad& loa
                                    "work",
                                    "poll-interval",
                                    "request-timeout",
+                                   "fetch-wait",
                                    "static",
                                    "later"};
     std::vector<std::string> assignors{"uniform", "range"};
@@ -42,6 +43,7 @@ Expected<void, InputError> take_member_option(TokenReader& line, MemberLoad& loa
     if (word == "heartbeat") load.heartbeat_interval = TRY(take_member_timeout(line));
     if (word == "poll-interval") load.poll_interval_max = TRY(take_member_timeout(line));
     if (word == "request-timeout") load.request_timeout = TRY(take_member_timeout(line));
+    if (word == "fetch-wait") load.fetch_wait_max = TRY(take_member_timeout(line));
     if (word == "static") load.is_static = true;
     if (word == "later") load.starts_later = true;
     return {};
@@ -77,6 +79,8 @@ std::string print_member_load(const MemberLoad& load) {
     }
     out += " poll-interval " + duration_text(load.poll_interval_max);
     out += " request-timeout " + duration_text(load.request_timeout);
+    if (load.fetch_wait_max != MemberLoad().fetch_wait_max)
+        out += " fetch-wait " + duration_text(load.fetch_wait_max);
     if (load.is_static) out += " static";
     if (load.starts_later) out += " later";
     return out;

@@ -32,6 +32,7 @@ client::GroupConfig member_config(const std::string& name, const MemberLoad& loa
     config.session_timeout = load.session_timeout;
     config.heartbeat_interval = load.heartbeat_interval;
     config.poll_interval_max = load.poll_interval_max;
+    config.fetching.fetch_wait_max = load.fetch_wait_max;
     config.auto_commit_interval.reset();
     if (load.commit == "auto") config.auto_commit_interval = member_auto_commit_interval;
     if (load.from == "latest") config.fetching.out_of_range = client::OutOfRange::latest;
