@@ -2,11 +2,11 @@
 
 #include "core/cli/session.hpp"
 #include "core/cli/sim/campaign.hpp"
+#include "core/cli/sim/scenario_file.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/os/file_sink.hpp"
 #include "core/os/process.hpp"
 #include "sim/scenario/run.hpp"
-#include "sim/scenario/scenario_parser.hpp"
 #include "sim/scenario/serve.hpp"
 
 #include <fmt/format.h>
@@ -30,8 +30,6 @@ struct SimFlags {
     std::string language = "en";
 };
 
-constexpr std::size_t scenario_bytes_max = 1 << 20;
-
 constexpr const char* run_examples =
     "Examples:\n"
     "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
@@ -41,12 +39,6 @@ constexpr const char* run_examples =
     "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
     "run,\n"
     "4 a requested fault had no effect.";
-
-Expected<sim::Scenario, InputError> read_scenario(const std::string& path) {
-    auto text = os::read_file(path, scenario_bytes_max);
-    if (!text) return Unexpected{unreadable(text.error(), "a readable scenario file")};
-    return sim::parse_scenario(as_text(text->view()), path);
-}
 
 // Prints a line of narration with its virtual time.
 void narrate(const SimFlags& flags,
@@ -183,7 +175,9 @@ void add_sim_verb(CLI::App& app, Action& action) {
     auto flags = std::make_shared<SimFlags>();
     add_run(*verb, flags, action);
     add_serve(*verb, flags, action);
+    add_lessons_verb(*verb, action);
     add_trace_verb(*verb, action);
+    add_message_verb(*verb, action);
     add_direct_verb(*verb, action);
     add_partitions_verb(*verb, action);
     add_bench_verb(*verb, action);
