@@ -1,6 +1,5 @@
 #include "gui/sources/cluster_source.hpp"
 
-#include "core/client/admin.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/trace_feed.hpp"
@@ -10,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <charconv>
 #include <deque>
 #include <set>
@@ -22,6 +22,7 @@ namespace kinds = trace::kinds;
 constexpr const char* client_id = "glasslog-gui";
 constexpr std::size_t piece_bytes = 256 * 1024;
 constexpr Duration poll_interval = Duration::seconds(1);
+constexpr std::int64_t partitions_per_interval = 10'000;  // larger clusters are polled less often
 constexpr Duration beat_interval = Duration::milliseconds(100);
 constexpr Duration turn = Duration::milliseconds(20);  // of client requests and of feeds
 
@@ -68,9 +69,9 @@ public:
           config_({.bootstrap = {endpoint},
                    .client_id = client_id,
                    .request_timeout = Duration::seconds(3)}),
-          admin_(std::make_unique<client::Admin>(runtime_, config_)),
-          quorum_(std::make_unique<client::QuorumAdmin>(
-              runtime_, config_, client::BootstrapKind::brokers)) {
+          cluster_(runtime_, config_),
+          survey_(cluster_),
+          quorum_(runtime_, config_, client::BootstrapKind::brokers) {
         const trace::TraceHeader header{.build = "glasslog",
                                         .configuration = "attached to " + endpoint.text(),
                                         .origin = clock_.origin()};
@@ -81,11 +82,7 @@ public:
         begin();
     }
 
-    ~ClusterSource() override {
-        finish();
-        quorum_.reset();
-        admin_.reset();
-    }
+    ~ClusterSource() override { finish(); }
 
     bool is_live() const override { return true; }
 
@@ -93,16 +90,21 @@ protected:
     Piece read() override;
     void place(std::size_t file, trace::Event event, std::vector<trace::Event>& out) override;
 
+    bool is_sampled() const override { return is_sampled_; }
+
 private:
-    // file: of its trace. number: of the file in the merger; 0 before its first event.
+    // file: of its trace.
     struct Feed {
         NodeId node = no_node;
         os::Descriptor socket;
         std::size_t file = 0;
+        bool has_sent = false;
     };
 
     void poll();
-    void ask_offsets(std::int64_t timestamp, UniqueFunction<void()> next);
+    void connect_brokers();
+    void ask_offsets_and_groups();
+    void ask_details_and_quorum();
     void observe();
     void connect(NodeId node, const runtime::Endpoint& endpoint);
     void add(const trace::Event& event);
@@ -114,8 +116,9 @@ private:
     os::OsNode node_;
     runtime::Runtime runtime_;
     client::ClusterConfig config_;
-    std::unique_ptr<client::Admin> admin_;
-    std::unique_ptr<client::QuorumAdmin> quorum_;
+    client::Cluster cluster_;
+    client::Survey survey_;
+    client::QuorumAdmin quorum_;
     PieceSink own_;
     std::unique_ptr<trace::TraceWriter> writer_;
     ClusterObserver observer_;
@@ -129,88 +132,98 @@ private:
     Instant asked_;
     Instant next_poll_;
     Instant next_beat_;
-    std::map<client::TopicPartition, LogEnds> ends_;
+    std::set<NodeId> sampled_;  // running brokers without a feed
+    std::atomic<bool> is_sampled_ = false;
     std::optional<client::QuorumView> voters_;
     std::string problem_;
 
     std::set<NodeId> stopped_;                // ended cleanly
     std::set<NodeId> ended_;                  // and not connected again
+    std::set<NodeId> refusing_;               // their feed has too many watchers, or another user
     std::set<std::int64_t> connections_;      // open, of the merged trace
     std::set<std::int64_t> own_connections_;  // of this client: not shown
 };
 
-// Metadata, then the offsets of all partitions with a leader, then the quorum. A request that fails
-// leaves out its part.
+// Metadata, then offsets and the lists of groups, then the details of groups and the quorum. A
+// request that fails leaves out its part.
 void ClusterSource::poll() {
     is_asking_ = true;
     asked_ = clock_.now();
     next_poll_ = asked_ + poll_interval;
-    admin_->cluster().refresh_all([this](const Expected<void, client::ClientError>& done) {
+    cluster_.refresh_all([this](const Expected<void, client::ClientError>& done) {
         problem_ = done ? std::string() : done.error().text();
         if (!done) {
             is_asking_ = false;
+            refusing_.clear();
             return;
         }
-        ask_offsets(client::earliest_timestamp, [this] {
-            ask_offsets(client::latest_timestamp, [this] {
-                quorum_->describe([this](Expected<client::QuorumView, client::ClientError> view) {
-                    voters_.reset();
-                    if (view) voters_ = std::move(*view);
-                    observe();
-                });
-            });
+        std::int64_t partition_count = 0;
+        for (const auto& [name, topic] : cluster_.view().topics())
+            partition_count += std::ssize(topic.partitions);
+        next_poll_ = next_poll_ + poll_interval * (partition_count / partitions_per_interval);
+        connect_brokers();
+        ask_offsets_and_groups();
+    });
+}
+
+// Before the state is requested, so that a feed has every change after that state.
+void ClusterSource::connect_brokers() {
+    const auto& brokers = cluster_.view().brokers();
+    std::erase_if(refusing_, [&](NodeId node) {
+        return !brokers.contains(node) && !(voters_ && voters_->endpoints.contains(node));
+    });
+    sampled_.clear();
+    for (const auto& [node, endpoint] : brokers) {
+        connect(node, endpoint);
+        const bool has_feed = std::ranges::count(feeds_, node, &Feed::node) > 0;
+        if (!has_feed && !ended_.contains(node)) sampled_.insert(node);
+    }
+    is_sampled_ = !sampled_.empty();
+}
+
+void ClusterSource::ask_offsets_and_groups() {
+    survey_.ask_ends(observer_.choose_partitions(cluster_.view(), sampled_));
+    for (const auto& [node, endpoint] : cluster_.view().brokers()) {
+        if (sampled_.contains(node) || !observer_.has_groups_of(node)) survey_.ask_groups(node);
+    }
+    survey_.wait([this] { ask_details_and_quorum(); });
+}
+
+void ClusterSource::ask_details_and_quorum() {
+    for (const std::string& group : observer_.choose_groups(survey_.result()))
+        survey_.ask_details(group);
+    survey_.wait([this] {
+        quorum_.describe([this](Expected<client::QuorumView, client::ClientError> view) {
+            voters_.reset();
+            if (view) voters_ = std::move(*view);
+            observe();
         });
     });
 }
 
-void ClusterSource::ask_offsets(std::int64_t timestamp, UniqueFunction<void()> next) {
-    std::vector<client::TopicPartition> asked;
-    for (const auto& [name, topic] : admin_->cluster().view().topics()) {
-        for (const auto& [index, partition] : topic.partitions) {
-            const client::TopicPartition one{name, index};
-            if (partition.leader != no_node && observer_.is_new(one, partition))
-                asked.push_back(one);
-        }
-    }
-    if (asked.empty()) return next();
-    admin_->list_offsets(
-        asked,
-        timestamp,
-        [this, timestamp, next = std::move(next)](
-            const Expected<std::vector<client::ListedOffset>, client::ClientError>&
-                listed) mutable {
-            if (listed) {
-                for (const client::ListedOffset& one : *listed) {
-                    LogEnds& ends = ends_[one.partition];
-                    (timestamp == client::latest_timestamp ? ends.end : ends.start) = one.offset;
-                }
-            }
-            next();
-        });
-}
-
 void ClusterSource::observe() {
     is_asking_ = false;
-    const client::ClusterView& view = admin_->cluster().view();
-    for (const trace::Event& event : observer_.see({asked_, view, std::move(ends_), voters_}))
+    const Observation seen{asked_, cluster_.view(), survey_.take(), voters_, sampled_};
+    for (const trace::Event& event : observer_.see(seen))
         add(event);
-    ends_.clear();
-    for (const auto& [node, endpoint] : view.brokers())
-        connect(node, endpoint);
     if (!voters_) return;
     for (const auto& [node, endpoints] : voters_->endpoints) {
-        if (!endpoints.empty())
+        if (!endpoints.empty() && !cluster_.view().brokers().contains(node))
             connect(node, {.host = endpoints.front().host, .port = endpoints.front().port});
     }
 }
 
 void ClusterSource::connect(NodeId node, const runtime::Endpoint& endpoint) {
     const bool is_connected = std::ranges::count(feeds_, node, &Feed::node) > 0;
+    if (refusing_.contains(node)) return;
     if (is_connected || !is_local(endpoint.host) || files_ > trace::merged_files_max) return;
     auto socket = os::watch_node(endpoint.port);
     if (!socket) return;
     stopped_.erase(node);
-    if (ended_.erase(node) > 0) observer_.forget(node);
+    if (ended_.erase(node) > 0) {
+        observer_.forget(node);
+        asked_ = clock_.now();  // its start must follow its crash
+    }
     feeds_.push_back({.node = node, .socket = std::move(*socket), .file = files_++});
 }
 
@@ -235,21 +248,29 @@ Source::Piece ClusterSource::read() {
 std::optional<Source::Piece> ClusterSource::read_feed() {
     for (std::size_t i = 0; i < feeds_.size(); ++i) {
         next_feed_ = (next_feed_ + 1) % feeds_.size();
-        const Feed& feed = feeds_[next_feed_];
+        Feed& feed = feeds_[next_feed_];
         if (!os::wait_readable({feed.socket.get()}, Duration())) continue;
         const auto bytes = os::read_some(feed.socket.get(), piece_bytes);
-        if (bytes && !bytes->empty())
+        if (bytes && !bytes->empty()) {
+            feed.has_sent = true;
             return Piece{.bytes = *bytes, .problem = {}, .file = feed.file};
+        }
         end_feed(next_feed_);
         break;
     }
     return std::nullopt;
 }
 
-// Without a clean shutdown before, the process was killed.
+// Without a clean shutdown before, the process was killed. A feed that closes before its first byte
+// has rejected this window.
 void ClusterSource::end_feed(std::size_t index) {
     const NodeId node = feeds_[index].node;
+    const bool is_refused = !feeds_[index].has_sent;
     feeds_.erase(feeds_.begin() + std::ptrdiff_t(index));
+    if (is_refused) {
+        refusing_.insert(node);
+        return;
+    }
     if (!stopped_.contains(node))
         add(observer_.make(clock_.now(), node, kinds::NodeCrashed{"process"}));
     ended_.insert(node);

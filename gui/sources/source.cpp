@@ -176,6 +176,7 @@ Batch Source::take() {
     const std::lock_guard lock(mutex_);
     Batch out = std::exchange(pending_, {});
     pending_.is_ended = out.is_ended;
+    out.is_sampled = is_sampled();
     changed_.notify_all();
     return out;
 }

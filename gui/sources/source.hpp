@@ -18,11 +18,13 @@
 namespace glasslog::gui {
 
 // problem: why reading stopped early. is_ended: there will be no further events.
+// is_sampled: a running broker sends no trace events, so its state comes from polling.
 struct Batch {
     std::vector<trace::Event> events;
     std::optional<trace::TraceHeader> header;
     std::string problem;
     bool is_ended = false;
+    bool is_sampled = false;
 };
 
 class Source {
@@ -54,6 +56,9 @@ protected:
 
     // Called by the thread in a loop; must return within 0.1 s.
     virtual Piece read() = 0;
+
+    // Called by take(), in the thread of the window.
+    virtual bool is_sampled() const { return false; }
 
     // Converts an event of one file to the events of the merged trace, and adds them to `out`.
     virtual void place(std::size_t, trace::Event event, std::vector<trace::Event>& out) {

@@ -147,7 +147,8 @@ TEST(ObserverTest, ReportsTheStateOnceAndThenChanges) {
     const client::TopicPartition name{"orders", PartitionIndex(0)};
     trace::Snapshot now;
     const auto see = [&] {
-        const auto events = observer.see({at_ms(5), view, {{name, {Offset(3), Offset(9)}}}, {}});
+        const client::SurveyResult ends{.starts = {{name, Offset(3)}}, .ends = {{name, Offset(9)}}};
+        const auto events = observer.see({at_ms(5), view, ends, {}});
         for (const trace::Event& event : events)
             trace::apply(now, event);
         return events.size();
