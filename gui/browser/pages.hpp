@@ -1,0 +1,22 @@
+#pragma once
+
+// The tabs of the cluster browser. The caller gives each of them a parent.
+
+#include "gui/browser/page.hpp"
+
+namespace glasslog::gui::browser {
+
+// What the list of topics does to other tabs.
+struct TopicLinks {
+    std::function<void(const QString&)> select;
+    std::function<void()> show_messages;
+};
+
+Page* make_topics_page(const runtime::Endpoint& bootstrap, const TopicLinks& links);
+Page* make_messages_page(const runtime::Endpoint& bootstrap);
+Page* make_send_page(const runtime::Endpoint& bootstrap);
+Page* make_groups_page(const runtime::Endpoint& bootstrap);
+Page* make_brokers_page(const runtime::Endpoint& bootstrap);
+Page* make_acls_page(const runtime::Endpoint& bootstrap);
+
+}  // namespace glasslog::gui::browser
