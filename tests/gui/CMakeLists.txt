@@ -8,3 +8,4 @@ target_compile_definitions(gui_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glass
     GLASSLOG_GUI_BINARY="$<TARGET_FILE:glasslog-gui>")
 add_dependencies(gui_test glasslog glasslog-gui)
 set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen")
+add_subdirectory(browser)
