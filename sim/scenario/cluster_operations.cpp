@@ -25,6 +25,10 @@ void ScenarioCluster::grow(const GrowStep& step) {
 }
 
 void ScenarioCluster::configure(const SetTopicStep& step) {
+    if (!are_topics_created()) {
+        const Instant later = world_.now() + Duration::milliseconds(10);
+        return world_.at(later, [this, step] { configure(step); });
+    }
     if (has_retention(step.configs)) history_.topic_deletes(step.topic);
     operator_client().configure(step);
 }
