@@ -17,6 +17,7 @@
 #include <fstream>
 #include <iterator>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -75,6 +76,15 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/slow-member.scenario", "orders-0 goes back from 110 to 10"},
         {"lessons/twins/commit-order.scenario", "expected skipped(billing) == 0"},
         {"lessons/twins/replay.scenario", "c2 received no old record"},
+        {"lessons/twins/restaurant.scenario", "expected processed-by(salad-chef) == 8"},
+        {"lessons/twins/what-is-a-log.scenario", "expected processed(billing) == 7"},
+        {"lessons/twins/consumer-away.scenario", "expected skipped(billing) == 0"},
+        {"lessons/twins/batch-or-stream.scenario", "expected offsets(stream) == 6"},
+        {"lessons/twins/online-shop.scenario", "processed-by(detector) == processed-by(cashier)"},
+        {"lessons/twins/keys-and-order.scenario", "expected reordered(reader) == 0"},
+        {"lessons/twins/retention.scenario", "expected log-start(orders-0) > 0"},
+        {"lessons/twins/high-watermark.scenario", "expected lost(p1) == 0"},
+        {"lessons/twins/fourth-broker.scenario", "expected in-sync-on(b4) > 0"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
         {"lessons/twins/power-loss.scenario", "the log could not be read within 30.000s: orders-"},
         {"lessons/twins/process-crash.scenario", "acked records of p1 are lost"}};
@@ -88,12 +98,14 @@ class ScenarioFile : public testing::TestWithParam<std::string> {};
 TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
     const Scenario scenario = load(GetParam());
     const bool is_twin = !scenario.twin_of.empty();
+    // Lessons have few records, so that each one can be seen.
+    const std::int64_t load_min = GetParam().starts_with("lessons/") ? 5 : 100;
 
     for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
         const RunReport report = run_scenario(scenario, seed);
         const RunCode expected = is_twin ? RunCode::violated : RunCode::holds;
         ASSERT_EQ(report.code, expected) << report_text(report);
-        ASSERT_GT(report.acked + 30 * report.topics_acked, 100) << report_text(report);
+        ASSERT_GT(report.acked + 30 * report.topics_acked, load_min) << report_text(report);
         if (!is_twin) continue;
         ASSERT_THAT(report.verdict, HasSubstr(expected_failure(GetParam()))) << seed;
     }
@@ -130,6 +142,89 @@ TEST_P(ScenarioFile, EveryLessonHasATwin) {
     EXPECT_TRUE(std::ranges::any_of(files, [&](const std::string& file) {
         return load(file).twin_of == scenario.title;
     })) << scenario.title;
+}
+
+template <typename T>
+std::vector<T> steps_of(const Scenario& scenario) {
+    std::vector<T> found;
+    for (const Block& block : scenario.blocks) {
+        for (const Step& step : block.steps) {
+            if (const T* const one = std::get_if<T>(&step)) found.push_back(*one);
+        }
+    }
+    return found;
+}
+
+template <typename T>
+bool has_step(const Block& block) {
+    return std::ranges::any_of(block.steps,
+                               [](const Step& step) { return std::holds_alternative<T>(step); });
+}
+
+std::ptrdiff_t character_count(const std::string& utf8) {
+    return std::ranges::count_if(utf8, [](char c) { return (c & 0xc0) != 0x80; });
+}
+
+bool is_lesson(const std::string& file) {
+    return fs::path(file).parent_path() == "lessons";
+}
+
+TEST_P(ScenarioFile, ALessonOrTwinHasShortSentencesInBothLanguages) {
+    if (!GetParam().starts_with("lessons/")) return;
+    const Scenario scenario = load(GetParam());
+
+    EXPECT_NE(scenario.title_pt, "");
+    EXPECT_GE(std::ssize(steps_of<SayStep>(scenario)), is_lesson(GetParam()) ? 3 : 1);
+    for (const SayStep& say : steps_of<SayStep>(scenario)) {
+        EXPECT_NE(say.pt, "") << say.en;
+        EXPECT_LE(character_count(say.en), 150) << say.en;
+        EXPECT_LE(character_count(say.pt), 150) << say.pt;
+    }
+    for (const AskStep& ask : steps_of<AskStep>(scenario))
+        EXPECT_NE(ask.pt.text, "") << ask.en.text;
+    for (const TryStep& suggestion : steps_of<TryStep>(scenario))
+        EXPECT_NE(suggestion.pt, "") << suggestion.en;
+}
+
+TEST_P(ScenarioFile, ALessonAsksAQuestionThatTheRunAnswers) {
+    if (!is_lesson(GetParam())) return;
+    const Scenario scenario = load(GetParam());
+
+    EXPECT_FALSE(steps_of<AskStep>(scenario).empty());
+    EXPECT_EQ(steps_of<RevealStep>(scenario).size(), steps_of<AskStep>(scenario).size());
+    for (const Block& block : scenario.blocks) {
+        const bool is_proof =
+            std::holds_alternative<When>(block.trigger) || has_step<CheckStep>(block);
+        EXPECT_TRUE(is_proof || !has_step<RevealStep>(block)) << "line " << block.place.line;
+    }
+    EXPECT_FALSE(steps_of<HighlightStep>(scenario).empty());
+    EXPECT_FALSE(steps_of<ShowStep>(scenario).empty());
+    EXPECT_TRUE(has_step<TryStep>(scenario.blocks.back()));
+}
+
+// The GUI runs the printed scenario again, with branch lines.
+TEST_P(ScenarioFile, APrintedLessonHasTheSameRun) {
+    if (!is_lesson(GetParam())) return;
+    const Scenario scenario = load(GetParam());
+
+    const auto again = parse_scenario(print(scenario), "printed");
+
+    EXPECT_EQ(run_scenario(*again, 1).hash, run_scenario(scenario, 1).hash);
+}
+
+TEST(CourseTest, EachLessonHasItsOwnPlaceAndADescription) {
+    std::set<std::pair<std::int32_t, std::int32_t>> places;
+
+    for (const std::string& file : scenario_files()) {
+        if (!is_lesson(file)) continue;
+        const Scenario lesson = load(file);
+        EXPECT_GT(lesson.course.session, 0) << file;
+        EXPECT_TRUE(places.emplace(lesson.course.session, lesson.course.position).second) << file;
+        EXPECT_NE(lesson.about, "") << file;
+        EXPECT_NE(lesson.about_pt, "") << file;
+    }
+
+    EXPECT_GE(places.size(), 20U);
 }
 
 std::string test_name(const testing::TestParamInfo<std::string>& file) {
