@@ -304,13 +304,36 @@ Incident as_recorded(const Event& event, const Snapshot& names) {
     return {event.time, event.id, std::move(sentence), Incident::Sort::change};
 }
 
-std::vector<Incident> recorded_causes(const Timeline& timeline, EventId id, const Snapshot& names) {
+// The appends, on all replicas, of the last record that the event commits or acknowledges.
+std::set<std::size_t> awaited_appends(const Timeline& timeline, std::size_t position) {
+    constexpr std::size_t searched_max = 50'000;
+    const Event& event = timeline.events()[position];
+    std::optional<Offset> record;
+    decode(event).match([&](const kinds::HighWatermarkMoved& k) { record = k.to - 1; },
+                        [&](const kinds::ProduceAcked& k) { record = k.base + (k.count - 1); });
+    std::map<NodeId, std::size_t> newest;
+    for (std::size_t at = position; record && at-- > position - std::min(position, searched_max);) {
+        const Event& earlier = timeline.events()[at];
+        const auto batch = decode<kinds::BatchAppended>(earlier);
+        const bool has_it = batch && batch->base <= *record && *record <= batch->last;
+        if (has_it && partition_of(earlier) == partition_of(event))
+            newest.emplace(earlier.node, at);
+    }
     std::set<std::size_t> positions;
+    for (const auto& [node, at] : newest)
+        positions.insert(at);
+    return positions;
+}
+
+// Of a chain of messages, only the last one: each Fetch is the cause of the next.
+std::vector<Incident> recorded_causes(const Timeline& timeline, EventId id, const Snapshot& names) {
+    std::set<std::size_t> positions = awaited_appends(timeline, timeline.find(id).value());
+    bool has_message = false;
     for (const Reason& reason : why(timeline, id)) {
         const AnyKind kind = decode(timeline.events()[reason.position]);
-        const bool is_message = kind.is<kinds::MessageSent>() || kind.is<kinds::MessageDelivered>();
-        if (reason.depth > 0 && !is_message && positions.size() < shown_changes_max)
-            positions.insert(reason.position);
+        if (reason.depth == 0 || kind.is<kinds::MessageDelivered>()) continue;
+        if (kind.is<kinds::MessageSent>() && std::exchange(has_message, true)) continue;
+        if (positions.size() < shown_changes_max) positions.insert(reason.position);
     }
     std::vector<Incident> causes;
     for (const std::size_t position : positions)
@@ -328,9 +351,14 @@ std::string section_text(std::string_view title, const std::vector<Incident>& in
     return text;
 }
 
-}  // namespace
+// are_recorded: the trace links the causes to the event; otherwise they are only likely.
+struct Explanation {
+    Incident event;
+    std::vector<Incident> causes;
+    bool are_recorded = true;
+};
 
-std::string explanation_text(const Timeline& timeline, EventId id) {
+Explanation explain(const Timeline& timeline, EventId id) {
     const auto events = std::span(timeline.events()).first(timeline.find(id).value() + 1);
     const Snapshot names = timeline.after(events.size());
     const Subject subject = subject_of(events, names);
@@ -342,12 +370,31 @@ std::string explanation_text(const Timeline& timeline, EventId id) {
     }
     Incident asked = chronicle.describe(events.back());
     if (asked.sentence.empty()) asked = as_recorded(events.back(), names);
-
-    const std::string head = section_text("event", {asked});
     if (is_symptom(decode(events.back())) && !earlier.empty())
-        return head + section_text("probably caused by", most_relevant(earlier));
-    const std::vector<Incident> causes = recorded_causes(timeline, id, names);
-    return head + (causes.empty() ? "No cause was recorded.\n" : section_text("caused by", causes));
+        return {asked, most_relevant(earlier), false};
+    return {asked, recorded_causes(timeline, id, names)};
+}
+
+}  // namespace
+
+std::string explanation_text(const Timeline& timeline, EventId id) {
+    const auto [event, causes, are_recorded] = explain(timeline, id);
+    const std::string head = section_text("event", {event});
+    if (causes.empty()) return head + "No cause was recorded.\n";
+    return head + section_text(are_recorded ? "caused by" : "probably caused by", causes);
+}
+
+std::vector<EventId> main_causes(const Timeline& timeline, EventId id) {
+    // Only a symptom needs a pass over all earlier events.
+    const std::size_t position = timeline.find(id).value();
+    const std::vector<Incident> causes =
+        is_symptom(decode(timeline.events()[position]))
+            ? explain(timeline, id).causes
+            : recorded_causes(timeline, id, timeline.after(position));
+    std::vector<EventId> ids;
+    for (const Incident& cause : causes)
+        ids.push_back(cause.id);
+    return ids;
 }
 
 }  // namespace glasslog::trace

@@ -59,11 +59,26 @@ TEST(ExplanationTest, ShowsOnlyTheLastThreeFaults) {
     EXPECT_TRUE(text.ends_with("crashed (#20).\n"));
 }
 
-TEST(ExplanationTest, OmitsMessagesFromTheCausesOfAnAcknowledgement) {
+TEST(ExplanationTest, ListsOnlyTheLastMessageBeforeAnAcknowledgement) {
     const std::string text = explanation_text(timeline_of(power_loss_events(1, 1)), EventId(16));
 
     EXPECT_NE(text.find("caused by:\n   0.100 s  p1: record_produced"), std::string::npos) << text;
-    EXPECT_EQ(text.find("message_"), std::string::npos) << text;
+    EXPECT_NE(text.find("b1: message_sent"), std::string::npos) << text;
+    EXPECT_EQ(text.find("message_"), text.rfind("message_")) << text;
+}
+
+TEST(ExplanationTest, AHighWatermarkIsCausedByTheAppendsOfAllReplicas) {
+    EventScript script;
+    const kinds::BatchAppended batch{"orders", PartitionIndex(0), Offset(4), Offset(5)};
+    const EventId leader = script.add(1, NodeId(1), batch);
+    script.add(2,
+               NodeId(1),
+               kinds::BatchAppended{"orders", PartitionIndex(0), Offset(6), Offset(6)});
+    const EventId follower = script.add(3, NodeId(2), batch);
+    const EventId moved =
+        script.add(4, NodeId(1), kinds::HighWatermarkMoved{"orders", PartitionIndex(0), Offset(6)});
+
+    EXPECT_EQ(main_causes(timeline_of(script.events()), moved), (std::vector{leader, follower}));
 }
 
 }  // namespace
