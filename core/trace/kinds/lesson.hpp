@@ -46,7 +46,7 @@ struct Highlighted {
     static void walk(auto& self, auto& w) { w.field("targets", self.targets); }
 };
 
-// Lasts until the next event of this kind. panes: some of "map logs groups quorum metrics".
+// Lasts until the next event of this kind. panes: of "map logs groups quorum metrics disk".
 struct PanesShown {
     static constexpr KindFacts kind{149, "panes_shown", Level::state};
 

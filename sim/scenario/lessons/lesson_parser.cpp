@@ -137,7 +137,12 @@ Expected<Step, InputError> take_lesson_step(TokenReader& line,
         return Step(std::move(step));
     }
     if (word == "show") {
-        static const std::vector<std::string> panes{"map", "logs", "groups", "quorum", "metrics"};
+        static const std::vector<std::string> panes{"map",
+                                                    "logs",
+                                                    "groups",
+                                                    "quorum",
+                                                    "metrics",
+                                                    "disk"};
         ShowStep step;
         do {
             step.panes.push_back(TRY(line.take_one_of(panes)));
