@@ -428,6 +428,11 @@ const std::vector<Ban>& include_bans() {
          real_world,
          {"#include <"}},
         {R"(#include <Q)", "gui/", core_and_sim, {}, {"#include <Q"}},
+        {R"(#include <Q)",
+         "gui/panes",
+         {"gui/model/", "gui/scene/", "gui/session/"},
+         {},
+         {"#include <Q"}},
     };
     return list;
 }

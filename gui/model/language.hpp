@@ -1,37 +1,69 @@
 #pragma once
 
-// The language of the window: English, or Brazilian Portuguese from portuguese_table.cpp.
+// The texts of pictures and of the window: in English, or in Brazilian Portuguese from
+// portuguese_table.cpp.
 
-#include <QString>
-#include <QTranslator>
+#include <fmt/core.h>
 
+#include <cstdint>
+#include <initializer_list>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 namespace glasslog::gui {
 
-// Translates every tr() of the window. Kafka's terms stay in English, as in its documentation.
-class Portuguese final : public QTranslator {
-public:
-    using QTranslator::QTranslator;
+enum class Language : std::uint8_t { english, portuguese };
 
-    bool isEmpty() const override { return false; }
-
-    // A null string, which selects the English text, if the table does not have it.
-    QString translate(const char* context,
-                      const char* text,
-                      const char* comment,
-                      int count) const override;
-};
+// "en", "pt" or "pt_BR", also "pt_BR.UTF-8". Empty for another language.
+std::optional<Language> parse_language(std::string_view name);
 
 // English and Portuguese, sorted by the English text.
 std::span<const std::pair<const char*, const char*>> portuguese_texts();
 
-// Chooses the language: "en", "pt" or "pt_BR", also "pt_BR.UTF-8". False if it is another one.
-bool use_language(const QString& name);
+// Null if the table does not have the text.
+const char* in_portuguese(std::string_view english);
 
-// The narration in the language of the window. pt may be empty.
-QString spoken(const std::string& en, const std::string& pt);
+// A text in both languages, such as the narration of a lesson. pt may be empty.
+struct Bilingual {
+    std::string en;
+    std::string pt;
+};
+
+// Translates a text, and replaces %1 to %9 by the arguments: tr("end %1", offset).
+class Translator {
+public:
+    constexpr Translator(Language language = Language::english) : language_(language) {}
+
+    template <typename... Arguments>
+    std::string operator()(std::string_view english, const Arguments&... arguments) const {
+        return translate(english, {fmt::format("{}", arguments)...});
+    }
+
+    const std::string& operator()(const Bilingual& text) const {
+        return language_ == Language::portuguese && !text.pt.empty() ? text.pt : text.en;
+    }
+
+    Language language() const { return language_; }
+
+private:
+    std::string translate(std::string_view english,
+                          std::initializer_list<std::string> arguments) const;
+
+    Language language_;
+};
+
+// Marks a text that is translated where it is used. A test looks for these texts in the table.
+constexpr const char* tr_later(const char* english) {
+    return english;
+}
+
+std::string join(const std::vector<std::string>& parts, std::string_view separator);
+
+// Empty parts are omitted.
+std::vector<std::string> split(std::string_view text, char separator);
 
 }  // namespace glasslog::gui

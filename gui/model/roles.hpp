@@ -3,6 +3,7 @@
 // What a node is, as far as several panes need it.
 
 #include "core/trace/snapshot.hpp"
+#include "gui/model/language.hpp"
 
 namespace glasslog::gui {
 
@@ -22,6 +23,17 @@ inline bool is_hidden(const trace::Snapshot& snapshot, NodeId id) {
 // By a fault, not by a clean shutdown.
 inline bool has_crashed(const trace::NodePicture& node) {
     return node.state == trace::NodeState::crashed || node.state == trace::NodeState::lost_power;
+}
+
+// Empty for a node that runs.
+inline std::string state_text(trace::NodeState state, Translator tr) {
+    constexpr const char* texts[] = {tr_later("not started"),
+                                     "",
+                                     tr_later("❚❚ paused"),
+                                     tr_later("✕ crashed"),
+                                     tr_later("✕ power lost"),
+                                     tr_later("■ stopped")};
+    return tr(texts[int(state)]);
 }
 
 }  // namespace glasslog::gui

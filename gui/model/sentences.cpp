@@ -2,7 +2,12 @@
 
 #include "core/protocol/api.hpp"
 #include "core/protocol/errors.hpp"
+#include "core/trace/kinds/lesson.hpp"
+#include "gui/model/objects.hpp"
+#include "gui/model/partitions.hpp"
 
+#include <algorithm>
+#include <charconv>
 #include <map>
 
 namespace glasslog::gui {
@@ -10,89 +15,99 @@ namespace {
 
 // {field} is replaced by its value; nodes and APIs are named.
 const std::map<std::string_view, const char*> sentences = {
-    {"node_started", QT_TR_NOOP("starts")},
-    {"node_crashed", QT_TR_NOOP("goes down: {how}")},
-    {"node_stopped", QT_TR_NOOP("stops (clean shutdown)")},
-    {"node_paused", QT_TR_NOOP("is paused")},
-    {"node_resumed", QT_TR_NOOP("resumes")},
-    {"clock_jumped", QT_TR_NOOP("clock jumps by {by_ns} ns, drift {drift_ppm} ppm")},
-    {"connection_opened", QT_TR_NOOP("connects to {to}")},
-    {"connection_closed", QT_TR_NOOP("connection {connection} ends: {reason}")},
-    {"message_sent", QT_TR_NOOP("sends {api_key} {is_response} to {to}, {bytes} bytes")},
-    {"message_due_moved", QT_TR_NOOP("a message is delayed")},
-    {"message_delivered", QT_TR_NOOP("receives a message")},
-    {"message_dropped", QT_TR_NOOP("a message is lost: {reason}")},
-    {"link_changed", QT_TR_NOOP("link from {from} to {to} is {state}")},
-    {"request_received", QT_TR_NOOP("receives {api_key} request, version {api_version}")},
-    {"request_answered", QT_TR_NOOP("responds to {api_key}, error {error}")},
-    {"client_named", QT_TR_NOOP("connection {connection} belongs to client {name}")},
-    {"log_opened", QT_TR_NOOP("{topic}-{partition} opened, log start {log_start}, end {log_end}")},
-    {"recovery_started", QT_TR_NOOP("{topic}-{partition} recovery starts at {from}")},
+    {"node_started", tr_later("starts")},
+    {"node_crashed", tr_later("goes down: {how}")},
+    {"node_stopped", tr_later("stops (clean shutdown)")},
+    {"node_paused", tr_later("is paused")},
+    {"node_resumed", tr_later("resumes")},
+    {"clock_jumped", tr_later("clock jumps by {by_ns} ns, drift {drift_ppm} ppm")},
+    {"connection_opened", tr_later("connects to {to}")},
+    {"connection_closed", tr_later("connection {connection} ends: {reason}")},
+    {"message_sent", tr_later("sends {api_key} {is_response} to {to}, {bytes} bytes")},
+    {"message_due_moved", tr_later("a message is delayed")},
+    {"message_delivered", tr_later("receives a message")},
+    {"message_dropped", tr_later("a message is lost: {reason}")},
+    {"link_changed", tr_later("link from {from} to {to} is {state}")},
+    {"request_received", tr_later("receives {api_key} request, version {api_version}")},
+    {"request_answered", tr_later("responds to {api_key}, error {error}")},
+    {"client_named", tr_later("connection {connection} belongs to client {name}")},
+    {"log_opened", tr_later("{topic}-{partition} opened, log start {log_start}, end {log_end}")},
+    {"recovery_started", tr_later("{topic}-{partition} recovery starts at {from}")},
     {"recovery_cut",
-     QT_TR_NOOP(
-         "{topic}-{partition} recovery truncates the log to {offset}, {bytes} bytes removed")},
-    {"recovery_finished", QT_TR_NOOP("{topic}-{partition} recovered up to {log_end}")},
-    {"batch_appended", QT_TR_NOOP("{topic}-{partition} appends {base} to {last}")},
-    {"log_synced", QT_TR_NOOP("{topic}-{partition} synced below {upto}")},
-    {"high_watermark_moved", QT_TR_NOOP("{topic}-{partition} high watermark {to}")},
-    {"log_start_moved", QT_TR_NOOP("{topic}-{partition} log start {to}")},
-    {"log_truncated", QT_TR_NOOP("{topic}-{partition} truncated to {to}")},
-    {"segment_rolled", QT_TR_NOOP("{topic}-{partition} new segment from {base}")},
-    {"segment_deleted", QT_TR_NOOP("{topic}-{partition} segment {base} deleted")},
-    {"partition_deleted", QT_TR_NOOP("{topic}-{partition} deleted")},
-    {"leader_changed", QT_TR_NOOP("{topic}-{partition} leader {leader}, epoch {leader_epoch}")},
-    {"isr_changed", QT_TR_NOOP("{topic}-{partition} in-sync replicas {isr}, epoch {leader_epoch}")},
-    {"topic_created", QT_TR_NOOP("topic {topic} created, {partitions} partitions")},
-    {"topic_deleted", QT_TR_NOOP("topic {topic} deleted")},
-    {"broker_registered", QT_TR_NOOP("{broker} registered, broker epoch {broker_epoch}")},
-    {"broker_fenced", QT_TR_NOOP("{broker} {is_fenced}")},
-    {"metadata_committed", QT_TR_NOOP("metadata committed up to {offset}")},
-    {"quorum_role_changed", QT_TR_NOOP("{role} in epoch {epoch}; leader: {leader}")},
+     tr_later("{topic}-{partition} recovery truncates the log to {offset}, {bytes} bytes removed")},
+    {"recovery_finished", tr_later("{topic}-{partition} recovered up to {log_end}")},
+    {"batch_appended", tr_later("{topic}-{partition} appends {base} to {last}")},
+    {"log_synced", tr_later("{topic}-{partition} synced below {upto}")},
+    {"high_watermark_moved", tr_later("{topic}-{partition} high watermark {to}")},
+    {"log_start_moved", tr_later("{topic}-{partition} log start {to}")},
+    {"log_truncated", tr_later("{topic}-{partition} truncated to {to}")},
+    {"segment_rolled", tr_later("{topic}-{partition} new segment from {base}")},
+    {"segment_deleted", tr_later("{topic}-{partition} segment {base} deleted")},
+    {"partition_deleted", tr_later("{topic}-{partition} deleted")},
+    {"leader_changed", tr_later("{topic}-{partition} leader {leader}, epoch {leader_epoch}")},
+    {"isr_changed", tr_later("{topic}-{partition} in-sync replicas {isr}, epoch {leader_epoch}")},
+    {"topic_created", tr_later("topic {topic} created, {partitions} partitions")},
+    {"topic_deleted", tr_later("topic {topic} deleted")},
+    {"broker_registered", tr_later("{broker} registered, broker epoch {broker_epoch}")},
+    {"broker_fenced", tr_later("{broker} {is_fenced}")},
+    {"metadata_committed", tr_later("metadata committed up to {offset}")},
+    {"quorum_role_changed", tr_later("{role} in epoch {epoch}; leader: {leader}")},
     {"quorum_vote_answered",
-     QT_TR_NOOP("{is_pre_vote} for {candidate} in epoch {epoch}: {is_granted}")},
-    {"quorum_committed", QT_TR_NOOP("metadata log committed below {to}")},
-    {"quorum_voters_changed", QT_TR_NOOP("voters: {voters}")},
-    {"quorum_snapshot", QT_TR_NOOP("metadata snapshot below {end}, {bytes} bytes")},
-    {"disk_synced", QT_TR_NOOP("{path} synced, {bytes} bytes")},
-    {"disk_failed", QT_TR_NOOP("{operation} of {path} fails: {error}")},
-    {"disk_state", QT_TR_NOOP("disk is {state}")},
-    {"disk_crashed", QT_TR_NOOP("{path}: {kept_bytes} of {written_bytes} unsynced bytes survived")},
-    {"record_produced", QT_TR_NOOP("sends {records} records to {topic}-{partition}")},
-    {"produce_acked", QT_TR_NOOP("{topic}-{partition} {count} records acked from {base}")},
-    {"produce_failed", QT_TR_NOOP("{topic}-{partition} {count} records failed, error {error}")},
-    {"record_consumed", QT_TR_NOOP("{topic}-{partition} {count} records read from {from}")},
+     tr_later("{is_pre_vote} for {candidate} in epoch {epoch}: {is_granted}")},
+    {"quorum_committed", tr_later("metadata log committed below {to}")},
+    {"quorum_voters_changed", tr_later("voters: {voters}")},
+    {"quorum_snapshot", tr_later("metadata snapshot below {end}, {bytes} bytes")},
+    {"disk_synced", tr_later("{path} synced, {bytes} bytes")},
+    {"disk_failed", tr_later("{operation} of {path} fails: {error}")},
+    {"disk_state", tr_later("disk is {state}")},
+    {"disk_crashed", tr_later("{path}: {kept_bytes} of {written_bytes} unsynced bytes survived")},
+    {"record_produced", tr_later("sends {records} records to {topic}-{partition}")},
+    {"produce_acked", tr_later("{topic}-{partition} {count} records acked from {base}")},
+    {"produce_failed", tr_later("{topic}-{partition} {count} records failed, error {error}")},
+    {"record_consumed", tr_later("{topic}-{partition} {count} records read from {from}")},
     {"group_changed",
-     QT_TR_NOOP("group {group} is {state}, generation {generation}, {members} members")},
-    {"group_loaded", QT_TR_NOOP("becomes the coordinator of group {group}")},
-    {"member_joined", QT_TR_NOOP("{client} joins group {group} as {member}")},
-    {"member_assigned", QT_TR_NOOP("group {group} assigns [{partitions}] to {member}")},
-    {"member_removed", QT_TR_NOOP("group {group} removes {member}: {reason}")},
-    {"offset_committed", QT_TR_NOOP("{topic}-{partition} group {group} commits offset {offset}")},
-    {"commit_refused", QT_TR_NOOP("group {group} refuses a commit of {member}, error {error}")},
-    {"partitions_changed", QT_TR_NOOP("partitions {change}: [{partitions}]")},
-    {"reading_resumed", QT_TR_NOOP("{topic}-{partition} reading begins at {offset}")},
-    {"record_processed", QT_TR_NOOP("{topic}-{partition} record {offset} processed")},
+     tr_later("group {group} is {state}, generation {generation}, {members} members")},
+    {"group_loaded", tr_later("becomes the coordinator of group {group}")},
+    {"member_joined", tr_later("{client} joins group {group} as {member}")},
+    {"member_assigned", tr_later("group {group} assigns [{partitions}] to {member}")},
+    {"member_removed", tr_later("group {group} removes {member}: {reason}")},
+    {"offset_committed", tr_later("{topic}-{partition} group {group} commits offset {offset}")},
+    {"commit_refused", tr_later("group {group} refuses a commit of {member}, error {error}")},
+    {"partitions_changed", tr_later("partitions {change}: [{partitions}]")},
+    {"reading_resumed", tr_later("{topic}-{partition} reading begins at {offset}")},
+    {"record_processed", tr_later("{topic}-{partition} record {offset} processed")},
     {"commit_answered",
-     QT_TR_NOOP("{topic}-{partition} commit of offset {offset} ends, error {error}")},
-    {"said", QT_TR_NOOP("“{en}”")},
-    {"fault_injected", QT_TR_NOOP("fault: {text}")},
-    {"invariant_violated", QT_TR_NOOP("invariant violated: {name}: {text}")},
-    {"expectation", QT_TR_NOOP("expectation {is_met}: {text}")},
-    {"verdict", QT_TR_NOOP("verdict: {text}")},
-    {"time_reached", QT_TR_NOOP("simulated up to here")},
-    {"log_line", QT_TR_NOOP("{text}")}};
+     tr_later("{topic}-{partition} commit of offset {offset} ends, error {error}")},
+    {"said", tr_later("“{en}”")},
+    {"asked", tr_later("question: “{en}”")},
+    {"revealed", tr_later("the question is answered")},
+    {"highlighted", tr_later("the lesson highlights {targets}")},
+    {"panes_shown", tr_later("the lesson shows {panes}")},
+    {"suggested", tr_later("suggestion: “{en}”")},
+    {"fault_injected", tr_later("fault: {text}")},
+    {"invariant_violated", tr_later("invariant violated: {name}: {text}")},
+    {"expectation", tr_later("expectation {is_met}: {text}")},
+    {"verdict", tr_later("verdict: {text}")},
+    {"time_reached", tr_later("simulated up to here")},
+    {"log_line", tr_later("{text}")}};
 
-QString value_text(const trace::Field& field, bool has_peer, const trace::Snapshot& names) {
-    const QString value = shown(field.value);
+std::string value_text(const trace::Field& field,
+                       bool has_peer,
+                       const trace::Snapshot& names,
+                       Translator tr) {
+    const std::string& value = field.value;
+    const std::int64_t number = parse_number(value).value_or(-1);
     const bool is_end = field.name == "from" || field.name == "to";
     const bool is_node =
         field.name == "leader" || field.name == "broker" || field.name == "candidate";
     // -1: no leader, or not known yet.
     if (field.name == "leader" && field.value == "-1") return tr("none");
     if (field.name == "voters" && field.value.empty()) return tr("none");
-    if (is_node || (is_end && has_peer)) return shown(names.node_name(NodeId(value.toInt())));
-    if (field.name == "api_key") return api_name(value.toShort());
-    if (field.name == "change") return tr(field.value.c_str());
+    if (is_node || (is_end && has_peer)) return names.node_name(NodeId(std::int32_t(number)));
+    if (field.name == "api_key") return api_name(std::int16_t(number));
+    if (field.name == "change" || field.name == "role" || field.name == "state") return tr(value);
+    if (field.name == "isr" || field.name == "voters")
+        return names_of(names, trace::parse_node_ids(value));
     if (field.name == "how") return field.value == "power" ? tr("power loss") : tr("process crash");
     if (field.name == "is_fenced") return field.value == "true" ? tr("fenced") : tr("unfenced");
     if (field.name == "is_pre_vote") return field.value == "true" ? tr("pre-vote") : tr("vote");
@@ -104,36 +119,81 @@ QString value_text(const trace::Field& field, bool has_peer, const trace::Snapsh
 
 }  // namespace
 
-QString api_name(std::int16_t api_key) {
-    return shown(protocol::api_name(static_cast<protocol::ApiKey>(api_key)));
+std::string api_name(std::int16_t api_key) {
+    return protocol::api_name(static_cast<protocol::ApiKey>(api_key));
 }
 
-QString error_name(std::int16_t error) {
-    return shown(std::string(protocol::name(static_cast<protocol::WireError>(error))));
+std::string error_name(std::int16_t error) {
+    return std::string(protocol::name(static_cast<protocol::WireError>(error)));
 }
 
-QString time_text(Instant time) {
+std::string time_text(Instant time) {
     const std::int64_t us = time.nanoseconds() / 1000;
-    return QStringLiteral("%1.%2 %3")
-        .arg(us / 1'000'000)
-        .arg(us / 1000 % 1000, 3, 10, QLatin1Char('0'))
-        .arg(us % 1000, 3, 10, QLatin1Char('0'));
+    return fmt::format("{}.{:03} {:03}", us / 1'000'000, us / 1000 % 1000, us % 1000);
 }
 
-QString sentence(const trace::Event& event, const trace::Snapshot& names) {
+std::string short_time_text(Instant time) {
+    const std::int64_t ms = time.nanoseconds() / 1'000'000;
+    if (ms < 120'000) return fmt::format("{}.{:03} s", ms / 1000, ms % 1000);
+    return fmt::format("{} min {:02} s", ms / 60'000, ms / 1000 % 60);
+}
+
+std::optional<Instant> parse_time(std::string_view text) {
+    constexpr std::pair<std::string_view, double> units[] = {{"ns", 1},
+                                                             {"us", 1e3},
+                                                             {"ms", 1e6},
+                                                             {"s", 1e9},
+                                                             {"min", 6e10}};
+    double number = 0;
+    const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
+    for (const auto& [name, nanoseconds] : units) {
+        const bool is_valid = read.ec == std::errc() && number >= 0 && number * nanoseconds < 1e18;
+        if (is_valid && std::string_view(read.ptr, text.data() + text.size()) == name)
+            return Instant::from_nanoseconds(std::int64_t(number * nanoseconds + 0.5));
+    }
+    return std::nullopt;
+}
+
+bool is_message(const trace::Event& event) {
+    namespace kinds = trace::kinds;
+    constexpr std::uint16_t numbers[] = {kinds::MessageSent::kind.number,
+                                         kinds::MessageDueMoved::kind.number,
+                                         kinds::MessageDelivered::kind.number,
+                                         kinds::MessageDropped::kind.number,
+                                         kinds::RequestReceived::kind.number,
+                                         kinds::RequestAnswered::kind.number};
+    return std::ranges::count(numbers, event.kind.value()) > 0;
+}
+
+bool is_traffic(const trace::Event& event) {
+    namespace kinds = trace::kinds;
+    const std::uint16_t number = event.kind.value();
+    if (number == kinds::LinkChanged::kind.number) return false;
+    return (number >= kinds::ConnectionOpened::kind.number &&
+            number < kinds::LogOpened::kind.number) ||
+           number == kinds::DiskSynced::kind.number || number == kinds::TimeReached::kind.number ||
+           number == kinds::Highlighted::kind.number || number == kinds::PanesShown::kind.number;
+}
+
+std::string sentence(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
     const std::uint16_t number = event.kind.value();
     const std::string kind = trace::kind_name(number);
     const auto found = sentences.find(kind);
-    if (found == sentences.end())
-        return shown(kind + " " + trace::fields_text(number, event.payload));
-    QString text = tr(found->second);
+    if (found == sentences.end()) return kind + " " + trace::fields_text(number, event.payload);
+    std::string text = tr(found->second);
     const bool has_peer =
         number < trace::kinds::RequestReceived::kind.number;  // of connections, messages and links
     for (const trace::Field& field : trace::fields_of(number, event.payload)) {
-        text.replace(QStringLiteral("{%1}").arg(shown(field.name)),
-                     value_text(field, has_peer, names));
+        const std::string place = "{" + field.name + "}";
+        const std::size_t at = text.find(place);
+        if (at != text.npos) text.replace(at, place.size(), value_text(field, has_peer, names, tr));
     }
     return text;
+}
+
+std::string event_line(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
+    const std::string node = event.node == no_node ? "" : names.node_name(event.node) + ": ";
+    return short_time_text(event.time) + "  " + node + sentence(event, names, tr);
 }
 
 }  // namespace glasslog::gui

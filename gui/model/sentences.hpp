@@ -1,31 +1,38 @@
 #pragma once
 
-// Events as sentences for the window, in the language of the user.
+// Events and times as text, in the language of the user.
 
 #include "core/trace/snapshot.hpp"
-
-#include <QObject>
+#include "gui/model/language.hpp"
 
 namespace glasslog::gui {
 
-inline QString tr(const char* text) {
-    return QObject::tr(text);
-}
+// Describes one event, without its node. A kind without a sentence is described by its fields.
+std::string sentence(const trace::Event& event, const trace::Snapshot& names, Translator tr = {});
 
-inline QString shown(const std::string& text) {
-    return QString::fromStdString(text);
-}
+// "1.250 s  b1: orders-0 appends 0 to 2".
+std::string event_line(const trace::Event& event, const trace::Snapshot& names, Translator tr);
 
-// Describes one event. A kind without a sentence is described by its fields.
-QString sentence(const trace::Event& event, const trace::Snapshot& names);
+// True for the events of messages and requests.
+bool is_message(const trace::Event& event);
+
+// True for the events of connections, messages and requests, for syncs of single files, and for
+// what a lesson shows.
+bool is_traffic(const trace::Event& event);
 
 // "Produce", "Fetch", …; "request 99" when unknown.
-QString api_name(std::int16_t api_key);
+std::string api_name(std::int16_t api_key);
 
 // "UNKNOWN_MEMBER_ID".
-QString error_name(std::int16_t error);
+std::string error_name(std::int16_t error);
 
 // "1.250 000", in seconds.
-QString time_text(Instant time);
+std::string time_text(Instant time);
+
+// "1.250 s"; from two minutes on "2 min 05 s".
+std::string short_time_text(Instant time);
+
+// "3s", "14.8s", "250ms", "20us", "2min".
+std::optional<Instant> parse_time(std::string_view text);
 
 }  // namespace glasslog::gui

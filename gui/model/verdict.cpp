@@ -1,37 +1,50 @@
 #include "gui/model/verdict.hpp"
 
-#include "gui/model/sentences.hpp"
-
-#include <QStringList>
-
+#include <algorithm>
 #include <charconv>
 
 namespace glasslog::gui {
+namespace {
 
-QString violation_text(const std::string& name, const std::string& text) {
+// Losses first.
+std::vector<std::string> violation_texts(const trace::ScenarioPicture& scenario, Translator tr) {
+    std::vector<std::string> texts = scenario.violations;
+    std::ranges::stable_partition(texts, [](const std::string& text) {
+        return text.starts_with("acked-records-kept");
+    });
+    for (std::string& text : texts) {
+        const std::size_t colon = std::min(text.find(": "), text.size());
+        const std::size_t begin = std::min(colon + 2, text.size());
+        text = violation_text(text.substr(0, colon), text.substr(begin), tr);
+    }
+    return texts;
+}
+
+}  // namespace
+
+std::string violation_text(const std::string& name, const std::string& text, Translator tr) {
     std::int64_t lost = 0;
     const auto read = std::from_chars(text.data(), text.data() + text.size(), lost);
     const bool is_loss = name == "acked-records-kept" && read.ec == std::errc() &&
                          text.find("are lost") != std::string::npos;
-    if (!is_loss) return shown(name + ": " + text);
+    if (!is_loss) return name + ": " + text;
     return lost == 1 ? tr("1 acknowledged record was lost")
-                     : tr("%1 acknowledged records were lost").arg(lost);
+                     : tr("%1 acknowledged records were lost", lost);
 }
 
-QString verdict_text(const trace::ScenarioPicture& scenario) {
-    QStringList violations;
-    for (const std::string& violation : scenario.violations) {
-        const std::size_t colon = std::min(violation.find(": "), violation.size());
-        const std::size_t begin = std::min(colon + 2, violation.size());
-        violations += violation_text(violation.substr(0, colon), violation.substr(begin));
-    }
-    if (!scenario.is_held)
-        return violations.isEmpty() ? QString() : tr("✕ failed: %1").arg(violations.front());
-    if (!*scenario.is_held) return tr("✕ failed: %1").arg(shown(scenario.verdict));
-    if (!violations.isEmpty()) return tr("✓ as expected: %1").arg(violations.join("; "));
-    constexpr std::size_t size_max = 60;  // leaves room for the narration
-    if (scenario.verdict.size() > size_max) return tr("✓ holds: all promises of the scenario");
-    return tr("✓ holds: %1").arg(shown(scenario.verdict));
+std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr) {
+    const std::vector<std::string> violations = violation_texts(scenario, tr);
+    if (!scenario.is_held) return violations.empty() ? "" : tr("✕ failed: %1", violations.front());
+    if (!*scenario.is_held) return tr("✕ failed: %1", scenario.verdict);
+    if (!violations.empty()) return tr("✓ as expected: %1", join(violations, "; "));
+    return tr("✓ holds: all promises of the scenario");
+}
+
+std::string outcome_text(const trace::ScenarioPicture& scenario, Translator tr) {
+    if (!scenario.violations.empty()) return "✕ " + violation_texts(scenario, tr).front();
+    if (!scenario.is_held) return {};
+    return *scenario.is_held ? "✓ " + tr("no promise was broken")
+                             : tr("no promise was broken, but the story went differently");
 }
 
 }  // namespace glasslog::gui

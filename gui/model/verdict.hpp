@@ -3,17 +3,20 @@
 // The result of a run, in words that agree with what the lesson shows.
 
 #include "core/trace/snapshot.hpp"
-
-#include <QString>
+#include "gui/model/language.hpp"
 
 namespace glasslog::gui {
 
 // "26 acknowledged records were lost" for a violation of acked-records-kept; other violations as
 // they are: "name: text".
-QString violation_text(const std::string& name, const std::string& text);
+std::string violation_text(const std::string& name, const std::string& text, Translator tr);
 
 // Empty while there is neither a verdict nor a violation. "as expected: 26 acknowledged records
 // were lost" if the scenario expects the violation.
-QString verdict_text(const trace::ScenarioPicture& scenario);
+std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr = {});
+
+// What became of the records, whether or not the scenario expects it: the first loss, or else the
+// first violation. Empty before the end of the run.
+std::string outcome_text(const trace::ScenarioPicture& scenario, Translator tr);
 
 }  // namespace glasslog::gui

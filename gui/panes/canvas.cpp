@@ -1,89 +1,178 @@
 #include "gui/panes/canvas.hpp"
 
-#include "gui/scene/theme.hpp"
-
 #include <QAccessible>
-#include <QFontMetricsF>
+#include <QAction>
 #include <QMouseEvent>
 #include <QPainter>
+#include <QToolTip>
+
+#include <algorithm>
 
 namespace glasslog::gui {
 namespace {
 
-QBrush brush(const Look& look) {
-    if (look.fill == Fill::none) return Qt::NoBrush;
-    return QBrush(look.color, look.fill == Fill::solid ? Qt::SolidPattern : Qt::BDiagPattern);
-}
-
-QPen pen(const Look& look) {
-    if (look.width <= 0 || !look.line.isValid()) return Qt::NoPen;
-    QPen out(look.line, look.width, look.dash, Qt::FlatCap, Qt::MiterJoin);
-    if (look.dash == Qt::DashLine) out.setDashPattern({4, 3});
-    return out;
-}
-
-void paint_text(QPainter& painter, const Drawable& drawable) {
-    const QFont font = theme::font(drawable.letters.pixels, drawable.letters.is_bold);
-    painter.setFont(font);
-    painter.setPen(drawable.letters.color);
-    const QString text =
-        QFontMetricsF(font).elidedText(drawable.text, Qt::ElideRight, drawable.box.width() + 1);
-    const int flags =
-        int(drawable.letters.alignment | Qt::AlignVCenter) | Qt::TextSingleLine | Qt::TextDontClip;
-    painter.drawText(drawable.box, flags, text);
-}
-
-void paint(QPainter& painter, const Drawable& drawable) {
-    const Look& look = drawable.look;
-    painter.setPen(pen(look));
-    painter.setBrush(brush(look));
-    switch (drawable.shape) {
-        case Shape::rectangle:
-            return painter.drawRoundedRect(drawable.box, look.corner, look.corner);
-        case Shape::ellipse:
-            return painter.drawEllipse(drawable.box);
-        case Shape::polygon:
-            return painter.drawPolygon(drawable.points);
-        case Shape::line:
-            return painter.drawLine(drawable.points.front(), drawable.points.back());
-        case Shape::text:
-            return paint_text(painter, drawable);
-    }
-}
+constexpr double stroke_length_min = 14;  // a shorter one is a click
 
 }  // namespace
 
-Canvas::Canvas(const QString& name, Layout layout) : layout_(std::move(layout)) {
-    setAccessibleName(name);
-    setObjectName(name);
+Canvas::Canvas(Host& host, Layout layout) : host_(host), layout_(std::move(layout)) {
+    setFocusPolicy(Qt::StrongFocus);
+    setAttribute(Qt::WA_OpaquePaintEvent);
+    setMinimumSize(120, 40);
 }
 
 void Canvas::refresh() {
-    scene_ = layout_(QSizeF(size()) / scale_);
-    if (QAccessible::isActive()) setAccessibleDescription(scene_.words());
+    const Size pixels{double(width()), double(height())};
+    double scale = host_.scale();
+    if (zoom) scale *= zoom({pixels.width / scale, pixels.height / scale});
+    Scene scene = layout_({pixels.width / scale, pixels.height / scale});
+    if (scene == scene_ && scale == scale_ && host_.theme() == theme_) return;
+    scene_ = std::move(scene);
+    scale_ = scale;
+    theme_ = host_.theme();
+    if (QAccessible::isActive() && !host_.session().is_playing())
+        setAccessibleDescription(shown(scene_.words()));
     update();
+}
+
+void Canvas::press(const std::string& id) {
+    Session& session = host_.session();
+    const std::string_view kind = kind_in(id);
+    const auto index = std::size_t(parse_number(name_in(id)).value_or(0));
+    if (kind == "command") return host_.action(name_in(id))->trigger();
+    if (kind == "choice") {
+        if (!session.lesson().is_revealed && session.answers())
+            session.answers()->prediction = index;
+    } else if (kind == "stop") {
+        session.play(false);
+        if (index < session.run().stops().size()) session.seek(session.run().stops()[index].time);
+    } else if (kind == "branch") {
+        session.switch_to(index);
+    } else if (kind == "event") {
+        session.go_to(*event_in(id));
+    } else {
+        session.selected = id;
+    }
+    host_.refresh();
+}
+
+void Canvas::focus_on(const std::string& id) {
+    focused_ = id;
+    setFocus();
+    update();
+    const std::string_view kind = kind_in(id);
+    const bool does_something = kind == "command" || kind == "choice" || kind == "stop" ||
+                                kind == "branch" || kind == "event";
+    if (!does_something) press(id);
+    const std::vector<std::string> ids = scene_.ids();
+    const auto at = std::ranges::find(ids, focused_);
+    if (at == ids.end() || !QAccessible::isActive()) return;
+    QAccessibleEvent event(this, QAccessible::Focus);
+    event.setChild(int(at - ids.begin()));
+    QAccessible::updateAccessibility(&event);
+}
+
+Inspection Canvas::describe(const std::string& id) const {
+    const Session& session = host_.session();
+    Inspection found = inspect(session.run(), session.now(), id, session.tr);
+    if (!found.title.empty()) return found;
+    std::vector<std::string> texts;
+    const Box box = scene_.box_of(id).value_or(Box());
+    for (const Drawable& drawable : scene_.drawables()) {
+        if (!drawable.text.empty() && box.contains(drawable.box.center()))
+            texts.push_back(drawable.text);
+    }
+    return {.title = texts.empty() ? id : join(texts, " ")};
+}
+
+QRect Canvas::place_of(const std::string& id) const {
+    const QRectF box = rect_of(scene_.box_of(id).value_or(Box()));
+    return QRectF(box.topLeft() * scale_, box.size() * scale_).toAlignedRect();
+}
+
+bool Canvas::event(QEvent* event) {
+    if (event->type() == QEvent::FocusOut) focused_.clear();
+    if (event->type() != QEvent::ToolTip) return Pane::event(event);
+    const auto* const help = static_cast<QHelpEvent*>(event);
+    const std::string id = scene_.hit(scene_point(help->pos()));
+    const Inspection found = id.empty() ? Inspection() : describe(id);
+    QString text = "<b>" + shown(found.title).toHtmlEscaped() + "</b>";
+    for (const Fact& fact : found.facts)
+        text += "<br>" + shown(fact.name + ": " + fact.value).toHtmlEscaped();
+    QToolTip::showText(help->globalPos(), found.facts.empty() ? QString() : text, this);
+    return true;
 }
 
 void Canvas::paintEvent(QPaintEvent*) {
     QPainter painter(this);
-    painter.fillRect(rect(), theme::paper);
-    painter.setRenderHint(QPainter::Antialiasing);
     painter.scale(scale_, scale_);
-    for (const Drawable& drawable : scene_.drawables())
-        paint(painter, drawable);
+    paint(painter, scene_, theme_);
+    painter.setBrush(Qt::NoBrush);
+    if (const auto box = focused_.empty() ? std::nullopt : scene_.box_of(focused_)) {
+        painter.setPen(QPen(color_of(Color::ink, theme_), 1.6, Qt::DotLine));
+        painter.drawRect(rect_of(box->grown(3)));
+    }
+    if (!stroke_) return;
+    painter.setPen(QPen(color_of(Color::trouble, theme_), 3, Qt::DashLine));
+    painter.drawLine(QLineF(stroke_->from.x, stroke_->from.y, stroke_->to.x, stroke_->to.y));
+}
+
+void Canvas::resizeEvent(QResizeEvent*) {
+    refresh();
+}
+
+void Canvas::keyPressEvent(QKeyEvent* event) {
+    const std::vector<std::string> ids = scene_.ids();
+    const int key = event->key();
+    if ((key == Qt::Key_Return || key == Qt::Key_Enter) && !focused_.empty())
+        return press(std::string(focused_));
+    if ((key != Qt::Key_Up && key != Qt::Key_Down) || ids.empty())
+        return Pane::keyPressEvent(event);
+    const std::string& from = focused_.empty() ? host_.session().selected : focused_;
+    const auto at = std::size_t(std::ranges::find(ids, from) - ids.begin());
+    if (key == Qt::Key_Up) return focus_on(ids[(at + ids.size() - 1) % ids.size()]);
+    focus_on(ids[at + 1 < ids.size() ? at + 1 : 0]);
 }
 
 void Canvas::mousePressEvent(QMouseEvent* event) {
-    const QPointF at = event->position() / scale_;
-    Q_EMIT touched(scene_.hit(at), at);
+    const Point at = scene_point(event->position());
+    const std::string id = scene_.hit(at);
+    const bool is_left = event->button() == Qt::LeftButton;
+    focused_.clear();
+    if (is_left && on_stroke) stroke_ = Line{at, at};
+    if (is_left && id.empty() && on_drag) return on_drag(at);
+    if (!on_stroke || !is_left) press(id);  // otherwise at the release, so that nothing moves
 }
 
 void Canvas::mouseMoveEvent(QMouseEvent* event) {
-    if (event->buttons().testFlag(Qt::LeftButton)) Q_EMIT touched({}, event->position() / scale_);
+    if (!event->buttons().testFlag(Qt::LeftButton)) return;
+    if (on_drag) on_drag(scene_point(event->position()));
+    if (!stroke_) return;
+    stroke_->to = scene_point(event->position());
+    update();
+}
+
+void Canvas::mouseReleaseEvent(QMouseEvent*) {
+    const std::optional<Line> stroke = std::exchange(stroke_, std::nullopt);
+    if (!stroke) return;
+    update();
+    if (stroke->length() < stroke_length_min) return press(scene_.hit(stroke->from));
+    on_stroke(*stroke);
+}
+
+void Canvas::mouseDoubleClickEvent(QMouseEvent* event) {
+    const std::string id = scene_.hit(scene_point(event->position()));
+    if (!id.empty() && id == host_.session().selected) return host_.action("why")->trigger();
+    mousePressEvent(event);
+}
+
+void Canvas::contextMenuEvent(QContextMenuEvent*) {
+    host_.action("fault-menu")->trigger();
 }
 
 void Canvas::wheelEvent(QWheelEvent* event) {
-    Q_EMIT wheeled(-event->angleDelta().y() / 2);
+    const int turn = event->angleDelta().y();
+    if (on_wheel && turn != 0) on_wheel(turn > 0 ? -1 : 1, scene_point(event->position()));
 }
 
 }  // namespace glasslog::gui

@@ -1,63 +1,70 @@
 #include "gui/scene/cells.hpp"
 
-#include "gui/model/sentences.hpp"
-#include "gui/scene/theme.hpp"
-
 #include <algorithm>
 
 namespace glasslog::gui {
 namespace {
 
 Look look_of(CellState state) {
-    if (state == CellState::consumed) return Look::framed(theme::produce, 1, theme::consumed);
-    if (state == CellState::committed) return Look::framed(theme::produce, 1, theme::produce);
-    if (state == CellState::unknown) return Look::framed(theme::outline, 1, theme::paper);
-    Look look = Look::stroke(theme::trouble, 1.4, Qt::DashLine);
-    if (state == CellState::above) look = Look::stroke(theme::ink);
+    if (state == CellState::consumed) return Look::framed(Color::committed, 1, Color::consumed);
+    if (state == CellState::committed) return Look::framed(Color::committed, 1, Color::committed);
+    if (state == CellState::unknown) return Look::framed(Color::outline, 1, Color::paper);
+    Look look = Look::stroke(Color::trouble, 1.4, Dash::dashed);
+    if (state == CellState::above) look = Look::stroke(Color::ink);
     if (state == CellState::above || state == CellState::torn) look.fill = Fill::hatched;
-    look.color = state == CellState::above ? theme::outline : theme::trouble;
+    look.color = state == CellState::above ? Color::outline : Color::trouble;
     return look;
 }
 
 }  // namespace
 
-void add_cell(Scene& scene, QRectF box, CellState state, const QString& text, const QString& id) {
-    const QRectF inner = box.adjusted(1, 0, -1, 0);
-    scene.rectangle(inner, Look::solid(theme::paper));
+void add_cell(
+    Scene& scene, Box box, CellState state, const std::string& text, const std::string& id) {
+    const Box inner = box.adjusted(1, 0, -1, 0);
+    scene.rectangle(inner, Look::solid(Color::paper));
     if (state == CellState::lost) {
-        const Look pale = Look::stroke(theme::trouble.lighter(230), 1.2);
-        scene.line(inner.topLeft(), inner.bottomRight(), pale);
-        scene.line(inner.bottomLeft(), inner.topRight(), pale);
+        const Look pale = Look::stroke(Color::trouble_pale, 1.2);
+        scene.line(inner.top_left(), inner.bottom_right(), pale);
+        scene.line(inner.bottom_left(), inner.top_right(), pale);
     }
     scene.rectangle(inner, look_of(state), id);
-    const QColor color = state == CellState::committed ? theme::paper : theme::ink;
-    const Letters letters = Letters::small(color).aligned(Qt::AlignHCenter);
-    if (state >= CellState::above && !text.isEmpty()) {  // digits need a plain background
-        const qreal half = std::min(letters.width(text) / 2, inner.width() / 2 - 2);
-        scene.rectangle({box.center().x() - half, box.center().y() - 7, 2 * half, 14},
-                        Look::solid(theme::paper));
+    const Color color = state == CellState::committed ? Color::paper : Color::ink;
+    const Letters letters = Letters::small(color).centred();
+    if (state >= CellState::above && !text.empty()) {  // digits need a plain background
+        const double half = std::min(letters.width(text) / 2, inner.width / 2 - 2);
+        scene.rectangle({box.center().x - half, box.center().y - 7, 2 * half, 14},
+                        Look::solid(Color::paper));
     }
     scene.text(box, text, letters);
 }
 
-void add_bracket(Scene& scene, qreal x, qreal top, qreal bottom) {
-    const Look look = Look::stroke(theme::ink, theme::leader_line);
+void add_bracket(Scene& scene, double x, double top, double bottom) {
+    const Look look = Look::stroke(Color::ink, sizes::leader_line);
     scene.line({x + 4, top - 1}, {x + 4, bottom + 1}, look);
-    for (const qreal y : {top - 1, bottom + 1})
+    for (const double y : {top - 1, bottom + 1})
         scene.line({x - 1, y}, {x + 5, y}, look);
 }
 
-void explain_cells(Scene& scene, Legend& legend, const std::set<CellState>& states) {
-    const QString names[] = {tr("consumed"),
-                             tr("committed"),
-                             tr("unknown"),
-                             tr("above the high watermark"),
-                             tr("uncertain"),
-                             tr("lost"),
-                             tr("torn")};
+void add_position(Scene& scene, Point at, Color color, const std::string& text) {
+    const Letters letters = Letters::small(Color::ink);
+    const double width = letters.width(text);
+    const double right = scene.size().width - 4;
+    const double begin = at.x + 10 + width < right ? at.x + 10 : std::max(2.0, at.x - 10 - width);
+    scene.polygon(pointer(at), Look::framed(Color::ink, 1, color));
+    scene.text_at({begin, at.y + 6}, text, letters);
+}
+
+void explain_cells(Scene& scene, Legend& legend, const std::set<CellState>& states, Translator tr) {
+    const std::string names[] = {tr("consumed"),
+                                 tr("committed"),
+                                 tr("unknown"),
+                                 tr("above the high watermark"),
+                                 tr("uncertain"),
+                                 tr("lost"),
+                                 tr("torn")};
     for (const CellState state : states) {
-        const QPointF at = legend.add(24, names[int(state)]);
-        add_cell(scene, {at.x(), at.y() - 8, 20, 16}, state, {}, {});
+        const Point at = legend.add(24, names[int(state)]);
+        add_cell(scene, {at.x, at.y - 8, 20, 16}, state, {}, {});
     }
 }
 

@@ -2,6 +2,7 @@
 
 // Cells of records in the lanes of partitions.
 
+#include "gui/model/language.hpp"
 #include "gui/scene/marks.hpp"
 #include "gui/scene/scene.hpp"
 
@@ -12,11 +13,16 @@ namespace glasslog::gui {
 
 enum class CellState : std::uint8_t { consumed, committed, unknown, above, unsure, lost, torn };
 
-void add_cell(Scene& scene, QRectF box, CellState state, const QString& text, const QString& id);
+void add_cell(
+    Scene& scene, Box box, CellState state, const std::string& text, const std::string& id);
 
 // The bracket at the end of a log.
-void add_bracket(Scene& scene, qreal x, qreal top, qreal bottom);
+void add_bracket(Scene& scene, double x, double top, double bottom);
 
-void explain_cells(Scene& scene, Legend& legend, const std::set<CellState>& states);
+// A triangle for the offset that a client has reached, and its text on the side that has
+// room.
+void add_position(Scene& scene, Point at, Color color, const std::string& text);
+
+void explain_cells(Scene& scene, Legend& legend, const std::set<CellState>& states, Translator tr);
 
 }  // namespace glasslog::gui

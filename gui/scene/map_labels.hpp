@@ -4,8 +4,6 @@
 
 #include "gui/scene/scene.hpp"
 
-#include <QLineF>
-
 #include <vector>
 
 namespace glasslog::gui {
@@ -14,24 +12,24 @@ namespace glasslog::gui {
 class MapLabels {
 public:
     // No label covers this box.
-    void reserve(QRectF box) { used_.push_back(box); }
+    void reserve(Box box) { used_.push_back(box); }
 
     // The state of a broken link: on the link, as near to its middle as possible.
-    void add_to_link(QLineF link, const QString& text);
+    void add_to_link(Line link, const std::string& text);
 
     // The name of a message, beside the mark whose middle is `at`. Without a free place it is not
     // drawn. Of equal names close together, one is enough.
-    void add_to_mark(QPointF at, const QString& text, const QColor& color);
+    void add_to_mark(Point at, const std::string& text, Color color);
 
     // Called once, when all other parts of the map are in the scene. No label covers their texts.
     void draw(Scene& scene);
 
 private:
     struct Label {
-        QPointF at;
-        QString text;
+        Point at;
+        std::string text;
         Letters letters;
-        std::vector<QRectF> places;  // the best first
+        std::vector<Box> places;  // the best first
     };
 
     // False if no place is free.
@@ -39,7 +37,7 @@ private:
 
     std::vector<Label> links_;
     std::vector<Label> marks_;
-    std::vector<QRectF> used_;
+    std::vector<Box> used_;
 };
 
 }  // namespace glasslog::gui

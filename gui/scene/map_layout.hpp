@@ -3,29 +3,13 @@
 // The map of the cluster: controllers, brokers with their replicas, clients, and the messages
 // between them.
 
-#include "core/trace/snapshot.hpp"
-#include "gui/scene/scene.hpp"
-
-#include <vector>
+#include "gui/scene/view.hpp"
 
 namespace glasslog::gui {
 
-// The input of layout_map(). `all` is the snapshot at the end of the trace: it determines the
-// places of nodes, so that these do not change with time. selected: an id of the Scene, or empty.
-// focus: the partition that is shown first, or empty.
-struct MapInput {
-    const trace::Snapshot& now;
-    const trace::Snapshot& all;
-    Instant time;
-    QSizeF size;
-    QString selected;
-    QString focus;
-    std::vector<trace::MessagePicture> moving = {};  // added to those of `now`, or replace them
-};
-
 // Brokers above, clients below, links between, messages in flight at
-// (time - sent) / (due - sent) of their way. Ids: "node:1", "link:1001:1" (client, broker),
-// "message:EVENT".
-Scene layout_map(const MapInput& input);
+// (time - sent) / (due - sent) of their way. With many links, only those of the selected node are
+// emphasized. Ids: nodes, links, logs, messages and requests.
+Scene layout_map(const View& view);
 
 }  // namespace glasslog::gui

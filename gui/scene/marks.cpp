@@ -1,15 +1,14 @@
 #include "gui/scene/marks.hpp"
 
 #include "core/protocol/api_list.hpp"
-#include "gui/scene/theme.hpp"
 
 #include <algorithm>
 
 namespace glasslog::gui {
 namespace {
 
-constexpr qreal line_height = 19;
-constexpr qreal gap = 16;  // between two parts
+constexpr double line_height = 17;
+constexpr double gap = 14;  // between two parts
 
 }  // namespace
 
@@ -38,46 +37,40 @@ Family family_of(std::int16_t api_key, bool is_of_client) {
     return is_quorum ? Family::quorum : Family::other;
 }
 
-void add_mark(Scene& scene, Family family, QPointF at, bool is_hollow, const QString& id) {
-    const QColor colors[] =
-        {theme::produce, theme::consume, theme::cure, theme::quorum, theme::secondary, theme::ink};
-    const QColor color = colors[int(family)];
-    const QColor line = family == Family::consume && !is_hollow ? theme::ink : color;
-    const Look look = Look::framed(line, is_hollow ? 2.4 : 1, is_hollow ? theme::paper : color);
-    const qreal r = theme::mark_radius;
-    const QRectF box(at.x() - r, at.y() - r, 2 * r, 2 * r);
+void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::string& id) {
+    const Color colors[] =
+        {Color::produce, Color::consume, Color::cure, Color::quorum, Color::secondary, Color::ink};
+    const Color color = colors[int(family)];
+    const Color line = family == Family::consume && !is_hollow ? Color::ink : color;
+    const Look look = Look::framed(line, is_hollow ? 2.4 : 1, is_hollow ? Color::paper : color);
+    const double r = sizes::mark_radius;
+    const Box box(at.x - r, at.y - r, 2 * r, 2 * r);
     if (family == Family::produce) return scene.ellipse(box, look, id);
     if (family == Family::consume) return scene.rectangle(box.adjusted(1, 1, -1, -1), look, id);
-    const QPointF x(r + 2, 0);
-    const QPointF y(0, r + 2);
+    const Point x(r + 2, 0);
+    const Point y(0, r + 2);
     if (family == Family::quorum)
-        return scene.polygon(QPolygonF({at - y, at + x, at + y, at - x}), look, id);
-    if (family == Family::group) {
-        const QPointF up = x / 2 - y * 0.87;
-        const QPointF down = x / 2 + y * 0.87;
-        return scene.polygon(QPolygonF({at + up, at + x, at + down, at - up, at - x, at - down}),
-                             look,
-                             id);
-    }
+        return scene.polygon(Polygon({at - y, at + x, at + y, at - x}), look, id);
+    if (family == Family::group) return scene.polygon(hexagon(box.adjusted(-2, 0, 2, 0)), look, id);
     if (family == Family::replicate)
-        return scene.polygon(QPolygonF({at - y, at + x + y * 0.7, at - x + y * 0.7}), look, id);
-    scene.polygon(QPolygonF({at - y,
-                             at + x * 0.95 - y * 0.3,
-                             at + x * 0.6 + y * 0.8,
-                             at - x * 0.6 + y * 0.8,
-                             at - x * 0.95 - y * 0.3}),
+        return scene.polygon(Polygon({at - y, at + x + y * 0.7, at - x + y * 0.7}), look, id);
+    scene.polygon(Polygon({at - y,
+                           at + x * 0.95 - y * 0.3,
+                           at + x * 0.6 + y * 0.8,
+                           at - x * 0.6 + y * 0.8,
+                           at - x * 0.95 - y * 0.3}),
                   look,
                   id);
 }
 
-QPointF Legend::add(qreal mark_width, const QString& text) {
-    const Letters letters = Letters::small(theme::ink);
-    const qreal width = mark_width + letters.width(text);
-    if (at_.x() > left_ && at_.x() + width > scene_.size().width() - 4)
-        at_ = {left_, at_.y() + line_height};
-    const QPointF mark = at_;
-    scene_.text_at(at_ + QPointF(mark_width, 0), text, letters);
-    at_.rx() += width + gap;
+Point Legend::add(double mark_width, const std::string& text) {
+    const Letters letters = Letters::small(Color::ink);
+    const double width = mark_width + letters.width(text);
+    if (at_.x > left_ && at_.x + width > scene_.size().width - 4)
+        at_ = {left_, at_.y + line_height};
+    const Point mark = at_;
+    scene_.text_at(at_ + Point(mark_width, 0), text, letters);
+    at_.x += width + gap;
     return mark;
 }
 

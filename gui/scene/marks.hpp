@@ -15,21 +15,21 @@ enum class Family : std::uint8_t { produce, consume, replicate, quorum, group, o
 Family family_of(std::int16_t api_key, bool is_of_client);
 
 // A request is filled, a response hollow.
-void add_mark(Scene& scene, Family family, QPointF at, bool is_hollow, const QString& id = {});
+void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::string& id = {});
 
 // Places the parts of a legend one after another, and begins a new line when one is full.
 class Legend {
 public:
     // top: the middle of the first line.
-    Legend(Scene& scene, qreal left, qreal top) : scene_(scene), left_(left), at_(left, top) {}
+    Legend(Scene& scene, double left, double top) : scene_(scene), left_(left), at_(left, top) {}
 
     // The place of a mark of that width, followed by `text`.
-    QPointF add(qreal mark_width, const QString& text);
+    Point add(double mark_width, const std::string& text);
 
 private:
     Scene& scene_;
-    qreal left_;
-    QPointF at_;
+    double left_;
+    Point at_;
 };
 
 }  // namespace glasslog::gui

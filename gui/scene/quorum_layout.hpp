@@ -2,28 +2,17 @@
 
 // The metadata quorum: roles, epochs, votes and the log of each controller.
 
-#include "core/trace/snapshot.hpp"
-#include "gui/scene/scene.hpp"
+#include "gui/scene/view.hpp"
 
 #include <vector>
 
 namespace glasslog::gui {
 
-// The input of layout_quorum(). `all` is the snapshot at the end of the trace: it determines which
-// nodes have a row. selected: an id of a Scene, or empty.
-struct QuorumInput {
-    const trace::Snapshot& now;
-    const trace::Snapshot& all;
-    Instant time;
-    QSizeF size;
-    QString selected;
-};
-
 // A row for each voter: its role, its vote, and its metadata log. The columns are offsets, the same
 // in every row, so that differences between the logs are visible; the colour of a cell shows its
 // epoch. Above: epoch, leader and committed offset. An arrow is a vote, a dashed arrow a pre-vote,
 // an arrow with an X a refusal. Ids: "node:1", "batch:EVENT".
-Scene layout_quorum(const QuorumInput& input);
+Scene layout_quorum(const View& view);
 
 // The nodes that are or were voters, by id.
 std::vector<NodeId> voters_of(const trace::Snapshot& all);

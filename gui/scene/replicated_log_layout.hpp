@@ -15,10 +15,10 @@ namespace glasslog::gui {
 // visible until new ones have their offsets, and a line below names them. A cell has more than one
 // record if the part between high watermark and log end is long. `states` gets those of the cells.
 // Returns the y below it.
-qreal draw_replicated_log(Scene& scene,
-                          const LaneInput& input,
-                          const Replicas& replicas,
-                          qreal top,
-                          std::set<CellState>& states);
+double draw_replicated_log(Scene& scene,
+                           const View& view,
+                           const Replicas& replicas,
+                           double top,
+                           std::set<CellState>& states);
 
 }  // namespace glasslog::gui

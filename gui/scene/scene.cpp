@@ -1,73 +1,128 @@
 #include "gui/scene/scene.hpp"
 
-#include "gui/scene/theme.hpp"
-
-#include <QFontMetricsF>
-#include <QLineF>
-#include <QStringList>
-
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace glasslog::gui {
 namespace {
 
-constexpr qreal reach = 6;  // largest distance of a click from a line
+constexpr double reach = 6;  // largest distance of a click from a line
 
-bool contains(const Drawable& drawable, QPointF point) {
-    if (drawable.shape != Shape::line) return drawable.box.contains(point);
-    const QPointF from = drawable.points.front();
-    const QPointF along = drawable.points.back() - from;
-    const qreal length = QPointF::dotProduct(along, along);
-    const qreal part = length > 0 ? QPointF::dotProduct(point - from, along) / length : 0;
-    return QLineF(point, from + along * std::clamp(part, 0.0, 1.0)).length() <= reach;
+Line line_of(const Drawable& drawable) {
+    return {drawable.points.front(), drawable.points.back()};
+}
+
+bool contains(const Drawable& drawable, Point point) {
+    if (drawable.shape == Shape::line) return line_of(drawable).distance_to(point) <= reach;
+    return drawable.box.contains(point);
 }
 
 }  // namespace
 
-qreal Letters::width(const QString& text) const {
-    return QFontMetricsF(theme::font(pixels, is_bold)).horizontalAdvance(text) + 2;
+void Scene::rectangle(Box box, const Look& look, const std::string& id) {
+    drawables_.push_back({Shape::rectangle, id, box, {}, look, {}, {}});
 }
 
-void Scene::polygon(QPolygonF points, const Look& look, const QString& id) {
-    const QRectF box = points.boundingRect();
+void Scene::ellipse(Box box, const Look& look, const std::string& id) {
+    drawables_.push_back({Shape::ellipse, id, box, {}, look, {}, {}});
+}
+
+void Scene::polygon(Polygon points, const Look& look, const std::string& id) {
+    const Box box = Box::around(points);
     drawables_.push_back({Shape::polygon, id, box, std::move(points), look, {}, {}});
 }
 
-void Scene::line(QPointF from, QPointF to, const Look& look, const QString& id) {
-    const QPolygonF points({from, to});
-    drawables_.push_back({Shape::line, id, points.boundingRect(), points, look, {}, {}});
+void Scene::line(Point from, Point to, const Look& look, const std::string& id) {
+    Polygon points{from, to};
+    const Box box = Box::around(points);
+    drawables_.push_back({Shape::line, id, box, std::move(points), look, {}, {}});
 }
 
-void Scene::text(QRectF box, const QString& text, const Letters& letters, const QString& id) {
-    if (!text.isEmpty()) drawables_.push_back({Shape::text, id, box, {}, {}, text, letters});
+void Scene::text(Box box, const std::string& text, const Letters& letters, const std::string& id) {
+    if (!text.empty()) drawables_.push_back({Shape::text, id, box, {}, {}, text, letters});
 }
 
-void Scene::cross(QPointF center, qreal r) {
-    const Look look = Look::stroke(theme::trouble, 3);
-    line(center + QPointF(-r, -r), center + QPointF(r, r), look);
-    line(center + QPointF(-r, r), center + QPointF(r, -r), look);
+Point Scene::text_at(Point at, const std::string& text, const Letters& letters) {
+    const double width = letters.width(text);
+    this->text({at.x, at.y - 9, width, 18}, text, letters);
+    return at + Point(width, 0);
 }
 
-QPointF Scene::text_at(QPointF at, const QString& text, const Letters& letters) {
-    const qreal width = letters.width(text);
-    this->text({at.x(), at.y() - 9, width, 18}, text, letters);
-    return at + QPointF(width, 0);
-}
-
-QString Scene::hit(QPointF point) const {
-    const auto found = std::find_if(drawables_.rbegin(), drawables_.rend(), [&](const Drawable& d) {
-        return !d.id.isEmpty() && contains(d, point);
-    });
-    return found == drawables_.rend() ? QString() : found->id;
-}
-
-QString Scene::words() const {
-    QStringList words;
-    for (const Drawable& drawable : drawables_) {
-        if (drawable.shape == Shape::text) words += drawable.text;
+double Scene::paragraph(Box box, const std::string& text, const Letters& letters) {
+    box.height = letters.line_height();
+    for (const std::string& line : letters.wrap(text, box.width)) {
+        this->text(box, line, letters);
+        box.y += box.height;
     }
-    return words.join(QLatin1Char('\n'));
+    return box.y;
+}
+
+void Scene::cross(Point center, double r) {
+    const Look look = Look::stroke(Color::trouble, 3);
+    line(center + Point(-r, -r), center + Point(r, r), look);
+    line(center + Point(-r, r), center + Point(r, -r), look);
+}
+
+void Scene::highlight(const std::vector<std::string>& ids) {
+    std::vector<Box> boxes;
+    for (const Drawable& drawable : drawables_) {
+        if (std::ranges::count(ids, drawable.id) > 0) boxes.push_back(drawable.box);
+    }
+    Look ring = Look::stroke(Color::ring, 3);
+    ring.corner = 7;
+    for (const Box& box : boxes)
+        rectangle(box.grown(box.height > 30 ? 5 : 3), ring);
+}
+
+void Scene::add(Scene scene, Point at) {
+    for (Drawable& drawable : scene.drawables_) {
+        drawable.box = drawable.box.translated(at);
+        for (Point& point : drawable.points)
+            point += at;
+        drawables_.push_back(std::move(drawable));
+    }
+}
+
+std::string Scene::hit(Point point) const {
+    const auto found = std::find_if(drawables_.rbegin(), drawables_.rend(), [&](const Drawable& d) {
+        return !d.id.empty() && contains(d, point);
+    });
+    return found == drawables_.rend() ? std::string() : found->id;
+}
+
+std::vector<std::string> Scene::crossed_by(const Line& stroke) const {
+    std::set<std::string> ids;
+    for (const Drawable& drawable : drawables_) {
+        const bool is_object = drawable.shape == Shape::line && !drawable.id.empty();
+        if (is_object && stroke.crosses(line_of(drawable))) ids.insert(drawable.id);
+    }
+    return {ids.begin(), ids.end()};
+}
+
+std::vector<std::string> Scene::ids() const {
+    std::set<std::string_view> seen{""};
+    std::vector<std::string> ids;
+    for (const Drawable& drawable : drawables_) {
+        if (seen.insert(drawable.id).second) ids.push_back(drawable.id);
+    }
+    return ids;
+}
+
+std::optional<Box> Scene::box_of(const std::string& id) const {
+    std::optional<Box> box;
+    for (const Drawable& drawable : drawables_) {
+        if (drawable.id == id) box = box.value_or(drawable.box).united(drawable.box);
+    }
+    return box;
+}
+
+std::string Scene::words() const {
+    std::string words;
+    for (const Drawable& drawable : drawables_) {
+        if (drawable.shape == Shape::text) words += (words.empty() ? "" : "\n") + drawable.text;
+    }
+    return words;
 }
 
 }  // namespace glasslog::gui

@@ -1,116 +1,116 @@
 #pragma once
 
-// A picture as a list of plain drawables with ids. Layout functions create it; the canvas, hit
-// tests of the mouse, screen readers and tests use it. Positions are not stored anywhere else.
+// A picture as a list of plain drawables with ids. Layout functions create it; the window, exports,
+// hit tests of the mouse, screen readers and tests use it. Positions are not stored anywhere else.
 
-#include <QColor>
-#include <QPolygonF>
-#include <QRectF>
-#include <QString>
+#include "gui/scene/geometry.hpp"
+#include "gui/scene/letters.hpp"
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <vector>
 
 namespace glasslog::gui {
 
 enum class Shape : std::uint8_t { rectangle, ellipse, polygon, line, text };
 
+// Only rectangles can be hatched.
 enum class Fill : std::uint8_t { none, solid, hatched };
+
+enum class Dash : std::uint8_t { solid, dashed, dotted };
 
 // The outline and the fill of a shape.
 struct Look {
-    QColor line;
-    qreal width = 1;
-    Qt::PenStyle dash = Qt::SolidLine;
+    Color line = Color::none;
+    double width = 1;
+    Dash dash = Dash::solid;
     Fill fill = Fill::none;
-    QColor color;  // of the fill or the hatch
-    qreal corner = 0;
+    Color color = Color::none;  // of the fill or the hatch
+    double corner = 0;
 
-    static Look stroke(const QColor& color, qreal width = 1, Qt::PenStyle dash = Qt::SolidLine) {
-        return {.line = color, .width = width, .dash = dash, .color = {}};
+    static Look stroke(Color color, double width = 1, Dash dash = Dash::solid) {
+        return {.line = color, .width = width, .dash = dash};
     }
 
-    static Look solid(const QColor& color, qreal corner = 0) {
-        return {.line = {}, .width = 0, .fill = Fill::solid, .color = color, .corner = corner};
+    static Look solid(Color color, double corner = 0) {
+        return {.width = 0, .fill = Fill::solid, .color = color, .corner = corner};
     }
 
     // Filled, with an outline.
-    static Look framed(const QColor& line, qreal width, const QColor& color, qreal corner = 0) {
-        return {line, width, Qt::SolidLine, Fill::solid, color, corner};
-    }
-};
-
-struct Letters {
-    QColor color;
-    int pixels = 13;
-    bool is_bold = false;
-    Qt::Alignment alignment = Qt::AlignLeft;  // always centred vertically
-
-    static Letters small(const QColor& color, bool is_bold = false) {
-        return {.color = color, .pixels = 11, .is_bold = is_bold};
+    static Look framed(Color line, double width, Color color, double corner = 0) {
+        return {line, width, Dash::solid, Fill::solid, color, corner};
     }
 
-    static Letters strong(const QColor& color) { return {.color = color, .is_bold = true}; }
-
-    Letters aligned(Qt::Alignment to) const { return {color, pixels, is_bold, to}; }
-
-    // Width of one line, plus a small margin.
-    qreal width(const QString& text) const;
+    friend bool operator==(const Look&, const Look&) = default;
 };
 
-// id: what it represents ("node:1"); several drawables may share one. Empty: decoration.
+// id: what it represents (gui/model/objects.hpp); several drawables may share one. Empty:
+// decoration.
 struct Drawable {
     Shape shape = Shape::rectangle;
-    QString id;
-    QRectF box;        // of every shape; the ends of a line are in points
-    QPolygonF points;  // polygon and line
+    std::string id;
+    Box box;         // of every shape; the ends of a line are in points
+    Polygon points;  // polygon and line
     Look look;
-    QString text;
+    std::string text;
     Letters letters;
+
+    friend bool operator==(const Drawable&, const Drawable&) = default;
 };
 
+// The drawables of a picture, the lowest first.
 class Scene {
 public:
-    explicit Scene(QSizeF size = {}) : size_(size) {}
+    explicit Scene(Size size = {}) : size_(size) {}
 
-    void rectangle(QRectF box, const Look& look, const QString& id = {}) {
-        drawables_.push_back({Shape::rectangle, id, box, {}, look, {}, {}});
-    }
+    void rectangle(Box box, const Look& look, const std::string& id = {});
+    void ellipse(Box box, const Look& look, const std::string& id = {});
+    void polygon(Polygon points, const Look& look, const std::string& id = {});
+    void line(Point from, Point to, const Look& look, const std::string& id = {});
 
-    void ellipse(QRectF box, const Look& look, const QString& id = {}) {
-        drawables_.push_back({Shape::ellipse, id, box, {}, look, {}, {}});
-    }
-
-    void polygon(QPolygonF points, const Look& look, const QString& id = {});
-    void line(QPointF from, QPointF to, const Look& look, const QString& id = {});
-
-    // Text that does not fit into the box is elided at the right.
-    void text(QRectF box, const QString& text, const Letters& letters, const QString& id = {});
-
-    // An X, reaching `radius` from the center.
-    void cross(QPointF center, qreal radius);
+    // Text that does not fit into the box is elided at the right when it is painted.
+    void text(Box box, const std::string& text, const Letters& letters, const std::string& id = {});
 
     // One line, its left middle at `at`; returns its right middle.
-    QPointF text_at(QPointF at, const QString& text, const Letters& letters);
+    Point text_at(Point at, const std::string& text, const Letters& letters);
 
-    // Draws another scene on top of this one.
-    void add(const Scene& scene) {
-        drawables_.insert(drawables_.end(), scene.drawables_.begin(), scene.drawables_.end());
-    }
+    // Wraps the text in the width of the box, from its top. Returns the y below the last line.
+    double paragraph(Box box, const std::string& text, const Letters& letters);
 
-    QSizeF size() const { return size_; }
+    // An X, reaching `radius` from the center.
+    void cross(Point center, double radius);
+
+    // Draws a ring around each object that has one of these ids.
+    void highlight(const std::vector<std::string>& ids);
+
+    // Draws another scene on top of this one, with its origin at `at`.
+    void add(Scene scene, Point at = {});
+
+    Size size() const { return size_; }
 
     const std::vector<Drawable>& drawables() const { return drawables_; }
 
     // The id of the topmost drawable at that point that has one, or empty. Lines count within 6
     // pixels.
-    QString hit(QPointF point) const;
+    std::string hit(Point point) const;
 
-    // All texts, for screen readers.
-    QString words() const;
+    // The ids of the lines that `stroke` crosses, each once.
+    std::vector<std::string> crossed_by(const Line& stroke) const;
+
+    // The ids of all objects, each once, in the order of drawing.
+    std::vector<std::string> ids() const;
+
+    // The box around all drawables with that id.
+    std::optional<Box> box_of(const std::string& id) const;
+
+    // All texts, one in each line.
+    std::string words() const;
+
+    friend bool operator==(const Scene&, const Scene&) = default;
 
 private:
-    QSizeF size_;
+    Size size_;
     std::vector<Drawable> drawables_;
 };
 

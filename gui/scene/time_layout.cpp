@@ -1,7 +1,7 @@
 #include "gui/scene/time_layout.hpp"
 
-#include "gui/model/sentences.hpp"
-#include "gui/scene/theme.hpp"
+#include "gui/model/objects.hpp"
+#include "gui/model/verdict.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -9,117 +9,210 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr qreal left_margin = 40;
-constexpr qreal right_margin = 112;  // of the verdict
-constexpr qreal ticks_y = 14;
-constexpr qreal labels_y = 32;
-constexpr qreal marks_y = 52;
-constexpr qreal label_shift_max = 120;  // to the right, to avoid the label before
+constexpr double names_width = 150;  // left of the axis, with several rows
+constexpr double axis_margin = 30;
+constexpr double ticks_height = 18;
+constexpr double branch_height = 33;
+constexpr double stops_height = 22;
+constexpr double label_shift_max = 120;  // to the right, to avoid the label before
+constexpr std::int64_t tick_width = 110;
 
-const QColor colors[] = {theme::secondary, theme::trouble, theme::cure, theme::ink, theme::quorum};
+constexpr Color mark_colors[] = {Color::trouble, Color::cure, Color::quorum};
 
-// Page, X, triangle, flag and diamond, in the order of MarkKind.
-void add_shape(Scene& scene, MarkKind kind, QPointF at) {
-    const QColor color = colors[int(kind)];
-    const Look line = Look::stroke(color, 2);
-    const Look full = Look::framed(color, 2, color);
-    const qreal r = 6;
-    const QRectF box(at.x() - r, at.y() - r, 2 * r, 2 * r);
-    const QPolygonF triangle({box.bottomLeft(), at - QPointF(0, r), box.bottomRight()});
-    switch (kind) {
-        case MarkKind::said:
-            scene.rectangle(box, Look::framed(color, 2, theme::paper));
-            scene.line(at + QPointF(-3, -1), at + QPointF(3, -1), line);
-            return scene.line(at + QPointF(-3, 2), at + QPointF(3, 2), line);
+// X, triangle and diamond, in the order of MarkKind.
+void add_mark_shape(Scene& scene, const Mark& mark, Point at) {
+    const Look look = Look::framed(Color::paper, 1, mark_colors[int(mark.kind)]);
+    const Box box = Box::around(at, {13, 13});
+    const Point top(at.x, box.top());
+    scene.rectangle(box, {}, event_id("event", mark.event));
+    switch (mark.kind) {
         case MarkKind::fault:
-            return scene.cross(at, r);
+            return scene.cross(at, 5.5);
         case MarkKind::cure:
-            return scene.polygon(triangle, full);
-        case MarkKind::verdict:
-            scene.line(at - QPointF(0, r + 4), at + QPointF(0, r), line);
-            return scene.rectangle({at.x(), at.y() - r - 4, 14, 9}, full);
-        case MarkKind::election:
-            return scene.polygon(
-                QPolygonF({at + QPointF(0, 2),  // below the mark of a crash at the same time
-                           at + QPointF(r, 2 + r),
-                           at + QPointF(0, 2 + 2 * r),
-                           at + QPointF(-r, 2 + r)}),
-                full);
+            return scene.polygon({box.bottom_left(), top, box.bottom_right()}, look);
+        case MarkKind::election:  // below the mark of a crash at the same time
+            return scene.polygon({at, at + Point(6, 6), at + Point(0, 12), at + Point(-6, 6)},
+                                 look);
     }
 }
 
-void add_marks(Scene& scene, const Session& session, const TimeAxis& axis) {
-    qreal free_from = 0;                        // labels do not overlap
-    for (const Mark& mark : session.marks()) {  // narration is drawn below the other marks
-        if (mark.kind == MarkKind::said)
-            add_shape(scene, mark.kind, {axis.x_of(mark.time), marks_y});
-    }
-    for (const Mark& mark : session.marks()) {
-        if (mark.kind == MarkKind::said) continue;
-        const QPointF at(axis.x_of(mark.time), marks_y);
-        add_shape(scene, mark.kind, at);
-        const Letters letters = Letters::small(colors[int(mark.kind)]);
-        if (mark.kind == MarkKind::verdict) {
-            scene.text_at(at + QPointF(18, 0), mark.text, letters);
-            continue;
+std::string tick_text(Instant at, Duration tick) {
+    const double seconds = double(at.nanoseconds()) / 1e9;
+    return tick >= Duration::seconds(60) ? fmt::format("{:.9g} min", seconds / 60)
+                                         : fmt::format("{:.9g} s", seconds);
+}
+
+// Draws the timeline.
+class TimeLayout {
+public:
+    explicit TimeLayout(const TimeView& view) : view_(view), axis_(view), scene_(view.size) {}
+
+    Scene build() {
+        draw_ticks();
+        if (view_.bookmark) {
+            const double x = axis_.x_of(*view_.bookmark);
+            scene_.line({x, 4},
+                        {x, view_.size.height},
+                        Look::stroke(Color::ink, 1.4, Dash::dashed));
         }
-        const qreal width = letters.width(mark.text);
-        const qreal right = scene.size().width();
-        const bool fits = at.x() + width < right;
-        qreal begin = fits ? at.x() - 5 : at.x() + 5 - width;
-        if (begin < free_from && free_from - begin <= label_shift_max && free_from + width < right)
-            begin = free_from;  // its colour shows to which mark it belongs
-        if (begin < free_from) continue;
-        scene.text_at({begin, labels_y}, mark.text, letters);
-        free_from = begin + width + 4;
+        const double x = axis_.x_of(view_.time);
+        scene_.line({x, 8}, {x, y_of(view_.rows.size()) - 24}, Look::stroke(Color::ring, 2));
+        scene_.polygon({{x - 7, 1}, {x + 7, 1}, {x, 13}}, Look::solid(Color::ring));
+        for (std::size_t row = 0; row < view_.rows.size(); ++row)
+            draw_branch(row);
+        draw_stops();
+        return std::move(scene_);
+    }
+
+private:
+    static double y_of(std::size_t row) { return ticks_height + branch_height * double(row) + 22; }
+
+    // What follows the end of the scenario is drawn at the end of the axis, unless it is zoomed.
+    bool is_visible(const Run& run, Instant time) const {
+        return time >= view_.begin && (time <= view_.end || view_.end >= run.head().end);
+    }
+
+    // Above the line of a row, and on top of the lines that cross it.
+    void draw_label(Point at, const std::string& text, const Letters& letters) {
+        scene_.rectangle({at.x - 1, at.y - 22, letters.width(text), 14}, Look::solid(Color::paper));
+        scene_.text_at(at - Point(0, 15), text, letters);
+    }
+
+    void draw_ticks();
+    void draw_branch(std::size_t row);
+    double draw_outcome(const TimeRow& row, double y);
+    void draw_marks(const TimeRow& row, double y, double limit);
+    void draw_stops();
+
+    const TimeView& view_;
+    TimeAxis axis_;
+    Scene scene_;
+};
+
+void TimeLayout::draw_ticks() {
+    const Letters letters = Letters::small(Color::secondary).centred();
+    const Duration tick = axis_.tick();
+    const std::int64_t last = view_.end.nanoseconds() / tick.nanoseconds();
+    for (std::int64_t i = view_.begin.nanoseconds() / tick.nanoseconds(); i <= last; ++i) {
+        const Instant at = Instant() + tick * i;
+        if (at < view_.begin) continue;
+        const double x = axis_.x_of(at);
+        scene_.line({x, ticks_height}, {x, view_.size.height - 2}, Look::stroke(Color::grid));
+        if (std::abs(x - axis_.x_of(view_.time)) > 26)  // the mark of the time shown covers it
+            scene_.text({x - 50, 1, 100, 16}, tick_text(at, tick), letters);
+    }
+}
+
+void TimeLayout::draw_branch(std::size_t index) {
+    const TimeRow& row = view_.rows[index];
+    const bool is_current = index == view_.current_row;
+    const double y = y_of(index);
+    const Point begin(axis_.x_of(row.from), y);
+    const Look plain = Look::stroke(Color::outline, 1.6);
+    if (row.parent_row) scene_.line({begin.x, y_of(*row.parent_row)}, begin, plain);
+    scene_.line(begin, {axis_.x_of(row.run->edge()), y}, plain);
+    if (is_current && view_.time > row.from)
+        scene_.line(begin, {axis_.x_of(view_.time), y}, Look::stroke(Color::ink, 3));
+    if (view_.rows.size() > 1) {
+        const Box box{8, y - 11, names_width - 4, 22};
+        const Look look = is_current ? Look::framed(Color::ink, 1.6, Color::halo, 5)
+                                     : Look::framed(Color::outline, 1, Color::paper, 5);
+        const Letters letters = Letters::small(Color::ink, is_current);
+        scene_.rectangle(box, look, fmt::format("branch:{}", row.branch));
+        scene_.text(box.adjusted(6, 0, -4, 0), letters.elide(row.name, box.width - 10), letters);
+    }
+    draw_marks(row, y, draw_outcome(row, y));
+}
+
+// Returns the x at which its text begins.
+double TimeLayout::draw_outcome(const TimeRow& row, double y) {
+    const trace::Snapshot end = row.run->all();
+    const double right = view_.size.width - 6;
+    const bool is_known = row.known >= row.run->edge() && is_visible(*row.run, row.run->edge());
+    if (!end.scenario->is_held || !is_known) return right;
+    const bool is_bad = !end.scenario->violations.empty();
+    const Letters letters = Letters::small(is_bad ? Color::trouble : Color::ink, true);
+    const std::string text =
+        letters.elide(outcome_text(*end.scenario, view_.tr), view_.size.width / 3);
+    const Point pole(axis_.x_of(row.run->edge()), y);
+    scene_.line(pole + Point(0, -7), pole + Point(0, 7), Look::stroke(letters.color, 3));
+    draw_label({right - letters.width(text), y}, text, letters);
+    return right - letters.width(text) - 8;
+}
+
+// Labels do not overlap, and end before `limit`.
+void TimeLayout::draw_marks(const TimeRow& row, double y, double limit) {
+    double free_from = axis_.x_of(view_.begin) - 8;
+    for (const Mark& mark : row.run->marks()) {
+        if (mark.time < row.from || mark.time > row.known || !is_visible(*row.run, mark.time))
+            continue;
+        const double x = axis_.x_of(mark.time);
+        add_mark_shape(scene_, mark, {x, y});
+        const Letters letters = Letters::small(mark_colors[int(mark.kind)]);
+        const std::string text = letters.elide(view_.tr(mark.text), 260);
+        const double width = letters.width(text);
+        const double begin = std::max(free_from, x + 4 + width < limit ? x + 4 : x - 4 - width);
+        const bool is_outcome = mark.time > row.run->head().end;
+        if (begin - x > label_shift_max || begin + width > limit || is_outcome) continue;
+        draw_label({begin, y}, text, letters);  // its colour shows its mark
+        free_from = begin + width + 8;
+    }
+}
+
+// Stops that are close together are moved apart.
+void TimeLayout::draw_stops() {
+    const Run& run = *view_.rows[view_.current_row].run;
+    const std::size_t reached = run.stop_count_at(view_.time);
+    const double y = y_of(view_.rows.size()) - 10;
+    double free_from = 0;
+    for (std::size_t i = 0; i < run.stops().size(); ++i) {
+        const Stop& stop = run.stops()[i];
+        const double x = std::max(axis_.x_of(stop.time), free_from);
+        if (!is_visible(run, stop.time) || x + 10 > view_.size.width) continue;
+        const Box box = Box::around({x, y}, {20, 17});
+        const Color fill = i + 1 == reached ? Color::halo : Color::paper;
+        scene_.rectangle(box, Look::framed(Color::ink, 1, fill, 4), fmt::format("stop:{}", i));
+        const std::string text = stop.question ? "?" : std::to_string(i + 1);
+        scene_.text(box, text, Letters::small(Color::ink, true).centred());
+        free_from = x + 22;
     }
 }
 
 }  // namespace
 
-TimeAxis::TimeAxis(qreal width, Instant edge)
-    : width_(std::max(50.0, width - left_margin - right_margin)) {
-    const std::int64_t shortest = Duration::milliseconds(10).nanoseconds();
-    const std::int64_t length = std::max(edge.nanoseconds(), shortest);
-    const std::int64_t wanted = length / std::max<std::int64_t>(2, std::int64_t(width_ / 110));
-    std::int64_t step = 1'000'000;
+TimeAxis::TimeAxis(const TimeView& view)
+    : left_(axis_margin + (view.rows.size() > 1 ? names_width : 0)),
+      width_(std::max(50.0, view.size.width - left_ - axis_margin)),
+      begin_(view.begin),
+      length_(std::max(view.end - view.begin, Duration::milliseconds(1))) {}
+
+double TimeAxis::x_of(Instant time) const {
+    const double part = double((time - begin_).nanoseconds()) / double(length_.nanoseconds());
+    return left_ + width_ * std::clamp(part, 0.0, 1.0);
+}
+
+Instant TimeAxis::time_at(double x) const {
+    const double part = std::max(0.0, (x - left_) / width_);
+    if (part >= 1) return begin_ + length_;
+    return begin_ + Duration::nanoseconds(std::int64_t(part * double(length_.nanoseconds())));
+}
+
+// 1, 2 or 5 times a power of ten, of seconds or of minutes.
+Duration TimeAxis::tick() const {
+    const Duration wanted = length_ / std::max<std::int64_t>(8, std::int64_t(width_) / tick_width);
+    Duration step =
+        wanted > Duration::seconds(20) ? Duration::seconds(60) : Duration::microseconds(100);
     for (int i = 0; step < wanted; ++i)
         step = i % 3 == 1 ? step / 2 * 5 : step * 2;
-    tick_ = Duration::nanoseconds(step);
-    end_ = Instant::from_nanoseconds(length);
+    return step;
 }
 
-qreal TimeAxis::x_of(Instant time) const {
-    const qreal part = qreal(time.nanoseconds()) / qreal(end_.nanoseconds());
-    return left_margin + width_ * std::clamp(part, 0.0, 1.0);
+double time_height(std::size_t row_count) {
+    return ticks_height + branch_height * double(row_count) + stops_height;
 }
 
-Instant TimeAxis::time_at(qreal x) const {
-    const qreal part = std::clamp((x - left_margin) / width_, 0.0, 1.0);
-    return Instant::from_nanoseconds(std::int64_t(part * qreal(end_.nanoseconds())));
-}
-
-Scene layout_time(const Session& session, QSizeF size) {
-    Scene scene(size);
-    const TimeAxis axis(size.width(), session.edge());
-    const Letters letters = Letters::small(theme::secondary).aligned(Qt::AlignHCenter);
-    const QString seconds = tr("%1 s");
-    const qreal moment = axis.x_of(session.time());
-    for (Instant at; at <= axis.end() && at < Instant::never(); at = at + axis.tick()) {
-        const qreal x = axis.x_of(at);
-        const double at_s = double(at.nanoseconds()) / 1e9;
-        scene.line({x, ticks_y + 9}, {x, size.height() - 4}, Look::stroke(theme::grid));
-        if (std::abs(x - moment) > 20)  // the triangle of the current time covers it
-            scene.text({x - 50, ticks_y - 8, 100, 16}, seconds.arg(at_s, 0, 'g', 9), letters);
-    }
-    const QPointF begin(left_margin, marks_y);
-    scene.line(begin, {axis.x_of(axis.end()), marks_y}, Look::stroke(theme::outline));
-    scene.line(begin, {moment, marks_y}, Look::stroke(theme::ink, 3));
-    add_marks(scene, session, axis);
-    scene.line({moment, 8}, {moment, size.height() - 4}, Look::stroke(theme::trouble, 2));
-    const QPolygonF mark({QPointF(moment - 7, 0), QPointF(moment + 7, 0), QPointF(moment, 12)});
-    scene.polygon(mark, Look::framed(theme::trouble, 1, theme::trouble), "moment");
-    return scene;
+Scene layout_time(const TimeView& view) {
+    return TimeLayout(view).build();
 }
 
 }  // namespace glasslog::gui

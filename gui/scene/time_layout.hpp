@@ -1,33 +1,58 @@
 #pragma once
 
-// The time axis with the events of a run.
+// The timeline: a row for each branch with its faults and elections, and the stops of the lesson.
 
-#include "gui/model/session.hpp"
+#include "gui/model/run.hpp"
 #include "gui/scene/scene.hpp"
+
+#include <optional>
+#include <vector>
 
 namespace glasslog::gui {
 
-// The time axis: converts between times and pixels.
-class TimeAxis {
-public:
-    TimeAxis(qreal width, Instant edge);
-
-    qreal x_of(Instant time) const;
-    Instant time_at(qreal x) const;
-
-    // The distance of labelled ticks: 1, 2 or 5 times a power of ten.
-    Duration tick() const { return tick_; }
-
-    Instant end() const { return end_; }
-
-private:
-    qreal width_;
-    Instant end_;
-    Duration tick_;
+// One branch. Marks after `known` are hidden, because they would answer the question of a lesson.
+struct TimeRow {
+    const Run* run = nullptr;
+    std::size_t branch = 0;
+    std::string name;
+    Instant from;
+    Instant known = Instant::never();
+    std::optional<std::size_t> parent_row;
 };
 
-inline constexpr int time_height = 68;
+// The input of layout_time(). The axis shows [begin, end].
+struct TimeView {
+    std::vector<TimeRow> rows;
+    std::size_t current_row = 0;
+    Instant time;
+    Instant begin;
+    Instant end;
+    std::optional<Instant> bookmark;
+    Size size;
+    Translator tr;
+};
 
-Scene layout_time(const Session& session, QSizeF size);
+// Converts between times and pixels. Times outside of the axis are at its ends.
+class TimeAxis {
+public:
+    explicit TimeAxis(const TimeView& view);
+
+    double x_of(Instant time) const;
+    Instant time_at(double x) const;
+
+    // The distance of labelled ticks.
+    Duration tick() const;
+
+private:
+    double left_;
+    double width_;
+    Instant begin_;
+    Duration length_;
+};
+
+double time_height(std::size_t row_count);
+
+// Ids: "event:EVENT" for marks, "stop:INDEX", "branch:INDEX".
+Scene layout_time(const TimeView& view);
 
 }  // namespace glasslog::gui

@@ -20,11 +20,11 @@ namespace {
 namespace kinds = trace::kinds;
 
 constexpr const char* client_id = "glasslog-gui";
-constexpr std::size_t piece_bytes = 256 * 1024;
+constexpr std::size_t feed_piece_bytes = 256 * 1024;
 constexpr Duration poll_interval = Duration::seconds(1);
 constexpr std::int64_t partitions_per_interval = 10'000;  // larger clusters are polled less often
 constexpr Duration beat_interval = Duration::milliseconds(100);
-constexpr Duration turn = Duration::milliseconds(20);  // of client requests and of feeds
+constexpr Duration turn_length = Duration::milliseconds(20);  // of client requests and of feeds
 
 // The bytes of a trace that this process writes itself.
 class PieceSink final : public trace::Sink {
@@ -63,8 +63,7 @@ bool is_local(const std::string& host) {
 class ClusterSource final : public Source {
 public:
     explicit ClusterSource(const runtime::Endpoint& endpoint)
-        : Source(false),
-          node_({.reactors = 1, .worker_threads = 1}),
+        : node_({.reactors = 1, .worker_threads = 1}),
           runtime_(node_.runtimes().front()),
           config_({.bootstrap = {endpoint},
                    .client_id = client_id,
@@ -232,7 +231,7 @@ void ClusterSource::add(const trace::Event& event) {
 }
 
 Source::Piece ClusterSource::read() {
-    node_.run_until([] { return false; }, turn);
+    node_.run_until([] { return false; }, turn_length);
     const Instant now = clock_.now();
     if (!is_asking_ && now >= next_poll_) poll();
     if (now >= next_beat_) {  // so that time goes on in an idle cluster
@@ -250,7 +249,7 @@ std::optional<Source::Piece> ClusterSource::read_feed() {
         next_feed_ = (next_feed_ + 1) % feeds_.size();
         Feed& feed = feeds_[next_feed_];
         if (!os::wait_readable({feed.socket.get()}, Duration())) continue;
-        const auto bytes = os::read_some(feed.socket.get(), piece_bytes);
+        const auto bytes = os::read_some(feed.socket.get(), feed_piece_bytes);
         if (bytes && !bytes->empty()) {
             feed.has_sent = true;
             return Piece{.bytes = *bytes, .problem = {}, .file = feed.file};
@@ -324,7 +323,7 @@ bool ClusterSource::is_own(const trace::AnyKind& kind,
 
 }  // namespace
 
-Expected<std::unique_ptr<Source>, InputError> attach(const std::string& address) {
+Expected<runtime::Endpoint, InputError> parse_address(const std::string& address) {
     const std::size_t colon = address.rfind(':');
     const std::string host = address.substr(0, std::min(colon, address.size()));
     std::uint16_t port = 0;
@@ -339,8 +338,12 @@ Expected<std::unique_ptr<Source>, InputError> attach(const std::string& address)
                                      "HOST:PORT of a broker",
                                      "for example 127.0.0.1:9092"}};
     }
-    return std::unique_ptr<Source>(std::make_unique<ClusterSource>(
-        runtime::Endpoint{.host = host.empty() ? "127.0.0.1" : host, .port = port}));
+    return runtime::Endpoint{.host = host.empty() ? "127.0.0.1" : host, .port = port};
+}
+
+Expected<std::unique_ptr<Source>, InputError> attach(const std::string& address) {
+    const runtime::Endpoint endpoint = TRY(parse_address(address));
+    return std::unique_ptr<Source>(std::make_unique<ClusterSource>(endpoint));
 }
 
 }  // namespace glasslog::gui

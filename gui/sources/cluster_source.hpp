@@ -4,12 +4,16 @@
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
+#include "core/runtime/transport.hpp"
 #include "gui/sources/source.hpp"
 
 #include <memory>
 #include <string>
 
 namespace glasslog::gui {
+
+// "host:port", or ":port" for this machine.
+Expected<runtime::Endpoint, InputError> parse_address(const std::string& address);
 
 // address: of any broker. Brokers and partitions come from Metadata requests, once a second. Nodes
 // of Glasslog on this machine also send their trace events (core/os/trace_feed.hpp). For other

@@ -22,10 +22,7 @@ constexpr auto moment = std::chrono::milliseconds(100);
 
 class FileSource final : public Source {
 public:
-    explicit FileSource(const std::string& path)
-        : Source(false), file_(QString::fromStdString(path)) {
-        begin();
-    }
+    explicit FileSource(const std::string& path) : file_(QString::fromStdString(path)) { begin(); }
 
     ~FileSource() override { finish(); }
 
@@ -62,8 +59,7 @@ bool is_directly_in(const std::string& file, const std::string& directory) {
 
 class MergedSource final : public Source {
 public:
-    explicit MergedSource(std::vector<std::string> paths)
-        : Source(false), paths_(std::move(paths)) {
+    explicit MergedSource(std::vector<std::string> paths) : paths_(std::move(paths)) {
         look();
         begin();
     }
@@ -138,37 +134,6 @@ void MergedSource::add(const std::string& path) {
     origins_.insert(header->origin.steady_ns);
     files_.push_back(std::move(file));
 }
-
-class ChildSource final : public Source {
-public:
-    explicit ChildSource(os::Spawned child) : Source(true), child_(std::move(child)) { begin(); }
-
-    // The child exits when its input and output are closed.
-    ~ChildSource() override {
-        child_.input.close();
-        finish();
-    }
-
-    void send(const std::string& line) override {
-        const auto written = os::write_all(child_.input.get(), as_bytes(line + "\n"));
-        ignore(written, "read() reports the end of the child");
-    }
-
-protected:
-    Piece read() override {
-        const int output = child_.output.get();
-        if (!os::wait_readable({output}, Duration::milliseconds(100))) return {};
-        auto bytes = os::read_some(output, piece_bytes);
-        if (bytes && !bytes->empty()) return {*bytes, false, {}};
-        const auto status = child_.child.wait();
-        const bool is_good = status && status->is_success();
-        if (is_good) return {{}, true, {}};
-        return {{}, true, "the simulator " + (status ? status->text() : "has ended")};
-    }
-
-private:
-    os::Spawned child_;
-};
 
 }  // namespace
 
@@ -246,15 +211,6 @@ std::unique_ptr<Source> open_file(const std::string& path) {
 
 std::unique_ptr<Source> open_merged(std::vector<std::string> paths) {
     return std::make_unique<MergedSource>(std::move(paths));
-}
-
-Expected<std::unique_ptr<Source>, IoError> start_simulator(const std::string& program,
-                                                           const std::string& scenario) {
-    auto child = TRY(os::spawn({.program = program,
-                                .arguments = {"sim", "serve", scenario},
-                                .output_file = {},
-                                .has_pipes = true}));
-    return std::unique_ptr<Source>(std::make_unique<ChildSource>(std::move(child)));
 }
 
 }  // namespace glasslog::gui

@@ -1,8 +1,8 @@
 #pragma once
 
-// Reads a trace from a file that may still be written, from several files, or from a child process
-// `glasslog sim serve`. Each source has a thread that reads and decodes; the window takes the new
-// events as one batch each frame.
+// Reads a trace from a file that may still be written, from several files, or from a simulator.
+// Each source has a thread that reads and decodes; the window takes the new events as one batch
+// each frame.
 
 #include "core/trace/reader.hpp"
 
@@ -33,18 +33,13 @@ public:
 
     Batch take();
 
-    // True for a simulator, which accepts commands.
-    bool is_steerable() const { return is_steerable_; }
+    // False for a simulator, whose trace always gets an end.
+    virtual bool may_be_endless() const { return true; }
 
     // True for a running cluster: the window follows it.
     virtual bool is_live() const { return false; }
 
-    // Sends a command to the simulator.
-    virtual void send(const std::string&) {}
-
 protected:
-    explicit Source(bool is_steerable) : is_steerable_(is_steerable) {}
-
     // The result of read(): some bytes, no bytes yet, or the end of the file with or without a
     // problem. file: index of the file, when there are several.
     struct Piece {
@@ -93,7 +88,6 @@ private:
         bool is_over = false;
     };
 
-    bool is_steerable_;
     std::vector<Reading> readings_;  // used only by the thread
     std::mutex mutex_;
     std::condition_variable changed_;
@@ -107,9 +101,5 @@ std::unique_ptr<Source> open_file(const std::string& path);
 // Merges several traces (core/trace/merge.hpp). paths: files, or directories, whose traces and
 // those of their subdirectories are read, also traces that are created later.
 std::unique_ptr<Source> open_merged(std::vector<std::string> paths);
-
-// program: the glasslog command.
-Expected<std::unique_ptr<Source>, IoError> start_simulator(const std::string& program,
-                                                           const std::string& scenario);
 
 }  // namespace glasslog::gui

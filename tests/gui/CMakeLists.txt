@@ -1,11 +1,21 @@
 if(NOT TARGET glasslog_window)
     return()
 endif()
-glasslog_test(gui_test LABEL gui SEPARATE
-    SOURCES attach_test.cpp lessons_test.cpp merged_test.cpp model_test.cpp quorum_test.cpp replicated_test.cpp scene_test.cpp window_test.cpp
-    DEPENDS glasslog_window)
+find_package(Qt6 REQUIRED COMPONENTS Test)
+glasslog_test(gui_test LABEL gui
+    SOURCES scene/lesson_layout_test.cpp scene/map_and_lanes_test.cpp scene/palette_test.cpp scene/quorum_layout_test.cpp
+        scene/replicated_log_layout_test.cpp model/model_test.cpp
+        session/attach_test.cpp session/merged_test.cpp session/session_test.cpp
+        window/export_test.cpp window/lessons_test.cpp window/window_test.cpp
+    DEPENDS glasslog_window Qt6::Test)
+target_compile_options(gui_test PRIVATE -O0)  # compiles in half the time
 target_compile_definitions(gui_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glasslog>"
     GLASSLOG_GUI_BINARY="$<TARGET_FILE:glasslog-gui>")
 add_dependencies(gui_test glasslog glasslog-gui)
 set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen")
+
+# Debian's Python has the module pyatspi.
+add_test(NAME gui_at_spi COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/at_spi_test.py $<TARGET_FILE:glasslog-gui>)
+set_tests_properties(gui_at_spi PROPERTIES LABELS gui TIMEOUT 400 SKIP_RETURN_CODE 77)
+
 add_subdirectory(browser)

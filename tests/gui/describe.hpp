@@ -2,69 +2,83 @@
 
 // Helpers for tests of a Scene.
 
-#include "gui/scene/scene.hpp"
-
-#include <QStringList>
+#include "core/trace/timeline.hpp"
+#include "gui/scene/view.hpp"
 
 #include <algorithm>
 #include <string>
 
 namespace glasslog::gui {
 
-// The box around all drawables with that id; empty without one.
-inline QRectF box_of(const Scene& scene, const QString& id) {
-    QRectF box;
-    for (const Drawable& drawable : scene.drawables()) {
-        if (drawable.id == id) box = box.united(drawable.box);
-    }
-    return box;
+inline Instant at_ms(std::int64_t ms) {
+    return Instant() + Duration::milliseconds(ms);
+}
+
+inline View view_at(const trace::Timeline& timeline, std::int64_t ms, Size size) {
+    return {timeline.after(timeline.count_at(at_ms(ms))),
+            timeline.after(timeline.events().size()),
+            at_ms(ms),
+            size};
+}
+
+// Empty without a drawable with that id.
+inline Box box_of(const Scene& scene, const std::string& id) {
+    return scene.box_of(id).value_or(Box());
 }
 
 // One line for each drawable with an id or a text, in order of drawing: "ellipse message:3 filled",
 // "text 'b1'".
-inline QString describe(const Scene& scene) {
-    const QString shapes[] = {"rectangle", "ellipse", "polygon", "line"};
-    QStringList lines;
+inline std::string describe(const Scene& scene) {
+    const std::string shapes[] = {"rectangle", "ellipse", "polygon", "line"};
+    std::vector<std::string> lines;
     for (const Drawable& drawable : scene.drawables()) {
         if (drawable.shape == Shape::text) {
-            lines += QStringLiteral("text '%1'").arg(drawable.text);
-        } else if (!drawable.id.isEmpty()) {
-            QString line = shapes[int(drawable.shape)] + QLatin1Char(' ') + drawable.id;
-            if (drawable.look.fill == Fill::solid) line += QStringLiteral(" filled");
-            if (drawable.look.fill == Fill::hatched) line += QStringLiteral(" hatched");
-            if (drawable.look.dash != Qt::SolidLine) line += QStringLiteral(" dashed");
-            lines += line;
+            lines.push_back("text '" + drawable.text + "'");
+        } else if (!drawable.id.empty()) {
+            std::string line = shapes[int(drawable.shape)] + ' ' + drawable.id;
+            if (drawable.look.fill == Fill::solid) line += " filled";
+            if (drawable.look.fill == Fill::hatched) line += " hatched";
+            if (drawable.look.dash != Dash::solid) line += " dashed";
+            lines.push_back(line);
         }
     }
-    return lines.join(QLatin1Char('\n'));
+    return join(lines, "\n");
+}
+
+// The lines of describe() that contain `what`.
+inline std::string lines_with(const Scene& scene, std::string_view what) {
+    std::vector<std::string> lines = split(describe(scene), '\n');
+    std::erase_if(lines, [&](const std::string& line) { return line.find(what) == line.npos; });
+    return join(lines, "\n");
 }
 
 // The part of a text's box that has letters.
-inline QRectF letters_of(const Drawable& drawable) {
-    const qreal width = std::min(drawable.letters.width(drawable.text), drawable.box.width());
-    const qreal height = drawable.letters.pixels;
-    QRectF out(0, 0, width - 2, height);
-    out.moveCenter(drawable.box.center());
-    const bool is_centred = drawable.letters.alignment.testFlag(Qt::AlignHCenter);
-    if (!is_centred) out.moveLeft(drawable.box.left());
+inline Box letters_of(const Drawable& drawable) {
+    const double width = std::min(drawable.letters.width(drawable.text), drawable.box.width);
+    Box out = Box::around(drawable.box.center(), {width - 2, double(drawable.letters.pixels)});
+    if (!drawable.letters.is_centred) out.x = drawable.box.x;
     return out;
 }
 
 // One line for each text that is shortened, outside of the scene, or on top of another text.
 inline std::string unreadable_texts(const Scene& scene) {
-    QStringList lines;
+    std::vector<std::string> lines;
     std::vector<const Drawable*> earlier;
+    const Box all{0, 0, scene.size().width, scene.size().height};
     for (const Drawable& one : scene.drawables()) {
         if (one.shape != Shape::text) continue;
-        const QRectF box = letters_of(one);
-        if (one.letters.width(one.text) > one.box.width() + 3) lines += one.text + " is shortened";
-        if (!QRectF({}, scene.size()).contains(box)) lines += one.text + " is outside";
+        const Box box = letters_of(one);
+        if (one.letters.elide(one.text, one.box.width) != one.text)
+            lines.push_back(one.text + " is shortened");
+        if (!all.contains(box.top_left()) || !all.contains(box.bottom_right()))
+            lines.push_back(one.text + " is outside");
         for (const Drawable* other : earlier) {
-            if (box.intersects(letters_of(*other))) lines += one.text + " covers " + other->text;
+            if (box.intersects(letters_of(*other)))
+                lines.push_back(one.text + " covers " + other->text);
         }
         earlier.push_back(&one);
     }
-    return lines.join(QLatin1Char('\n')).toStdString();
+    return join(lines, "\n");
 }
 
 }  // namespace glasslog::gui

@@ -1,0 +1,197 @@
+#include "gui/model/inspection.hpp"
+
+#include "core/trace/event_index.hpp"
+#include "gui/model/objects.hpp"
+#include "gui/model/partitions.hpp"
+#include "gui/model/roles.hpp"
+#include "gui/model/sentences.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr std::size_t facts_max = 40;
+constexpr std::size_t searched_events_max = 50'000;  // backwards, for the last change
+
+// Collects the facts about one object.
+class Inspector {
+public:
+    Inspector(const Run& run, const trace::Snapshot& now, Translator tr)
+        : run_(run), now_(now), tr_(tr) {}
+
+    Inspection describe(const std::string& id) {
+        if (const auto node = node_in(id)) describe_node(*node);
+        if (const auto link = link_in(id)) describe_link(link->first, link->second);
+        if (const auto partition = partition_in(id)) describe_log(*partition);
+        if (const auto event = event_in(id)) describe_event(*event);
+        if (kind_in(id) == "group") describe_group(std::string(name_in(id)));
+        return std::move(out_);
+    }
+
+private:
+    void add(std::string name, const auto& value, trace::EventId event = trace::no_event) {
+        if (out_.facts.size() < facts_max)
+            out_.facts.push_back({std::move(name), fmt::format("{}", value), event});
+    }
+
+    // The last event so far that has this kind, and changes the object.
+    trace::EventId last_change(const std::string& id, std::string_view kind) const;
+
+    void describe_node(NodeId id);
+    void describe_link(NodeId one, NodeId other);
+    void describe_log(const trace::PartitionName& name);
+    void describe_group(const std::string& name);
+    void describe_event(trace::EventId id);
+
+    const Run& run_;
+    const trace::Snapshot& now_;
+    Translator tr_;
+    Inspection out_;
+};
+
+trace::EventId Inspector::last_change(const std::string& id, std::string_view kind) const {
+    const auto number = trace::kind_number(kind);
+    const auto end = std::min(std::size_t(now_.event_count), run_.events().size());
+    for (std::size_t i = end; i > end - std::min(end, searched_events_max); --i) {
+        const trace::Event& event = run_.events()[i - 1];
+        if (event.kind.value() == number && changes(event, id)) return event.id;
+    }
+    return trace::no_event;
+}
+
+void Inspector::describe_node(NodeId id) {
+    const auto found = now_.nodes->find(id);
+    out_.title = run_.all().node_name(id);
+    if (found == now_.nodes->end()) return add(tr_("state"), tr_("not started"));
+    const trace::NodePicture& node = *found->second;
+    const std::string state = state_text(node.state, tr_);
+    out_.title = tr_(node.role) + " " + node.name;
+    out_.event = node.since_event;
+    add(tr_("state"), state.empty() ? tr_("running") : state, node.since_event);
+    if (node.is_fenced) add(tr_("controller"), tr_("fenced"));
+    if (node.starts > 1) add(tr_("restarts"), node.starts - 1);
+    if (!node.disk_state.empty()) add(tr_("disk"), tr_(node.disk_state));
+    if (node.is_voter) {
+        const trace::QuorumPicture& quorum = node.quorum;
+        add(tr_("quorum"), tr_("%1 · epoch %2", tr_(quorum.role), quorum.epoch), quorum.event);
+        if (state.empty()) out_.event = quorum.event;
+    }
+    for (const auto& [key, log] : *now_.replicas) {
+        if (key.node != id || key.name.topic.starts_with("__")) continue;
+        const std::string role = log->leader == id ? tr_("leader") : tr_("follower");
+        add(key.name.text(), role + " · " + tr_("end %1", log->log_end), log->log_end_event);
+    }
+    for (const auto& [key, client] : *now_.clients) {
+        if (key.node != id) continue;
+        const bool is_producer = client->produced > 0;
+        const trace::EventId event = is_producer ? client->acked_event : client->consumed_event;
+        add(key.name.text(),
+            is_producer ? tr_("%1 sent, %2 acked, %3 failed",
+                              client->produced,
+                              client->acked - client->unasked,
+                              client->failed)
+                        : tr_("%1 read, next offset %2", client->consumed, client->consumed_upto),
+            event);
+        if (state.empty()) out_.event = event;
+    }
+}
+
+void Inspector::describe_link(NodeId one, NodeId other) {
+    const auto is_between = [&](NodeId from, NodeId to) {
+        return std::minmax(from, to) == std::minmax(one, other);
+    };
+    out_.title = tr_("link between %1 and %2", now_.node_name(one), now_.node_name(other));
+    for (const trace::LinkPicture& link : *now_.links) {
+        if (!is_between(link.from, link.to)) continue;
+        add(now_.node_name(link.from) + " → " + now_.node_name(link.to),
+            tr_(link.state),
+            link.event);
+        out_.event = link.event;
+    }
+    add(tr_("connections"), std::ranges::count_if(*now_.connections, [&](const auto& entry) {
+            return is_between(entry.second.from, entry.second.to);
+        }));
+}
+
+void Inspector::describe_log(const trace::PartitionName& name) {
+    const Replicas replicas = replicas_of(now_, name);
+    const trace::ReplicaPicture* const leader = trace::leader_of(replicas);
+    out_.title = tr_("partition %1", name.text());
+    out_.event = last_change(log_id(name), "leader_changed");
+    add(tr_("leader"), leader == nullptr ? tr_("none") : now_.node_name(leader->node), out_.event);
+    if (replicas.size() > 1) {
+        add(tr_("in-sync replicas (ISR)"),
+            names_of(now_, in_sync_replicas(replicas)),
+            last_change(log_id(name), "isr_changed"));
+    }
+    if (leader != nullptr) {
+        out_.event = leader->high_watermark_event;
+        add(tr_("high watermark"), leader->high_watermark, leader->high_watermark_event);
+        add(tr_("leader epoch"), leader->leader_epoch);
+        add(tr_("log start"), leader->log_start);
+    }
+    for (const trace::ReplicaPicture* log : replicas) {
+        add(now_.node_name(log->node),
+            tr_("end %1", log->log_end) + " · " + tr_("synced to %1", log->synced),
+            log->log_end_event);
+    }
+}
+
+void Inspector::describe_group(const std::string& name) {
+    const auto found = now_.groups->find(name);
+    if (found == now_.groups->end()) return;
+    const trace::GroupPicture& group = *found->second;
+    out_.title = tr_("group %1", name);
+    out_.event = last_change("group:" + name, "group_changed");
+    add(tr_("state"), group.state, out_.event);
+    add(tr_("coordinator"), now_.node_name(group.coordinator));
+    add(tr_("lag"), lag_of(now_, group));
+    for (const auto& [id, member] : group.members)
+        add(member.client, member.partitions.empty() ? tr_("idle") : join(member.partitions, ", "));
+    for (const auto& [partition, offset] : group.committed)
+        add(partition, tr_("committed offset %1", offset));
+}
+
+void Inspector::describe_event(trace::EventId id) {
+    const auto position = run_.timeline().find(id);
+    if (!position) return;
+    const trace::Event& event = run_.events()[*position];
+    out_.title = event_line(event, run_.all(), tr_);
+    out_.event = id;
+    add(trace::kind_name(event.kind.value()), fmt::format("#{}", id.value()));
+    for (const trace::Field& field : trace::fields_of(event.kind.value(), event.payload))
+        add(field.name, field.value);
+}
+
+}  // namespace
+
+std::string Inspection::summary() const {
+    std::vector<std::string> parts;
+    for (const Fact& fact : facts)
+        parts.push_back(fact.name + ": " + fact.value);
+    return join(parts, "; ");
+}
+
+Inspection inspect(const Run& run,
+                   const trace::Snapshot& now,
+                   const std::string& id,
+                   Translator tr) {
+    return Inspector(run, now, tr).describe(id);
+}
+
+bool changes(const trace::Event& event, const std::string& id) {
+    if (is_traffic(event) || event.kind.value() == trace::kinds::LogLine::kind.number) return false;
+    if (const auto node = node_in(id)) return event.node == *node;
+    if (const auto partition = partition_in(id)) return trace::partition_of(event) == partition;
+    if (kind_in(id) == "link") {
+        const auto link = trace::decode<trace::kinds::LinkChanged>(event);
+        return link && link_id(link->from, link->to) == id;
+    }
+    if (kind_in(id) != "group") return true;
+    trace::AnyKind kind = trace::decode(event);
+    const auto* const group = kind.field<std::string>("group");
+    return group != nullptr && *group == name_in(id);
+}
+
+}  // namespace glasslog::gui

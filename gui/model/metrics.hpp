@@ -1,0 +1,26 @@
+#pragma once
+
+// The numbers of the metrics pane.
+
+#include "core/trace/snapshot.hpp"
+#include "gui/model/language.hpp"
+
+#include <string>
+#include <vector>
+
+namespace glasslog::gui {
+
+// is_alarm: a healthy cluster has the value 0.
+struct Metric {
+    std::string name;
+    std::int64_t value = 0;
+    bool is_alarm = false;
+};
+
+// The same metrics, in the same order, for every snapshot of a run. Internal topics do not count.
+// all: the last snapshot; only simulated clients report their records.
+std::vector<Metric> metrics_of(const trace::Snapshot& now,
+                               const trace::Snapshot& all,
+                               Translator tr);
+
+}  // namespace glasslog::gui

@@ -1,0 +1,79 @@
+#include "gui/model/objects.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+
+namespace glasslog::gui {
+namespace {
+
+std::optional<NodeId> parse_node(std::string_view text) {
+    const auto number = parse_number(text);
+    return number ? std::optional(NodeId(static_cast<std::int32_t>(*number))) : std::nullopt;
+}
+
+}  // namespace
+
+std::string node_id(NodeId node) {
+    return fmt::format("node:{}", node);
+}
+
+std::string link_id(NodeId one, NodeId other) {
+    return fmt::format("link:{}:{}", std::min(one, other), std::max(one, other));
+}
+
+std::string log_id(const trace::PartitionName& partition) {
+    return "log:" + partition.text();
+}
+
+std::string event_id(std::string_view kind, trace::EventId event) {
+    return fmt::format("{}:{}", kind, event.value());
+}
+
+std::string_view kind_in(std::string_view id) {
+    return id.substr(0, id.find(':'));
+}
+
+std::string_view name_in(std::string_view id) {
+    return id.substr(std::min(kind_in(id).size() + 1, id.size()));
+}
+
+std::optional<NodeId> node_in(std::string_view id) {
+    return kind_in(id) == "node" ? parse_node(name_in(id)) : std::nullopt;
+}
+
+std::optional<std::pair<NodeId, NodeId>> link_in(std::string_view id) {
+    const auto one = parse_node(kind_in(name_in(id)));
+    const auto other = parse_node(name_in(name_in(id)));
+    if (kind_in(id) != "link" || !one || !other) return std::nullopt;
+    return std::pair(*one, *other);
+}
+
+std::optional<trace::PartitionName> partition_in(std::string_view id) {
+    const std::string_view name = name_in(id);
+    const std::size_t dash = name.rfind('-');
+    if ((kind_in(id) != "log" && kind_in(id) != "hw") || dash == name.npos) return std::nullopt;
+    const auto index = parse_number(name.substr(dash + 1));
+    if (!index) return std::nullopt;
+    return trace::PartitionName{std::string(name.substr(0, dash)),
+                                PartitionIndex(static_cast<std::int32_t>(*index))};
+}
+
+std::optional<trace::EventId> event_in(std::string_view id) {
+    const std::string_view kind = kind_in(id);
+    const bool has_event =
+        kind == "batch" || kind == "message" || kind == "request" || kind == "event";
+    const auto number = has_event ? parse_number(name_in(id)) : std::nullopt;
+    if (!number) return std::nullopt;
+    return trace::EventId(static_cast<std::uint64_t>(*number));
+}
+
+std::optional<std::int64_t> parse_number(std::string_view text) {
+    std::int64_t number = 0;
+    const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (read.ec != std::errc() || read.ptr != text.data() + text.size()) return std::nullopt;
+    return number;
+}
+
+}  // namespace glasslog::gui

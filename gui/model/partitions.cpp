@@ -1,0 +1,75 @@
+#include "gui/model/partitions.hpp"
+
+#include "gui/model/language.hpp"
+#include "gui/model/objects.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace glasslog::gui {
+
+Replicas replicas_of(const trace::Snapshot& now, const trace::PartitionName& partition) {
+    Replicas replicas;
+    auto at = now.replicas->lower_bound({partition, no_node});
+    for (; at != now.replicas->end() && at->first.name == partition; ++at)
+        replicas.push_back(&*at->second);
+    return replicas;
+}
+
+std::vector<NodeId> in_sync_replicas(const Replicas& replicas) {
+    const trace::ReplicaPicture* latest = nullptr;
+    for (const trace::ReplicaPicture* log : replicas) {
+        const bool is_newer = latest == nullptr || latest->isr_epoch < log->isr_epoch;
+        if (!log->isr.empty() && is_newer) latest = log;
+    }
+    std::vector<NodeId> isr = latest == nullptr ? std::vector<NodeId>() : latest->isr;
+    std::ranges::sort(isr);
+    return isr;
+}
+
+Replicas logs_in_order(const trace::Snapshot& snapshot, const std::string& focus) {
+    Replicas logs;
+    for (const auto& [key, log] : *snapshot.replicas)
+        logs.push_back(&*log);
+    const auto first = partition_in("log:" + focus);
+    std::ranges::stable_sort(logs, {}, [&](const trace::ReplicaPicture* log) {
+        return std::tuple(log->name != first,
+                          log->name.topic.starts_with("__"),
+                          log->log_end == Offset(0),
+                          log->name.topic == "__cluster_metadata");
+    });
+    return logs;
+}
+
+std::int64_t lag_at(Offset committed, const Replicas& replicas) {
+    Offset start{0};
+    Offset end{0};
+    for (const trace::ReplicaPicture* log : replicas) {
+        start = std::max(start, log->log_start);
+        end = std::max(end, log->high_watermark);
+    }
+    return end - std::min(std::max(committed, start), end);
+}
+
+std::int64_t lag_of(const trace::Snapshot& now, const trace::GroupPicture& group) {
+    std::map<std::string, Offset> offsets = group.committed;
+    for (const auto& [id, member] : group.members) {
+        for (const std::string& partition : member.partitions)
+            offsets.try_emplace(partition, 0);
+    }
+    std::int64_t lag = 0;
+    for (const auto& [name, offset] : offsets) {
+        if (const auto partition = partition_in("log:" + name))
+            lag += lag_at(offset, replicas_of(now, *partition));
+    }
+    return lag;
+}
+
+std::string names_of(const trace::Snapshot& now, const std::vector<NodeId>& nodes) {
+    std::vector<std::string> names;
+    for (const NodeId node : nodes)
+        names.push_back(now.node_name(node));
+    return join(names, ", ");
+}
+
+}  // namespace glasslog::gui

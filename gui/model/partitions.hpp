@@ -1,0 +1,33 @@
+#pragma once
+
+// Facts about partitions and groups that several panes compute from a snapshot.
+
+#include "core/trace/snapshot.hpp"
+
+#include <string>
+#include <vector>
+
+namespace glasslog::gui {
+
+// The replicas of one partition, by node id.
+using Replicas = std::vector<const trace::ReplicaPicture*>;
+
+Replicas replicas_of(const trace::Snapshot& now, const trace::PartitionName& partition);
+
+// As the latest leader has reported them; empty before its first report.
+std::vector<NodeId> in_sync_replicas(const Replicas& replicas);
+
+// Sorted by name, after the partition `focus`; internal topics of Kafka ("__…") last, and empty
+// logs after the others.
+Replicas logs_in_order(const trace::Snapshot& snapshot, const std::string& focus = {});
+
+// The records that consumers can read after the offset `committed`.
+std::int64_t lag_at(Offset committed, const Replicas& replicas);
+
+// The sum for all partitions. An assigned one without a committed offset counts from its start.
+std::int64_t lag_of(const trace::Snapshot& now, const trace::GroupPicture& group);
+
+// "b1, b3".
+std::string names_of(const trace::Snapshot& now, const std::vector<NodeId>& nodes);
+
+}  // namespace glasslog::gui

@@ -1,0 +1,181 @@
+#include "gui/model/run.hpp"
+
+#include "core/trace/kinds/lesson.hpp"
+#include "gui/model/sentences.hpp"
+#include "gui/model/verdict.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::gui {
+namespace {
+
+namespace kinds = trace::kinds;
+
+constexpr std::size_t marks_max = 2'000;
+constexpr std::size_t election_marks_max = 200;  // of partitions other than the focus
+constexpr std::size_t stops_max = 1'000;
+constexpr std::size_t choices_max = 4;
+
+template <typename... Kinds>
+bool is_one_of(const trace::Event& event) {
+    return ((event.kind.value() == Kinds::kind.number) || ...);
+}
+
+template <typename... Arguments>
+Bilingual tr_both(const char* text, const Arguments&... arguments) {
+    return {Translator(Language::english)(text, arguments...),
+            Translator(Language::portuguese)(text, arguments...)};
+}
+
+std::string quoted_in(const std::string& line) {
+    const std::size_t begin = line.find('"');
+    return begin == line.npos ? "" : line.substr(begin + 1, line.rfind('"') - begin - 1);
+}
+
+// The simulator prints one statement in each line.
+Head head_of(const std::string& scenario) {
+    Head head;
+    for (const std::string& line : split(scenario, '\n')) {
+        const std::vector<std::string> words = split(line, ' ');
+        if (words.size() < 2) continue;
+        if (words[0] == "scenario") head.title.en = quoted_in(line);
+        if (words[0] == "scenario.pt") head.title.pt = quoted_in(line);
+        if (words[0] == "about") head.about.en = quoted_in(line);
+        if (words[0] == "about.pt") head.about.pt = quoted_in(line);
+        if (words[0] == "focus") head.focus = words[1];
+        if (words[0] == "end") head.end = parse_time(words.back()).value_or(Instant::never());
+        if (words[0] == "say") head.has_narration = true;
+    }
+    return head;
+}
+
+Question question_of(const kinds::Asked& asked) {
+    Question question{.text = {asked.en, asked.pt}, .right = std::size_t(asked.right)};
+    const std::vector<std::string> portuguese = split(asked.choices_pt, '\n');
+    for (const std::string& english : split(asked.choices_en, '\n')) {
+        const std::size_t index = question.choices.size();
+        if (index == choices_max) break;
+        question.choices.push_back({english, index < portuguese.size() ? portuguese[index] : ""});
+    }
+    return question;
+}
+
+}  // namespace
+
+void Run::set_header(const trace::TraceHeader& header) {
+    if (header_) return;
+    header_ = header;
+    if (is_simulation()) head_ = head_of(header.configuration);
+}
+
+bool Run::append(std::vector<trace::Event> events) {
+    if (events.size() > trace::Timeline::events_max - this->events().size()) return false;
+    for (const trace::Event& event : events) {
+        if (is_one_of<kinds::Said,
+                      kinds::Asked,
+                      kinds::Revealed,
+                      kinds::Highlighted,
+                      kinds::PanesShown,
+                      kinds::Suggested>(event))
+            note_lesson(event, trace::decode(event));
+        if (is_one_of<kinds::FaultInjected,
+                      kinds::RecoveryCut,
+                      kinds::QuorumRoleChanged,
+                      kinds::LeaderChanged,
+                      kinds::NodeCrashed,
+                      kinds::NodeStarted,
+                      kinds::InvariantViolated>(event))
+            note_mark(event, trace::decode(event));
+    }
+    return timeline_.append(std::move(events));
+}
+
+Stop& Run::stop_at(Instant time) {
+    const auto at = std::ranges::lower_bound(stops_, time, {}, &Stop::time);
+    return at != stops_.end() && at->time == time ? *at : *stops_.insert(at, {.time = time});
+}
+
+void Run::note_lesson(const trace::Event& event, const trace::AnyKind& kind) {
+    if (stops_.size() + panes_.size() >= stops_max) return;
+    const Instant time = event.time;
+    kind.match(
+        [&](const kinds::Said& k) {
+            head_.has_narration = true;
+            Bilingual& text = stop_at(time).text;
+            const char* const space = text.en.empty() ? "" : " ";
+            text.en += space + k.en;
+            text.pt += space + (k.pt.empty() ? k.en : k.pt);
+        },
+        [&](const kinds::Asked& k) { stop_at(time).question = question_of(k); },
+        [&](const kinds::Revealed&) { stop_at(time).reveals = true; },
+        [&](const kinds::Highlighted& k) { stop_at(time).highlights = split(k.targets, ' '); },
+        [&](const kinds::Suggested& k) {
+            stop_at(time).suggestion = {k.en, k.pt};
+        },
+        [&](const kinds::PanesShown& k) { panes_[time] = split(k.panes, ' '); });
+}
+
+void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
+    const auto mark = [&](MarkKind what, const Bilingual& text) {
+        if (marks_.size() == marks_max) return;
+        const auto place = std::ranges::upper_bound(marks_, event.time, {}, &Mark::time);
+        marks_.insert(place, {event.time, what, text, event.id});
+    };
+    kind.match(
+        [&](const kinds::FaultInjected& k) {
+            const std::string verb = k.text.substr(0, k.text.find(' '));
+            const bool is_cure =
+                verb == "restart" || verb == "resume" || verb == "heal" || verb == "set";
+            mark(is_cure ? MarkKind::cure : MarkKind::fault, {k.text});
+        },
+        [&](const kinds::RecoveryCut&) { mark(MarkKind::fault, tr_both("log truncated")); },
+        [&](const kinds::QuorumRoleChanged& k) {
+            const bool is_about_logs =
+                head_.focus.empty() ? head_.has_narration : head_.focus != "quorum";
+            if (k.role != "leader" || is_about_logs) return;
+            mark(MarkKind::election,
+                 tr_both("%1 is leader, epoch %2", names_[event.node], k.epoch));
+        },
+        [&](const kinds::LeaderChanged& k) {
+            const std::string name = trace::PartitionName{k.topic, k.partition}.text();
+            const bool is_wanted =
+                head_.focus.empty() ? marks_.size() < election_marks_max : name == head_.focus;
+            if (event.node != k.leader || !is_wanted || k.topic.starts_with("__")) return;
+            NodeId& known = leaders_.try_emplace(name, k.leader).first->second;
+            if (std::exchange(known, k.leader) == k.leader) return;
+            mark(MarkKind::election, tr_both("%1 leads %2", names_[event.node], name));
+        },
+        [&](const kinds::NodeCrashed&) {  // in other traces, the fault has a mark
+            if (header_ && header_->configuration.starts_with("attached to "))
+                mark(MarkKind::fault, tr_both("%1 crashed", names_[event.node]));
+        },
+        [&](const kinds::NodeStarted& k) { names_[event.node] = k.name; },
+        [&](const kinds::InvariantViolated& k) {
+            if (!violation_) violation_ = event.id;
+            mark(MarkKind::fault,
+                 {violation_text(k.name, k.text, Language::english),
+                  violation_text(k.name, k.text, Language::portuguese)});
+        });
+}
+
+std::uint64_t Run::hash_before(Instant time) const {
+    trace::TraceHash hash;
+    for (const trace::Event& event : events()) {
+        if (event.time >= time) break;
+        hash.add(event);
+    }
+    return hash.value();
+}
+
+std::size_t Run::stop_count_at(Instant time) const {
+    return std::size_t(std::ranges::upper_bound(stops_, time, {}, &Stop::time) - stops_.begin());
+}
+
+std::vector<std::string> Run::panes_at(Instant time) const {
+    if (panes_.empty()) return {};
+    const auto after = panes_.upper_bound(time);
+    return after == panes_.begin() ? after->second : std::prev(after)->second;
+}
+
+}  // namespace glasslog::gui

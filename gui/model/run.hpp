@@ -1,0 +1,115 @@
+#pragma once
+
+// One run as the window shows it: its events, the marks of its time axis, and the stops of its
+// lesson.
+
+#include "core/trace/timeline.hpp"
+#include "core/trace/writer.hpp"
+#include "gui/model/language.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::gui {
+
+// fault: also a truncated log and a violated invariant. cure: a restart, resume or heal. election:
+// of the quorum, or of a partition.
+enum class MarkKind : std::uint8_t { fault, cure, election };
+
+// A mark on the time axis.
+struct Mark {
+    Instant time;
+    MarkKind kind;
+    Bilingual text;
+    trace::EventId event;
+};
+
+// A question of a lesson. right: an index into `choices`.
+struct Question {
+    Bilingual text;
+    std::vector<Bilingual> choices;
+    std::size_t right = 0;
+};
+
+// A moment at which a lesson pauses: its `say` step, and the steps that belong to it.
+struct Stop {
+    Instant time;
+    Bilingual text;
+    std::optional<Question> question;
+    bool reveals = false;                 // the last question
+    std::vector<std::string> highlights;  // ids of objects.hpp
+    Bilingual suggestion;
+};
+
+// What the window reads from the scenario in the header of a trace. focus: a partition
+// ("orders-0"), "quorum", or empty.
+struct Head {
+    Bilingual title;
+    Bilingual about;
+    std::string focus;
+    Instant end = Instant::never();
+    bool has_narration = false;
+};
+
+// The events of a run so far, and what is derived from them while they arrive.
+class Run {
+public:
+    void set_header(const trace::TraceHeader& header);
+
+    // Returns false, and adds nothing, beyond Timeline::events_max.
+    [[nodiscard]] bool append(std::vector<trace::Event> events);
+
+    const std::optional<trace::TraceHeader>& header() const { return header_; }
+
+    const Head& head() const { return head_; }
+
+    // True if the simulator has written the trace, so that it can run the scenario again.
+    bool is_simulation() const { return header_ && header_->build == "glasslog sim"; }
+
+    const trace::Timeline& timeline() const { return timeline_; }
+
+    const std::vector<trace::Event>& events() const { return timeline_.events(); }
+
+    // The time of the last event.
+    Instant edge() const { return events().empty() ? Instant() : events().back().time; }
+
+    trace::Snapshot at(Instant time) const { return timeline_.after(timeline_.count_at(time)); }
+
+    trace::Snapshot all() const { return timeline_.after(events().size()); }
+
+    // Of the events before `time`.
+    std::uint64_t hash_before(Instant time) const;
+
+    // Both are sorted by time.
+    const std::vector<Mark>& marks() const { return marks_; }
+
+    const std::vector<Stop>& stops() const { return stops_; }
+
+    // The number of stops up to and including `time`.
+    std::size_t stop_count_at(Instant time) const;
+
+    // The panes of the last `show` step up to `time`, or else of the first one; empty without any.
+    std::vector<std::string> panes_at(Instant time) const;
+
+    // The first violated invariant.
+    std::optional<trace::EventId> violation() const { return violation_; }
+
+private:
+    void note_lesson(const trace::Event& event, const trace::AnyKind& kind);
+    void note_mark(const trace::Event& event, const trace::AnyKind& kind);
+    Stop& stop_at(Instant time);
+
+    std::optional<trace::TraceHeader> header_;
+    Head head_;
+    trace::Timeline timeline_;
+    std::vector<Mark> marks_;
+    std::vector<Stop> stops_;
+    std::map<Instant, std::vector<std::string>> panes_;
+    std::optional<trace::EventId> violation_;
+    std::map<NodeId, std::string> names_;    // of nodes that have started
+    std::map<std::string, NodeId> leaders_;  // of partitions
+};
+
+}  // namespace glasslog::gui

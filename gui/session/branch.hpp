@@ -1,0 +1,84 @@
+#pragma once
+
+// A run with its source. A branch of a simulation is the same scenario with further lines, which
+// the simulator runs from the start (docs/decisions/0015-branches-run-again.md).
+
+#include "gui/model/run.hpp"
+#include "gui/sources/source.hpp"
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::gui {
+
+// One step of the scenario language that a user has added. label: of a fault that can be healed.
+struct Act {
+    Instant time;
+    std::string step;
+    std::string label;
+};
+
+// How a branch was made. A run that was opened has no parent. from: the time of the first act that
+// the parent does not have. continues: it replaces its parent on the timeline.
+struct Origin {
+    std::optional<std::size_t> parent;
+    Instant from;
+    std::string scenario;  // without the acts
+    std::vector<Act> acts;
+    bool continues = false;
+};
+
+// The scenario with a `branch` line for each act.
+std::string scenario_text(const Origin& origin);
+
+// Receives the events of one source into a Run.
+class Branch {
+public:
+    Branch(std::string title, std::unique_ptr<Source> source, Origin origin = {})
+        : name(std::move(title)), source_(std::move(source)), origin_(std::move(origin)) {}
+
+    // Adds new events for about `budget`. True if anything has changed.
+    bool receive(std::chrono::milliseconds budget);
+
+    const Run& run() const { return run_; }
+
+    // The scenario of a simulation is known once its header has arrived.
+    const Origin& origin() const { return origin_; }
+
+    // Why reading has stopped early; empty otherwise.
+    const Bilingual& problem() const { return problem_; }
+
+    bool is_ended() const { return is_ended_ && waiting_at_ == waiting_.size(); }
+
+    // No new events for two seconds, although the trace has no end.
+    bool is_quiet() const;
+
+    bool may_be_endless() const { return source_ && source_->may_be_endless(); }
+
+    // A running cluster. sampled: only its answers are known, not its events.
+    bool is_live() const { return is_live_; }
+
+    bool is_sampled() const { return is_sampled_; }
+
+    std::string name;  // empty: the original run
+    Instant seen;      // the latest time that was shown
+
+private:
+    bool take_batch();
+
+    std::unique_ptr<Source> source_;  // null after its end
+    Origin origin_;
+    Run run_;
+    std::vector<trace::Event> waiting_;  // from waiting_at_ on, not yet appended
+    std::size_t waiting_at_ = 0;
+    Bilingual problem_;
+    bool is_live_ = source_->is_live();
+    bool is_sampled_ = false;
+    bool is_ended_ = false;
+    std::chrono::steady_clock::time_point last_news_ = std::chrono::steady_clock::now();
+};
+
+}  // namespace glasslog::gui

@@ -1,0 +1,259 @@
+#include "gui/session/session.hpp"
+
+#include "core/os/process.hpp"
+#include "core/trace/diff.hpp"
+#include "gui/model/faults.hpp"
+#include "gui/scene/page_layout.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr std::size_t rows_max = 4;  // of the timeline
+
+// The acts up to `time`.
+std::vector<Act> acts_until(const Origin& origin, Instant time) {
+    std::vector<Act> acts = origin.acts;
+    std::erase_if(acts, [time](const Act& act) { return act.time > time; });
+    return acts;
+}
+
+Instant next_millisecond(Instant time) {
+    return Instant() + Duration::milliseconds((time - Instant()).milliseconds() + 1);
+}
+
+}  // namespace
+
+Session::Session(std::unique_ptr<Source> source, Simulator simulator)
+    : simulator_(std::move(simulator)) {
+    branches_.emplace_back("", std::move(source));
+    if (!branch().is_live()) return;
+    set_speed(real_speed);
+    play(true);
+}
+
+bool Session::receive(int budget_ms) {
+    const bool is_stepped = count() < run().timeline().count_at(time_);
+    const auto open_count = std::ranges::count(branches_, false, &Branch::is_ended);
+    bool has_changed = false;
+    for (Branch& one : branches_) {
+        if (!one.is_ended() && one.receive(std::chrono::milliseconds(budget_ms / open_count)))
+            has_changed = true;
+    }
+    if (!has_changed) return false;
+    show(is_stepped ? count() : run().timeline().count_at(time_));
+    if (pending_) finish_branching();
+    return true;
+}
+
+void Session::wait_for(Instant time) {
+    constexpr Duration pause = Duration::milliseconds(2);
+    constexpr Duration quiet_max = Duration::milliseconds(500);  // of a file that is still written
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+    for (Duration quiet; pending_ || (!branch().is_ended() && run().edge() <= time);) {
+        const bool is_late = std::chrono::steady_clock::now() > deadline;
+        const bool has_paused = quiet > quiet_max && !branch().is_live();
+        if (!pending_ && branch().may_be_endless() && (is_late || has_paused)) return;
+        quiet = receive(100) ? Duration() : quiet + pause;
+        if (quiet > Duration()) os::wait_readable({}, pause);
+    }
+}
+
+void Session::act(const std::vector<std::string>& steps, const std::string& name) {
+    if (!act_refusal().empty()) return;
+    const Origin& parent = branch().origin();
+    Origin origin{.parent = current_,
+                  .from = next_millisecond(time_),
+                  .scenario = parent.scenario,
+                  .acts = acts_until(parent, time_)};
+    for (const std::string& step : steps) {
+        const std::size_t number = origin.scenario.size() + origin.acts.size();  // unique in a file
+        origin.acts.push_back(
+            {origin.from, step, is_lasting(step) ? fmt::format("f{}", number) : ""});
+    }
+    // Nobody has seen the future of the parent, so it needs no row of its own.
+    const std::vector<std::size_t> listed = listed_branches();
+    origin.continues = parent.parent && name.empty() && time_ >= branch().seen &&
+                       std::ranges::none_of(branches_, [this](const Branch& one) {
+                           return one.origin().parent == current_;
+                       });
+    std::string title = origin.continues ? branch().name + ", " + join(steps, ", ") : name;
+    if (title.empty()) title = fmt::format("{}: {}", listed.size(), join(steps, ", "));
+    std::unique_ptr<Source> source = simulator_.run_text(scenario_text(origin));
+    pending_ = branches_.size();
+    problem_ = {};
+    branches_.emplace_back(std::move(title), std::move(source), std::move(origin));
+}
+
+void Session::finish_branching() {
+    const Branch& made = branches_[*pending_];
+    const Instant from = made.origin().from;
+    if (made.run().edge() <= from && !made.is_ended()) return;
+    const std::size_t index = *std::exchange(pending_, std::nullopt);
+    if (!made.run().header()) {
+        problem_ = made.problem();
+        return branches_.pop_back();
+    }
+    const std::size_t parent = *made.origin().parent;
+    if (made.run().hash_before(from) != branches_[parent].run().hash_before(from)) {
+        const char* const text = tr_later(
+            "The past of this branch differs from the run that it began in. "
+            "Was that recorded by another version of Glasslog?");
+        problem_ = {text, in_portuguese(text)};
+    }
+    const std::optional<std::size_t> compared = other_;
+    switch_to(index);
+    if (made.origin().continues) other_ = compared;
+    seek(std::max(time_, from));
+}
+
+std::string Session::act_refusal() const {
+    if (!run().is_simulation()) return tr("only a simulation can be changed; open a scenario");
+    if (pending_) return tr("the previous fault has not been applied yet");
+    if (time_ >= std::min(run().head().end - Duration::milliseconds(1), run().edge()))
+        return tr("the scenario has ended; go back in time");
+    std::size_t event_count = run().events().size();
+    for (const Branch& one : branches_)
+        event_count += one.run().events().size();
+    if (branches_.size() >= branches_max || event_count > 2 * trace::Timeline::events_max)
+        return tr("there are too many branches; save this one, and open it");
+    return {};
+}
+
+std::vector<std::string> Session::heal_steps() const {
+    std::vector<std::string> steps;
+    for (const Act& act : acts_until(branch().origin(), time_)) {
+        if (!act.label.empty()) steps.push_back("heal " + act.label);
+        if (act.step.starts_with("heal ")) std::erase(steps, act.step);
+    }
+    return steps;
+}
+
+void Session::add_run(std::string name, std::unique_ptr<Source> source) {
+    if (pending_ || branches_.size() >= branches_max) return;
+    branches_.emplace_back(std::move(name), std::move(source));
+    play(false);
+    switch_to(branches_.size() - 1);
+}
+
+void Session::switch_to(std::size_t index) {
+    if (index == current_ || index >= branches_.size() || index == pending_) return;
+    other_ = std::exchange(current_, index);
+    equal_count_ = 0;
+    reveal_.reset();
+    now_ = {};
+    if (event_in(selected)) selected.clear();  // another event has that id here
+    seek(time_);
+}
+
+void Session::switch_to(Direction direction) {
+    const std::vector<std::size_t> listed = listed_branches();
+    const auto at = std::size_t(std::ranges::find(listed, current_) - listed.begin());
+    switch_to(
+        listed[(at + (direction == Direction::back ? listed.size() - 1 : 1)) % listed.size()]);
+}
+
+void Session::undo() {
+    const Origin& origin = branch().origin();
+    if (!origin.parent || pending_) return;
+    play(false);
+    time_ = origin.from - Duration::nanoseconds(1);
+    switch_to(*origin.parent);
+}
+
+void Session::redo() {
+    for (std::size_t i = branches_.size(); i-- > current_;) {
+        if (branches_[i].origin().parent != current_ || i == pending_) continue;
+        time_ = branches_[i].origin().from;
+        return switch_to(i);
+    }
+}
+
+std::optional<std::size_t> Session::difference() const {
+    if (!other_) return std::nullopt;
+    const auto rest = [this](const Run& one) {
+        return std::span(one.events()).subspan(equal_count_);
+    };
+    const auto found = trace::first_divergence(rest(run()), rest(branches_[*other_].run()));
+    equal_count_ = found ? equal_count_ + found->position : run().events().size();
+    return found ? std::optional(equal_count_) : std::nullopt;
+}
+
+std::string Session::name_of(std::size_t index) const {
+    return branches_[index].name.empty() ? tr("original") : tr(branches_[index].name);
+}
+
+// A branch that was continued is listed only while it is shown.
+std::vector<std::size_t> Session::listed_branches() const {
+    std::vector<std::size_t> listed;
+    for (std::size_t i = 0; i < branches_.size() && i != pending_; ++i) {
+        const Origin& origin = branches_[i].origin();
+        if (origin.continues && origin.parent != current_) std::erase(listed, *origin.parent);
+        listed.push_back(i);
+    }
+    return listed;
+}
+
+bool Session::is_changed() const {
+    const std::vector<Act>& acts = branch().origin().acts;
+    return !acts.empty() && acts.front().time <= time_;
+}
+
+LessonState Session::lesson() const {
+    LessonState state = lesson_at(run(), time_);
+    if (is_changed()) state.question = nullptr;
+    return state;
+}
+
+Answers* Session::answers() {
+    const Question* const question = lesson().question;
+    return question == nullptr ? nullptr : &answers_[question->text.en];
+}
+
+View Session::view(Size size) const {
+    const Stop* const stop = lesson().stop;
+    const bool is_highlighted = stop != nullptr && !is_changed();
+    return {.now = now_,
+            .all = run().all(),
+            .time = time_,
+            .size = size,
+            .selected = selected,
+            .focus = run().head().focus,
+            .tr = tr,
+            .highlights = is_highlighted ? stop->highlights : std::vector<std::string>(),
+            .has_disks = !branch().is_sampled() &&
+                         (is_detailed || is_changed() || shows_pane(run(), time_, "disk")),
+            .is_lesson = !is_detailed && !run().panes_at(time_).empty()};
+}
+
+TimeView Session::time_view(Size size) const {
+    std::vector<std::size_t> shown = listed_branches();
+    for (auto at = shown.begin() + 1; shown.size() > rows_max;)  // the oldest branches have no row
+        at = *at == current_ || *at == other_ ? at + 1 : shown.erase(at);
+    const auto [begin, end] = axis();
+    TimeView view{.time = time_, .begin = begin, .end = end, .bookmark = bookmark};
+    view.size = size;
+    view.tr = tr;
+    for (const std::size_t index : shown) {
+        const Branch& one = branches_[index];
+        TimeRow row{.run = &one.run(), .branch = index, .name = name_of(index)};
+        for (const Origin* origin = &one.origin(); origin->parent && !row.parent_row;) {
+            const auto parent = std::ranges::find(shown, *origin->parent);
+            row.from = origin->from;
+            if (parent != shown.end()) row.parent_row = std::size_t(parent - shown.begin());
+            origin = &branches_[*origin->parent].origin();
+        }
+        if (branches_.size() == 1 && one.run().head().has_narration) row.known = one.seen;
+        if (index == current_) view.current_row = view.rows.size();
+        view.rows.push_back(std::move(row));
+    }
+    return view;
+}
+
+std::string Session::problem() const {
+    return tr(problem_.en.empty() ? branch().problem() : problem_);
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,111 @@
+#include "gui/window/appearance.hpp"
+
+#include "gui/export/painter.hpp"
+
+#include <QApplication>
+#include <QLibraryInfo>
+#include <QPainter>
+#include <QPalette>
+#include <QProxyStyle>
+#include <QStyleOption>
+#include <QSvgRenderer>
+#include <QToolTip>
+#include <QTranslator>
+
+#include <cmath>
+
+// Outside of all namespaces, as Qt requires.
+static void load_resources() {
+    Q_INIT_RESOURCE(resources);
+}
+
+namespace glasslog::gui {
+namespace {
+
+// Our table, and for all other texts Qt's own translation, if it is installed.
+class Portuguese final : public QTranslator {
+public:
+    using QTranslator::QTranslator;
+
+    bool isEmpty() const override { return false; }
+
+    QString translate(const char* context,
+                      const char* text,
+                      const char* comment,
+                      int count) const override {
+        const char* const found = in_portuguese(text);
+        return found == nullptr ? QTranslator::translate(context, text, comment, count)
+                                : QString::fromUtf8(found);
+    }
+};
+
+// Fusion, whose check boxes have no visible outline on dark colours.
+class Style final : public QProxyStyle {
+public:
+    Style() : QProxyStyle(QStringLiteral("Fusion")) {}
+
+    void drawPrimitive(PrimitiveElement element,
+                       const QStyleOption* option,
+                       QPainter* painter,
+                       const QWidget* widget) const override {
+        QProxyStyle::drawPrimitive(element, option, painter, widget);
+        if (element != PE_IndicatorCheckBox) return;
+        painter->save();
+        painter->setPen(option->palette.color(QPalette::PlaceholderText));
+        painter->setBrush(Qt::NoBrush);
+        painter->drawRect(option->rect.adjusted(0, 0, -1, -1));
+        painter->restore();
+    }
+};
+
+}  // namespace
+
+void use_style() {
+    QApplication::setStyle(new Style);
+}
+
+void use_language(Language language) {
+    delete qApp->findChild<QTranslator*>();
+    if (language == Language::english) return;
+    auto* const translator = new Portuguese(qApp);
+    static_cast<void>(
+        translator->load("qtbase_pt_BR", QLibraryInfo::path(QLibraryInfo::TranslationsPath)));
+    QCoreApplication::installTranslator(translator);
+}
+
+void use_theme(Theme theme, double scale) {
+    const auto color = [theme](Color role) { return color_of(role, theme); };
+    QPalette palette(color(Color::grid), color(Color::panel));
+    palette.setColor(QPalette::Button, color(theme == Theme::dark ? Color::grid : Color::paper));
+    for (const auto role : {QPalette::Base, QPalette::ToolTipBase})
+        palette.setColor(role, color(Color::paper));
+    for (const auto role : {QPalette::WindowText,
+                            QPalette::Text,
+                            QPalette::ButtonText,
+                            QPalette::ToolTipText,
+                            QPalette::HighlightedText}) {
+        palette.setColor(role, color(Color::ink));
+        palette.setColor(QPalette::Disabled, role, color(Color::outline));
+    }
+    palette.setColor(QPalette::AlternateBase, color(Color::panel));
+    palette.setColor(QPalette::PlaceholderText, color(Color::secondary));
+    palette.setColor(QPalette::Highlight, color(Color::halo));
+    palette.setColor(QPalette::Link, color(Color::quorum));
+    QFont font(QStringLiteral("DejaVu Sans"));
+    font.setPixelSize(int(std::lround(sizes::body * scale)));
+    QApplication::setPalette(palette);
+    QApplication::setFont(font);
+    QToolTip::setPalette(palette);
+    QToolTip::setFont(font);
+}
+
+QIcon application_icon() {
+    load_resources();
+    QPixmap picture(128, 128);
+    picture.fill(Qt::transparent);
+    QPainter painter(&picture);
+    QSvgRenderer(QStringLiteral(":/glasslog.svg")).render(&painter);
+    return picture;
+}
+
+}  // namespace glasslog::gui

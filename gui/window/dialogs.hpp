@@ -1,0 +1,28 @@
+#pragma once
+
+// The commands that need an answer of the user, or a file. None of them blocks: each opens its
+// dialog and returns.
+
+namespace glasslog::gui {
+
+class MainWindow;
+
+void show_course(MainWindow& window);
+void show_keys(MainWindow& window);
+void open_next_lesson(MainWindow& window);
+void open_twin(MainWindow& window);
+
+void ask_for_input(MainWindow& window);
+void ask_for_other_run(MainWindow& window);
+void ask_for_seed(MainWindow& window);
+void ask_for_address(MainWindow& window);
+void ask_where_to_save(MainWindow& window);
+void ask_what_to_export(MainWindow& window);
+
+void ask_for_place(MainWindow& window);
+void ask_for_votes(MainWindow& window);
+void ask_for_setting(MainWindow& window);
+void ask_for_step(MainWindow& window);
+void ask_for_branch_name(MainWindow& window);
+
+}  // namespace glasslog::gui

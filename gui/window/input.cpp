@@ -1,0 +1,80 @@
+#include "gui/window/input.hpp"
+
+#include "core/os/trace_files.hpp"
+#include "gui/export/painter.hpp"
+#include "gui/sources/cluster_source.hpp"
+
+#include <QDir>
+#include <QFileInfo>
+#include <QJsonArray>
+#include <QJsonDocument>
+#include <QJsonObject>
+#include <QProcess>
+
+namespace glasslog::gui {
+namespace {
+
+Expected<void, QString> check_path(const QString& path, qsizetype path_count) {
+    if (!QFileInfo::exists(path)) return Unexpected{QObject::tr("%1: no such file").arg(path)};
+    if (path.endsWith(".scenario") && path_count > 1) {
+        return Unexpected{
+            QObject::tr("%1: a scenario cannot be opened together with other files").arg(path)};
+    }
+    if (!QFileInfo(path).isDir()) return {};
+    const auto found = os::trace_files(path.toStdString());
+    if (!found) return Unexpected{shown(found.error().text())};
+    if (!found->empty()) return {};
+    return Unexpected{
+        QObject::tr("%1: the directory has no traces; glasslog up --trace writes them").arg(path)};
+}
+
+}  // namespace
+
+QString Input::name() const {
+    return paths.isEmpty() ? shown(address) : QDir(paths.front()).dirName();
+}
+
+Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
+                                                      const Simulator& simulator) {
+    if (input.paths.isEmpty()) {
+        auto source = attach(input.address);
+        if (!source) return Unexpected{shown(source.error().text())};
+        return std::move(*source);
+    }
+    std::vector<std::string> paths;
+    for (const QString& path : input.paths) {
+        TRY(check_path(path, input.paths.size()));
+        paths.push_back(path.toStdString());
+    }
+    if (input.is_scenario()) return simulator.run_file(paths.front(), input.seed);
+    if (paths.size() == 1 && !QFileInfo(input.paths.front()).isDir())
+        return open_file(paths.front());
+    return open_merged(std::move(paths));
+}
+
+std::vector<Lesson> list_lessons(const Simulator& simulator) {
+    QProcess process;
+    process.start(shown(simulator.program()), {"sim", "lessons", "--json"});
+    process.waitForFinished();
+    std::vector<Lesson> lessons;
+    for (const QJsonValue& entry : QJsonDocument::fromJson(process.readAll()).array()) {
+        const auto text = [&](const char* key) { return entry[key].toString().toStdString(); };
+        lessons.push_back({.name = entry["name"].toString(),
+                           .path = entry["path"].toString(),
+                           .session = entry["session"].toInt(),
+                           .title = {text("title"), text("title_pt")},
+                           .about = {text("about"), text("about_pt")},
+                           .level = entry["level"].toString(),
+                           .minutes = entry["minutes"].toInt()});
+    }
+    return lessons;
+}
+
+QString twin_of(const Input& input) {
+    if (!input.is_scenario()) return {};
+    const QFileInfo file(input.paths.front());
+    const QString twin = file.dir().filePath("twins/" + file.fileName());
+    return QFileInfo::exists(twin) ? twin : QString();
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,48 @@
+#pragma once
+
+// What the window can open, and the lessons of the course.
+
+#include "gui/model/language.hpp"
+#include "gui/sources/simulator.hpp"
+
+#include <QStringList>
+
+#include <optional>
+#include <vector>
+
+namespace glasslog::gui {
+
+// One scenario, or trace files and directories, or the address of a running cluster.
+struct Input {
+    QStringList paths;
+    std::optional<std::uint64_t> seed;  // of a scenario, instead of its own
+    std::string address;
+
+    bool is_scenario() const { return !paths.isEmpty() && paths.front().endsWith(".scenario"); }
+
+    // For the title of the window.
+    QString name() const;
+};
+
+// The error is a sentence for the user.
+Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
+                                                      const Simulator& simulator);
+
+// One line of `glasslog sim lessons`.
+struct Lesson {
+    QString name;
+    QString path;
+    int session = 0;
+    Bilingual title;
+    Bilingual about;
+    QString level;
+    int minutes = 0;
+};
+
+// In the order of the course; empty if the lessons are not installed.
+std::vector<Lesson> list_lessons(const Simulator& simulator);
+
+// The file with the same name in the folder `twins`; empty if it does not exist.
+QString twin_of(const Input& input);
+
+}  // namespace glasslog::gui

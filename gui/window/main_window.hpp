@@ -1,0 +1,120 @@
+#pragma once
+
+// The main window: menus, tool bar, docks and status bar around a Session.
+
+#include "gui/window/commands.hpp"
+#include "gui/window/docks.hpp"
+#include "gui/window/input.hpp"
+
+#include <QElapsedTimer>
+#include <QMainWindow>
+#include <QTimer>
+
+#include <memory>
+
+class QLabel;
+class QMenu;
+class QSlider;
+class QToolBar;
+
+namespace glasslog::gui {
+
+// What a user has chosen, and finds again at the next start.
+struct Preferences {
+    Language language = Language::english;
+    Theme theme = Theme::light;
+    Layout layout = Layout::teach;
+    bool has_stops = true;
+    double zoom = 1;
+};
+
+// Draws the session once for each frame in which it has changed.
+class MainWindow final : public QMainWindow, public Host {
+public:
+    // source: of `input`, which is opened again by Reload.
+    MainWindow(std::unique_ptr<Source> source,
+               const Input& input,
+               const Simulator& simulator,
+               const Preferences& preferences = {});
+    ~MainWindow() override;
+
+    // Replaces the session, in the next frame. An error is shown in the status bar.
+    void open(const Input& input);
+
+    // Waits for the run to reach `time`, and shows that time. Instant::never(): its end.
+    void load_until(Instant time);
+
+    // What the timer does for each frame: receives events, moves the time, and draws.
+    void tick();
+
+    void refresh() override;
+
+    // Shows a sentence in the status bar, until the next command.
+    void report(const QString& text);
+
+    void set_language(Language language);
+    void set_theme(Theme theme);
+    void set_layout(Layout layout);
+
+    // Multiplies the size of everything; 0 fits it to the window again.
+    void zoom(double factor);
+
+    void focus_pane(const std::string& name);
+    void deselect();
+    void show_fault_menu();
+    void toggle_blank();
+
+    Session& session() override { return *session_; }
+
+    Theme theme() const override;
+
+    double scale() const override { return scale_; }
+
+    QAction* action(std::string_view name) const override;
+
+    const std::string& cluster_address() const override { return input_.address; }
+
+    Docks& docks() { return docks_; }
+
+    const Input& input() const { return input_; }
+
+    const Preferences& preferences() const { return preferences_; }
+
+protected:
+    void resizeEvent(QResizeEvent* event) override;
+
+private:
+    void make_menus();
+    void make_tool_bar();
+    void begin_session(std::unique_ptr<Source> source, const Simulator& simulator);
+    void show_failure_once();
+    void apply_appearance();
+    void translate();
+    void refresh_actions();
+    void refresh_texts();
+    QString badge_text() const;
+
+    Input input_;
+    std::optional<Input> next_input_;
+    Preferences preferences_;
+    std::unique_ptr<Session> session_;
+    Docks docks_;
+    std::vector<std::pair<Command, QAction*>> commands_;
+    std::vector<std::pair<const char*, QMenu*>> menus_;
+    QTimer timer_;
+    QElapsedTimer elapsed_;
+    double scale_ = 0;
+    bool is_quiet_ = false;           // as shown by the badge
+    bool is_failure_wanted_ = false;  // a failing run opens at its failure
+    QString report_;
+    QToolBar* tool_bar_ = nullptr;
+    QLabel* clock_ = nullptr;
+    QSlider* speed_ = nullptr;
+    QLabel* speed_label_ = nullptr;
+    QLabel* badge_ = nullptr;
+    QLabel* status_ = nullptr;
+    QLabel* problem_ = nullptr;
+    QWidget* blank_ = nullptr;
+};
+
+}  // namespace glasslog::gui

@@ -1,0 +1,149 @@
+// Pictures and files. GLASSLOG_UPDATE=1 writes the golden pictures again.
+
+#include "core/os/process.hpp"
+#include "gui/export/files.hpp"
+#include "gui/export/painter.hpp"
+#include "gui/scene/map_layout.hpp"
+#include "gui/scene/partition_logs_layout.hpp"
+#include "tests/gui/runs.hpp"
+
+#include <QDir>
+#include <QFontMetricsF>
+#include <QImage>
+#include <QPainter>
+#include <QProcess>
+#include <QTemporaryDir>
+#include <gmock/gmock.h>
+
+namespace glasslog::gui {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::StartsWith;
+
+TEST(PainterTest, TheTableHasTheWidthsOfTheFont) {
+    for (const auto& [english, text] : portuguese_texts()) {
+        for (const bool is_bold : {false, true}) {
+            const Letters letters{.pixels = 64, .is_bold = is_bold};
+            const double width = QFontMetricsF(font_of(64, is_bold)).horizontalAdvance(text);
+            EXPECT_NEAR(letters.width(text) - 2, width, width / 200 + 1) << text;
+        }
+    }
+}
+
+// Versions of FreeType differ in the edges of letters.
+void expect_picture(const Scene& scene, Theme theme, const QString& name) {
+    const QString path = GLASSLOG_SOURCE_DIR "/tests/golden/gui/" + name + ".png";
+    QImage image(int(scene.size().width), int(scene.size().height), QImage::Format_RGB32);
+    QPainter painter(&image);
+    paint(painter, scene, theme);
+    painter.end();
+    if (qEnvironmentVariableIsSet("GLASSLOG_UPDATE")) image.save(path);
+    const QImage golden(path);
+    ASSERT_EQ(image.size(), golden.size()) << qPrintable(path);
+    int different = 0;
+    for (int y = 0; y < image.height(); ++y) {
+        for (int x = 0; x < image.width(); ++x)
+            different +=
+                std::abs(qGray(image.pixel(x, y)) - qGray(golden.pixel(x, y))) > 48 ? 1 : 0;
+    }
+    EXPECT_LT(different, 60) << qPrintable(path);
+}
+
+TEST(PainterTest, PaintsTheGoldenPictures) {
+    const auto timeline = trace::timeline_of(trace::power_loss_events());
+
+    expect_picture(layout_map(view_at(timeline, 650, {480, 400})), Theme::light, "map-light");
+    expect_picture(layout_map(view_at(timeline, 265, {480, 400})), Theme::dark, "map-dark");
+    expect_picture(layout_lanes(view_at(timeline, 1300, {640, 280})), Theme::print, "logs-print");
+}
+
+// Runs glasslog-gui without a display.
+class ExportTest : public ::testing::Test {
+protected:
+    // Exit code and error output.
+    std::string run(const QStringList& arguments) const {
+        QProcess process;
+        QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+        for (const char* name :
+             {"DISPLAY", "WAYLAND_DISPLAY", "QT_QPA_PLATFORM", "XDG_RUNTIME_DIR"})
+            environment.remove(name);
+        process.setProcessEnvironment(environment);
+        process.setWorkingDirectory(directory_.path());
+        process.start(GLASSLOG_GUI_BINARY, arguments);
+        process.waitForFinished(-1);
+        return std::to_string(process.exitCode()) + " " +
+               process.readAllStandardError().toStdString();
+    }
+
+    std::string content(const QString& name) const {
+        const auto bytes = os::read_file(directory_.filePath(name).toStdString());
+        return bytes ? std::string(as_text(bytes->view())) : "";
+    }
+
+    std::string exported(const QString& name, const QStringList& options = {}) const {
+        EXPECT_EQ(run(QStringList{"--lesson", "power-loss", "--export", name} + options), "0 ");
+        return content(name);
+    }
+
+    QTemporaryDir directory_;
+};
+
+TEST_F(ExportTest, TheSameMomentGivesTheSamePicture) {
+    const QStringList options{"--stop", "2", "--size", "1280x720"};
+
+    EXPECT_EQ(exported("a.png", options), exported("b.png", options));
+
+    EXPECT_EQ(QImage(directory_.filePath("a.png")).size(), QSize(1280, 720));
+    EXPECT_NE(content("a.png"), exported("c.png", {"--stop", "1", "--size", "1280x720"}));
+}
+
+TEST_F(ExportTest, AVectorPictureHasTextAndNoImages) {
+    const std::string svg = exported("a.svg", {"--stop", "3", "--lang", "pt_BR"});
+
+    EXPECT_THAT(svg, HasSubstr(">Clientes</text>"));
+    EXPECT_THAT(svg, ::testing::Not(HasSubstr("<image")));
+}
+
+TEST_F(ExportTest, AHandoutHasPagesForQuestionBlanksAndAnswers) {
+    const std::string pdf = exported("a.pdf");
+
+    EXPECT_THAT(pdf, StartsWith("%PDF"));
+    EXPECT_THAT(pdf, HasSubstr("/Count 3"));
+}
+
+TEST_F(ExportTest, ASliceShowsTheSameLogsWithFewerEvents) {
+    exported("all.trace");
+    exported("part.trace", {"--from", "1s", "--to", "2s"});
+    Session all(open_file(directory_.filePath("all.trace").toStdString()));
+    Session part(open_file(directory_.filePath("part.trace").toStdString()));
+
+    all.wait_for(Instant::never());
+    part.wait_for(Instant::never());
+
+    EXPECT_LE(part.run().edge(), at_ms(2'000));
+    EXPECT_LT(part.run().events().size(), all.run().timeline().count_at(at_ms(2'000)));
+    EXPECT_EQ(part.run().at(at_ms(2'000)).replicas, all.run().at(at_ms(2'000)).replicas);
+}
+
+TEST_F(ExportTest, WritesFrames) {
+    exported("frames/", {"--frames", "3", "--size", "640x360"});
+
+    EXPECT_EQ(QDir(directory_.filePath("frames")).entryList(QDir::Files).join(' '),
+              "frame-00001.png frame-00002.png frame-00003.png");
+}
+
+TEST_F(ExportTest, ErrorsArePrintedInOneLine) {
+    EXPECT_EQ(run({"--lesson", "acks"}), "2 glasslog-gui: no display; use --screenshot out.png\n");
+    EXPECT_EQ(run({"--nix"}), "2 glasslog-gui: Unknown option 'nix'.\n");
+    EXPECT_EQ(run({"--at", "3"}),
+              "2 glasslog-gui: --at '3': expected a time, such as 3s or 250ms\n");
+    EXPECT_THAT(run({"--lesson", "ack"}),
+                StartsWith("2 glasslog-gui: --lesson 'ack': expected one of"));
+    EXPECT_THAT(run({"--export", "a.gif"}), StartsWith("2 glasslog-gui: a.gif: unknown format"));
+    EXPECT_THAT(run({"--export", "no/a.svg"}), StartsWith("2 glasslog-gui: no/a.svg"));
+    EXPECT_EQ(run({"--screenshot", "out.png"}), "0 ");
+}
+
+}  // namespace
+}  // namespace glasslog::gui

@@ -1,0 +1,170 @@
+// The lessons, with a real simulator process.
+
+#include "gui/scene/page_layout.hpp"
+#include "tests/gui/window/window_lab.hpp"
+
+#include <QSpinBox>
+#include <QToolBar>
+#include <QToolButton>
+
+namespace glasslog::gui {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class LessonTest : public WindowLab {
+protected:
+    void show_stop(std::size_t index) { show(session().run().stops().at(index).time); }
+
+    void expect_readable(const std::string& where) {
+        for (const PaneSpec& spec : pane_specs()) {
+            const auto* const picture = dynamic_cast<Canvas*>(&window_->docks().pane(spec.name));
+            if (picture == nullptr || !picture->isVisible()) continue;
+            EXPECT_EQ(unreadable_texts(picture->scene()), "") << where << ", " << spec.name;
+        }
+        EXPECT_EQ(window_->size(), QSize(1366, 768)) << where;
+    }
+
+    void expect_readable_stops(const std::string& name) {
+        for (std::size_t stop = 0; stop < session().run().stops().size(); ++stop) {
+            show_stop(stop);
+            expect_readable(fmt::format("{}, stop {}", name, stop + 1));
+        }
+    }
+};
+
+TEST_F(LessonTest, AllTextsOfAllLessonsAreReadableInBothLanguages) {
+    const std::vector<Lesson> lessons = list_lessons(test_simulator());
+    ASSERT_GE(lessons.size(), 20U);
+
+    for (const Lesson& lesson : lessons) {
+        const std::string name = lesson.name.toStdString();
+        open_lesson(name);
+        expect_readable_stops(name);
+        window_->set_language(Language::portuguese);
+        expect_readable_stops(name);
+        window_->set_layout(Layout::present);
+        expect_readable_stops(name + ", presented");
+        for (const Scene& page : layout_handout(session().run(), {}, Language::portuguese))
+            EXPECT_EQ(unreadable_texts(page), "") << name << ", hand-out";
+    }
+}
+
+TEST_F(LessonTest, IsPlayedToItsVerdictByKeysAndMouse) {
+    open_lesson("leader-crash");
+    const auto press_and_watch = [this](const char* key) {
+        press(key);
+        play_out(session());
+        settle();
+    };
+    press_and_watch("Space");
+    press_and_watch("PgDown");
+    EXPECT_THAT(words("lesson"), HasSubstr("Who chooses the new leader?"));
+
+    click("lesson", "choice:0");
+    press("V");
+    dialog()->findChildren<QSpinBox*>()[1]->setValue(31);
+    dialog()->accept();
+    settle();
+    EXPECT_THAT(words("timeline"), Not(HasSubstr("crash")));
+    press_and_watch("R");
+
+    EXPECT_THAT(words("lesson"), HasSubstr("A\n✕\n0\n"));
+    EXPECT_THAT(words("lesson"), HasSubstr("B\n✓\n31\n"));
+    EXPECT_THAT(words("logs"), HasSubstr("✕ crashed"));
+    while (session().time() < session().run().edge())
+        press_and_watch("PgDown");
+    EXPECT_THAT(words("lesson"), HasSubstr("✓ holds"));
+
+    click("lesson", "command:twin");
+    press("End");
+    EXPECT_THAT(words("lesson"), HasSubstr("✕ failed"));
+}
+
+TEST_F(LessonTest, ShowsOnlyThePanesThatItHasIntroduced) {
+    open_lesson("leader-crash");
+    show_stop(0);
+    EXPECT_EQ(shown_panes(), "map logs lesson timeline");
+
+    open_lesson("group-sharing");
+    show_stop(1);
+    EXPECT_THAT(shown_panes(), HasSubstr("groups"));
+}
+
+TEST_F(LessonTest, ShowsTheRebalanceAndThenEachMemberWithItsPartitions) {
+    open_lesson("group-sharing");
+
+    show_stop(1);
+    EXPECT_THAT(words("groups"), HasSubstr("↻ rebalance"));
+
+    show(session().run().stops().back().time);
+    EXPECT_THAT(words("groups"), Not(HasSubstr("↻ rebalance")));
+    EXPECT_THAT(words("groups"), HasSubstr("c1\norders-0\nc2\norders-1\nc3\nidle"));
+    EXPECT_THAT(words("logs"), HasSubstr("orders-1"));
+}
+
+TEST_F(LessonTest, ShowsCommittedOffsetsAndLagUnderTheLog) {
+    open_lesson("commit-order");
+
+    show_stop(2);
+
+    EXPECT_THAT(words("logs"), HasSubstr("billing: committed offset 100 · lag 10"));
+    EXPECT_THAT(words("logs"), HasSubstr("metrics: committed offset 110 · lag 0"));
+}
+
+TEST_F(LessonTest, ShowsARefusedCommitAndRepeatedRecords) {
+    open_lesson("slow-member");
+
+    show(session().run().stops().back().time);
+
+    EXPECT_THAT(words("groups"),
+                HasSubstr("twice: 10\nlast refused commit: c1, UNKNOWN_MEMBER_ID"));
+}
+
+TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
+    open_lesson("leader-crash");
+
+    press("L");
+
+    const auto* const bar = window_->findChild<QToolBar*>();
+    EXPECT_LE(bar->sizeHint().width(), bar->width());
+}
+
+TEST_F(LessonTest, RequestsWithAcks0AreNotPending) {
+    open_lesson("acks");
+
+    show_stop(1);
+
+    EXPECT_THAT(words("map"), Not(HasSubstr("in total")));
+}
+
+TEST_F(LessonTest, AMessageIsVisibleForManyFrames) {
+    open_lesson("leader-crash");
+    const Instant begin = session().run().stops().front().time;
+    std::map<std::string, int> frames;
+
+    for (int frame = 0; frame < 100; ++frame) {
+        session().seek(begin + Duration::milliseconds(16) * frame * speeds[default_speed] / 1000);
+        window_->refresh();
+        for (const std::string& id : canvas("map").scene().ids())
+            frames[id] += kind_in(id) == "message" ? 1 : 0;
+    }
+
+    EXPECT_GE(std::ranges::count_if(frames, [](const auto& one) { return one.second >= 15; }), 4);
+}
+
+TEST_F(LessonTest, ALargeClusterIsReadable) {
+    open(test_simulator().run_file(GLASSLOG_SOURCE_DIR "/tests/gui/large.scenario"));
+
+    show(at_ms(3'500));
+
+    EXPECT_EQ(unreadable_texts(canvas("map").scene()), "");
+    EXPECT_THAT(words("map"), HasSubstr("service"));
+    EXPECT_FALSE(canvas("map").place_of("log:payments-49").isEmpty());
+    click("map", "log:payments-49");
+    EXPECT_THAT(words("logs"), ::testing::StartsWith("payments-49"));
+}
+
+}  // namespace
+}  // namespace glasslog::gui
