@@ -166,15 +166,15 @@ show() {
     if [ ! -x "$bin/glasslog-gui" ]; then
         note "built without Qt; build the release preset to get the window"
     elif [ -n "${DISPLAY:-}${WAYLAND_DISPLAY:-}" ] && [ -t 1 ]; then
-        "$bin/glasslog-gui" "$trace" &
-        note "opened $trace"
+        "$bin/glasslog-gui" --lesson leader-crash &
+        note "opened the lesson; press Space"
     else
-        "$bin/glasslog-gui" "$trace" --at 4.5s --screenshot "$out/leader-crash.png"
+        "$bin/glasslog-gui" "$trace" --stop 3 --screenshot "$out/leader-crash.png"
         note "no display: look at $out/leader-crash.png"
     fi
     say "what to try next"
     try "$ours sim run $scenario --seeds 1..100" "the same lesson with a hundred seeds"
-    try "$bin/glasslog-gui $scenario" "inject faults with the mouse"
+    try "$bin/glasslog-gui" "the course: predict, inject faults, rewind"
     try "$ours up --nodes 3" "a cluster; kill node 1 with: glasslog up --kill 1"
     try "$ours broker --data /tmp/glasslog --listen 127.0.0.1:9092" "one broker for Kafka clients"
 }

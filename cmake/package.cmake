@@ -1,0 +1,21 @@
+# What `cmake --install` and the Debian package (./run deb) contain.
+include(GNUInstallDirs)
+install(TARGETS glasslog glasslog-gui)
+install(DIRECTORY scenarios/lessons DESTINATION ${CMAKE_INSTALL_DATADIR}/glasslog)
+install(FILES gui/desktop/glasslog.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications)
+install(FILES gui/desktop/glasslog.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps)
+install(DIRECTORY docs/ TYPE DOC)
+install(FILES LICENSE TYPE DOC RENAME copyright)
+
+set(CPACK_GENERATOR DEB)
+set(CPACK_STRIP_FILES ON)
+set(CPACK_PACKAGE_CONTACT "The Glasslog developers")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Kafka-compatible broker, simulator and classroom")
+set(CPACK_PACKAGE_DESCRIPTION "A distributed log that Kafka clients can use, a deterministic simulator that runs
+the same code with faults, and a window with lessons in English and Portuguese.")
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SECTION education)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_DEPENDS fonts-dejavu-core)
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS qt6-translations-l10n)
+include(CPack)

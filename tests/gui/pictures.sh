@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# Writes the pictures of docs/gui.md and docs/teaching.md into docs/images: ./run pictures.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../.."
+
+readonly bin=build/release/bin
+
+picture() {
+    echo "docs/images/$1.png"
+    "$bin/glasslog-gui" --lang en --size 1366x768 --screenshot "docs/images/$1.png" "${@:2}"
+}
+
+# Three processes; the leader of a partition is killed while a producer writes.
+cluster() {
+    local data port=${PORT:-19392} pids=()
+    data=$(mktemp -d)
+    trap 'kill "${pids[@]}" 2>/dev/null; wait; rm -rf "$data"' RETURN
+    "$bin/glasslog" up --nodes 3 --data "$data/cluster" --port "$port" >"$data/log" 2>&1 &
+    pids+=($!)
+    timeout 60 bash -c "until grep -q 'is running$' '$data/log'; do sleep 0.2; done"
+    local address=127.0.0.1:$((port + 1))
+    "$bin/glasslog" topic create orders --replica-assignment 1:2:3 -b "$address" >/dev/null
+    for i in $(seq 90); do echo "order-$i:{\"item\":\"cheese\",\"count\":$i}"; sleep 0.1; done |
+        "$bin/glasslog" produce orders --key-separator : -b "$address" 2>/dev/null &
+    pids+=($!)
+    "$bin/glasslog" consume orders --group billing --from-beginning -b "$address" >/dev/null 2>&1 &
+    pids+=($!)
+    (sleep 5 && "$bin/glasslog" up --kill 1 --data "$data/cluster" >/dev/null) &
+    picture cluster --attach "$address" --at 7s
+    picture browser --attach "$address" --at 1s --press only-browser
+}
+
+picture before-crash --lesson leader-crash --stop 2 --press predict-0
+picture during-crash --lesson leader-crash --at 3.99s
+picture after-crash --lesson leader-crash --stop 3
+picture branches --lesson leader-crash --stop 2 --do 'set p1 acks=1' \
+    --do 'clog leader(orders-0) | followers(orders-0)' --press end,compare
+picture present --lesson high-watermark --stop 3 --layout present
+picture print --lesson acks --stop 4 --layout print
+picture portuguese --lesson member-crash --stop 3 --lang pt_BR
+picture dark --lesson unclean-election --stop 5 --layout debug --theme dark --select log:orders-0
+picture quorum --lesson controller-failover --stop 4
+picture large tests/gui/large.scenario --at 3.5s --select node:1
+cluster
