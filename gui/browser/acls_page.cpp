@@ -62,7 +62,7 @@ Result<AclsReading> read_acls(Link& link, const QString& filter) {
 
 class AclsPage final : public Page {
 public:
-    explicit AclsPage(const runtime::Endpoint& bootstrap) : Page(bootstrap) {
+    explicit AclsPage(const Bootstrap& bootstrap) : Page(bootstrap) {
         body().addWidget(filter_);
         body().addWidget(table_);
         connect(filter_, &QLineEdit::textChanged, this, [this] { refresh(); });
@@ -99,7 +99,7 @@ private:
 
 }  // namespace
 
-Page* make_acls_page(const runtime::Endpoint& bootstrap) {
+Page* make_acls_page(const Bootstrap& bootstrap) {
     return new AclsPage(bootstrap);
 }
 

@@ -81,7 +81,7 @@ Result<BrokersReading> read_brokers(Link& link, NodeId selected) {
 
 class BrokersPage final : public Page {
 public:
-    explicit BrokersPage(const runtime::Endpoint& bootstrap) : Page(bootstrap) {
+    explicit BrokersPage(const Bootstrap& bootstrap) : Page(bootstrap) {
         auto* const halves = new QSplitter(Qt::Vertical);
         body().addWidget(summary_);
         body().addWidget(halves, 1);
@@ -123,7 +123,7 @@ private:
 
 }  // namespace
 
-Page* make_brokers_page(const runtime::Endpoint& bootstrap) {
+Page* make_brokers_page(const Bootstrap& bootstrap) {
     return new BrokersPage(bootstrap);
 }
 

@@ -8,7 +8,8 @@
 
 namespace glasslog::gui {
 
-ClusterBrowser::ClusterBrowser(const runtime::Endpoint& bootstrap) {
+ClusterBrowser::ClusterBrowser(const runtime::Endpoint& address) {
+    const browser::Bootstrap bootstrap(address);
     setAccessibleName(QObject::tr("Cluster browser"));
     auto* const tabs = new QTabWidget;
     tabs->setDocumentMode(true);

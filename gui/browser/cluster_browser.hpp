@@ -12,8 +12,8 @@ namespace glasslog::gui {
 // requests.
 class ClusterBrowser final : public QWidget {
 public:
-    // bootstrap: the address of any broker.
-    explicit ClusterBrowser(const runtime::Endpoint& bootstrap);
+    // address: of any broker.
+    explicit ClusterBrowser(const runtime::Endpoint& address);
 
 protected:
     bool event(QEvent* event) override;

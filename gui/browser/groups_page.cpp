@@ -171,7 +171,7 @@ Result<GroupsReading> read_groups(Link& link, const GroupsQuery& query) {
 
 class GroupsPage final : public Page {
 public:
-    explicit GroupsPage(const runtime::Endpoint& bootstrap) : Page(bootstrap) {
+    explicit GroupsPage(const Bootstrap& bootstrap) : Page(bootstrap) {
         auto* const halves = new QSplitter(Qt::Vertical);
         auto* const details = new QTabWidget;
         body().addWidget(filter_);
@@ -242,7 +242,7 @@ private:
 
 }  // namespace
 
-Page* make_groups_page(const runtime::Endpoint& bootstrap) {
+Page* make_groups_page(const Bootstrap& bootstrap) {
     return new GroupsPage(bootstrap);
 }
 

@@ -79,7 +79,7 @@ QString summary_of(const ScanQuery& query, const ScanResult& result) {
 
 class MessagesPage final : public Page {
 public:
-    explicit MessagesPage(const runtime::Endpoint& bootstrap);
+    explicit MessagesPage(const Bootstrap& bootstrap);
 
     void select_topic(const QString& topic) override { choice_->select(topic); }
 
@@ -135,7 +135,7 @@ private:
     bool is_outdated_ = true;        // the query has changed while the page was hidden
 };
 
-MessagesPage::MessagesPage(const runtime::Endpoint& bootstrap) : Page(bootstrap) {
+MessagesPage::MessagesPage(const Bootstrap& bootstrap) : Page(bootstrap) {
     build_tools();
     build_details();
     show_start();
@@ -285,7 +285,9 @@ void MessagesPage::show_message() {
         section_of(QObject::tr("Key"), record.key, message.key_bytes, format_in(key_format_))};
     for (const client::Header& header : record.headers)
         lines << QObject::tr("Header %1: %2")
-                     .arg(line_of(header.key), cell_of(header.value, Format::automatic));
+                     .arg(line_of(header.key),
+                          header.value ? document_of(header.value->view(), Format::automatic)
+                                       : QObject::tr("(null)"));
     if (message.header_count > record.headers.size())
         lines << QObject::tr("Headers that are not shown: %1")
                      .arg(message.header_count - record.headers.size());
@@ -299,7 +301,7 @@ void MessagesPage::show_message() {
 
 }  // namespace
 
-Page* make_messages_page(const runtime::Endpoint& bootstrap) {
+Page* make_messages_page(const Bootstrap& bootstrap) {
     return new MessagesPage(bootstrap);
 }
 

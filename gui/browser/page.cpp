@@ -23,7 +23,7 @@ PartitionCounts partition_counts(const client::ClusterView& view) {
 
 }  // namespace
 
-Page::Page(const runtime::Endpoint& bootstrap)
+Page::Page(const Bootstrap& bootstrap)
     : body_(new QVBoxLayout),
       outcome_(make_sentence(QObject::tr("Outcome"))),
       problem_(make_sentence(QObject::tr("Problem"))),

@@ -12,11 +12,11 @@ struct TopicLinks {
     std::function<void()> show_messages;
 };
 
-Page* make_topics_page(const runtime::Endpoint& bootstrap, const TopicLinks& links);
-Page* make_messages_page(const runtime::Endpoint& bootstrap);
-Page* make_send_page(const runtime::Endpoint& bootstrap);
-Page* make_groups_page(const runtime::Endpoint& bootstrap);
-Page* make_brokers_page(const runtime::Endpoint& bootstrap);
-Page* make_acls_page(const runtime::Endpoint& bootstrap);
+Page* make_topics_page(const Bootstrap& bootstrap, const TopicLinks& links);
+Page* make_messages_page(const Bootstrap& bootstrap);
+Page* make_send_page(const Bootstrap& bootstrap);
+Page* make_groups_page(const Bootstrap& bootstrap);
+Page* make_brokers_page(const Bootstrap& bootstrap);
+Page* make_acls_page(const Bootstrap& bootstrap);
 
 }  // namespace glasslog::gui::browser

@@ -52,7 +52,7 @@ public:
           query_(query),
           on_progress_(on_progress),
           consumer_(link.cluster().runtime(),
-                    link.cluster().config(),
+                    link.config(),
                     {.fetch_wait_max = Duration::milliseconds(10),
                      .fetch_bytes_max = 8 * 1024 * 1024,
                      .partition_fetch_bytes_max = 512 * 1024,

@@ -14,7 +14,7 @@ Bytes bytes_of(const std::string& text) {
 
 Result<client::RecordPlace> produce_one(Link& link, const client::NewRecord& record) {
     client::Producer producer(link.cluster().runtime(),
-                              link.cluster().config(),
+                              link.config(),
                               {.linger = Duration(), .delivery_timeout = Duration::seconds(10)});
     return link.wait<client::RecordPlace>([&](auto done) {
         const Result<void> accepted = producer.produce(record, done);
@@ -24,7 +24,7 @@ Result<client::RecordPlace> produce_one(Link& link, const client::NewRecord& rec
 
 class SendPage final : public Page {
 public:
-    explicit SendPage(const runtime::Endpoint& bootstrap);
+    explicit SendPage(const Bootstrap& bootstrap);
 
     void select_topic(const QString& topic) override { choice_->select(topic); }
 
@@ -43,7 +43,7 @@ private:
     bool is_sending_ = false;
 };
 
-SendPage::SendPage(const runtime::Endpoint& bootstrap) : Page(bootstrap) {
+SendPage::SendPage(const Bootstrap& bootstrap) : Page(bootstrap) {
     auto* const fields = new QFormLayout;
     auto* const last_row = new QHBoxLayout;
     body().addWidget(choice_);
@@ -97,7 +97,7 @@ void SendPage::send() {
 
 }  // namespace
 
-Page* make_send_page(const runtime::Endpoint& bootstrap) {
+Page* make_send_page(const Bootstrap& bootstrap) {
     return new SendPage(bootstrap);
 }
 

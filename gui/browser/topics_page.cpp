@@ -117,7 +117,7 @@ Result<TopicsReading> read_topics(Link& link, const TopicsQuery& query) {
 
 class TopicsPage final : public Page {
 public:
-    TopicsPage(const runtime::Endpoint& bootstrap, const TopicLinks& links);
+    TopicsPage(const Bootstrap& bootstrap, const TopicLinks& links);
 
 protected:
     Job reading() override;
@@ -135,7 +135,7 @@ private:
                                 QObject::tr("Partitions"),
                                 QObject::tr("Replicas"),
                                 QObject::tr("Under-replicated"),
-                                QObject::tr("Messages")});
+                                QObject::tr("Messages (at most)")});
     QTabWidget* details_ = new QTabWidget;
     Table* partitions_ = new Table(QObject::tr("Partitions"),
                                    {QObject::tr("Partition"),
@@ -145,7 +145,7 @@ private:
                                     QObject::tr("ISR"),
                                     QObject::tr("First offset"),
                                     QObject::tr("Next offset"),
-                                    QObject::tr("Messages"),
+                                    QObject::tr("Messages (at most)"),
                                     QObject::tr("State")});
     SettingsPanel* settings_ = new SettingsPanel(*this);
 
@@ -160,8 +160,7 @@ private:
     QString doomed_;  // the topic that deletion_ is about
 };
 
-TopicsPage::TopicsPage(const runtime::Endpoint& bootstrap, const TopicLinks& links)
-    : Page(bootstrap) {
+TopicsPage::TopicsPage(const Bootstrap& bootstrap, const TopicLinks& links) : Page(bootstrap) {
     auto* const open = new QPushButton(QObject::tr("Show messages"));
     auto* const add = new QPushButton(QObject::tr("New topic…"));
     auto* const remove = new QPushButton(QObject::tr("Delete…"));
@@ -292,7 +291,7 @@ void TopicsPage::delete_topic() {
 
 }  // namespace
 
-Page* make_topics_page(const runtime::Endpoint& bootstrap, const TopicLinks& links) {
+Page* make_topics_page(const Bootstrap& bootstrap, const TopicLinks& links) {
     return new TopicsPage(bootstrap, links);
 }
 

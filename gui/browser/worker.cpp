@@ -1,14 +1,26 @@
 #include "gui/browser/worker.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
 namespace glasslog::gui::browser {
 
-Worker::Worker(const runtime::Endpoint& bootstrap)
-    : config_{.bootstrap = {bootstrap},
-              .client_id = "glasslog-gui",
-              .request_timeout = Duration::seconds(5)} {}
+void Bootstrap::learn(const std::map<NodeId, runtime::Endpoint>& brokers) const {
+    const std::lock_guard lock(known_->mutex);
+    if (!brokers.empty()) known_->brokers = brokers;
+}
+
+client::ClusterConfig Bootstrap::config() const {
+    client::ClusterConfig config{.bootstrap = {},
+                                 .client_id = "glasslog-gui",
+                                 .request_timeout = Duration::seconds(5)};
+    const std::lock_guard lock(known_->mutex);
+    for (const auto& [id, endpoint] : known_->brokers)
+        config.bootstrap.push_back(endpoint);
+    if (std::ranges::count(config.bootstrap, first_) == 0) config.bootstrap.push_back(first_);
+    return config;
+}
 
 Worker::~Worker() {
     {
@@ -53,6 +65,7 @@ void Worker::run() {
         lock.unlock();
         if (job && !link) link.emplace(*this);
         Reply reply = job ? job(*link) : Reply();
+        if (job) bootstrap_.learn(link->view().brokers());
         if (!job || is_cancelled_) link.reset();
         lock.lock();
         if (!job) continue;
@@ -64,7 +77,7 @@ void Worker::run() {
 Link::Link(Worker& worker)
     : worker_(worker),
       node_({.reactors = 1, .worker_threads = 1}),
-      admin_(node_.runtimes().front(), worker.config_) {}
+      admin_(node_.runtimes().front(), config()) {}
 
 Result<void> Link::refresh() {
     return wait<void>([this](auto done) { cluster().refresh_all(std::move(done)); });

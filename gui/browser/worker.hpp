@@ -10,6 +10,8 @@
 #include <atomic>
 #include <condition_variable>
 #include <functional>
+#include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <thread>
@@ -25,10 +27,29 @@ using Result = Expected<T, client::ClientError>;
 using Reply = std::function<void()>;
 using Job = std::function<Reply(Link&)>;
 
+// The address that the user gave, and the brokers that any tab has seen since: new connections do
+// not depend on one broker. Copies share the list, also between threads.
+class Bootstrap {
+public:
+    explicit Bootstrap(runtime::Endpoint first) : first_(std::move(first)) {}
+
+    void learn(const std::map<NodeId, runtime::Endpoint>& brokers) const;
+    client::ClusterConfig config() const;
+
+private:
+    struct Known {
+        std::mutex mutex;
+        std::map<NodeId, runtime::Endpoint> brokers;
+    };
+
+    runtime::Endpoint first_;
+    std::shared_ptr<Known> known_ = std::make_shared<Known>();
+};
+
 // One job at a time. The thread begins with the first job.
 class Worker {
 public:
-    explicit Worker(const runtime::Endpoint& bootstrap);
+    explicit Worker(Bootstrap bootstrap) : bootstrap_(std::move(bootstrap)) {}
 
     // Cancels the job, and waits for the thread.
     ~Worker();
@@ -50,7 +71,7 @@ private:
 
     void run();
 
-    const client::ClusterConfig config_;
+    const Bootstrap bootstrap_;
     bool is_busy_ = false;  // used only by the thread of the window
     std::atomic<bool> is_cancelled_ = false;
 
@@ -90,6 +111,9 @@ public:
     void report(Reply progress);
 
     bool is_cancelled() const { return worker_.is_cancelled_; }
+
+    // For another client of the cluster.
+    client::ClusterConfig config() const { return worker_.bootstrap_.config(); }
 
     client::Admin& admin() { return admin_; }
 

@@ -9,6 +9,7 @@ LessonState lesson_at(const Run& run, Instant time) {
     LessonState state{.number = run.stop_count_at(time), .count = stops.size()};
     if (state.number == 0) return state;
     state.stop = &stops[state.number - 1];
+    if (time >= run.head().changed_at) return state;
     auto asked = stops.begin() + std::ptrdiff_t(state.number) - 1;
     while (asked != stops.begin() && !asked->question)
         --asked;

@@ -20,7 +20,7 @@ struct Answers {
 using AnswerSheet = std::map<std::string, Answers>;
 
 // The lesson at one moment. A question is shown from its stop to the end of the stop that reveals
-// it.
+// it, but not after a user has changed the run, which may then answer differently.
 struct LessonState {
     const Stop* stop = nullptr;  // null before the first one
     std::size_t number = 0;      // of this stop, from 1

@@ -7,10 +7,10 @@
 
 namespace glasslog::gui {
 
-// The clients by which the simulator creates topics and reads the logs at the end of a run, and by
-// which `glasslog up` checks its nodes. The user has not started them, so they are not shown.
+// The clients by which the simulator creates and changes topics and reads the logs at the end, and
+// by which `glasslog up` checks its nodes. The user has not started them, so they are not shown.
 inline bool is_hidden(const trace::NodePicture& node) {
-    return (node.role == "admin" && node.name == "admin") ||
+    return (node.role == "admin" && (node.name == "admin" || node.name == "operator")) ||
            (node.role == "consumer" && node.name == "auditor") ||
            (node.role == "client" && node.name == "glasslog-up");
 }

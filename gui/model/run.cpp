@@ -46,6 +46,9 @@ Head head_of(const std::string& scenario) {
         if (words[0] == "focus") head.focus = words[1];
         if (words[0] == "end") head.end = parse_time(words.back()).value_or(Instant::never());
         if (words[0] == "say") head.has_narration = true;
+        if (words[0] == "ask") head.has_question = true;
+        if (words[0] != "branch" || words.size() < 3) continue;
+        head.changed_at = std::min(head.changed_at, parse_time(words[2]).value_or(Instant()));
     }
     return head;
 }
@@ -107,7 +110,10 @@ void Run::note_lesson(const trace::Event& event, const trace::AnyKind& kind) {
             text.en += space + k.en;
             text.pt += space + (k.pt.empty() ? k.en : k.pt);
         },
-        [&](const kinds::Asked& k) { stop_at(time).question = question_of(k); },
+        [&](const kinds::Asked& k) {
+            Question question = question_of(k);
+            if (question.choices.size() > 1) stop_at(time).question = std::move(question);
+        },
         [&](const kinds::Revealed&) { stop_at(time).reveals = true; },
         [&](const kinds::Highlighted& k) { stop_at(time).highlights = split(k.targets, ' '); },
         [&](const kinds::Suggested& k) {
@@ -157,6 +163,11 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
                  {violation_text(k.name, k.text, Language::english),
                   violation_text(k.name, k.text, Language::portuguese)});
         });
+}
+
+Instant Run::story_end() const {
+    if (stops_.empty() || edge() < head_.end) return edge();
+    return std::max(head_.end - Duration::nanoseconds(1), stops_.back().time);
 }
 
 std::uint64_t Run::hash_before(Instant time) const {

@@ -44,13 +44,15 @@ struct Stop {
 };
 
 // What the window reads from the scenario in the header of a trace. focus: a partition
-// ("orders-0"), "quorum", or empty.
+// ("orders-0"), "quorum", or empty. changed_at: the time of its first `branch` line.
 struct Head {
     Bilingual title;
     Bilingual about;
     std::string focus;
     Instant end = Instant::never();
+    Instant changed_at = Instant::never();
     bool has_narration = false;
+    bool has_question = false;
 };
 
 // The events of a run so far, and what is derived from them while they arrive.
@@ -75,6 +77,10 @@ public:
     // The time of the last event.
     Instant edge() const { return events().empty() ? Instant() : events().back().time; }
 
+    // Where playing ends. For a lesson this is before the simulator heals all faults for its
+    // checks.
+    Instant story_end() const;
+
     trace::Snapshot at(Instant time) const { return timeline_.after(timeline_.count_at(time)); }
 
     trace::Snapshot all() const { return timeline_.after(events().size()); }
@@ -95,6 +101,9 @@ public:
 
     // The first violated invariant.
     std::optional<trace::EventId> violation() const { return violation_; }
+
+    // Of a running cluster of which only the responses are known, not the events.
+    bool is_sampled = false;
 
 private:
     void note_lesson(const trace::Event& event, const trace::AnyKind& kind);

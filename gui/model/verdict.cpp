@@ -20,6 +20,16 @@ std::vector<std::string> violation_texts(const trace::ScenarioPicture& scenario,
     return texts;
 }
 
+// The text of `else fail` if the verdict ends with one, else the verdict without its line number.
+std::string failure_text(const std::string& verdict) {
+    const std::size_t reason = verdict.rfind(" (");
+    if (reason != verdict.npos && verdict.ends_with(')'))
+        return verdict.substr(reason + 2, verdict.size() - reason - 3);
+    const std::size_t colon = verdict.find(": ");
+    return verdict.starts_with("line ") && colon != verdict.npos ? verdict.substr(colon + 2)
+                                                                 : verdict;
+}
+
 }  // namespace
 
 std::string violation_text(const std::string& name, const std::string& text, Translator tr) {
@@ -40,11 +50,13 @@ std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr) 
     return tr("✓ holds: all promises of the scenario");
 }
 
-std::string outcome_text(const trace::ScenarioPicture& scenario, Translator tr) {
+std::string outcome_text(const Run& run, Translator tr) {
+    const trace::ScenarioPicture scenario = *run.all().scenario;
     if (!scenario.violations.empty()) return "✕ " + violation_texts(scenario, tr).front();
     if (!scenario.is_held) return {};
-    return *scenario.is_held ? "✓ " + tr("no promise was broken")
-                             : tr("no promise was broken, but the story went differently");
+    if (*scenario.is_held) return "✓ " + tr("no promise was broken");
+    if (run.head().changed_at == Instant::never()) return "✕ " + failure_text(scenario.verdict);
+    return tr("no promise was broken, but the story went differently");
 }
 
 }  // namespace glasslog::gui

@@ -2,8 +2,7 @@
 
 // The result of a run, in words that agree with what the lesson shows.
 
-#include "core/trace/snapshot.hpp"
-#include "gui/model/language.hpp"
+#include "gui/model/run.hpp"
 
 namespace glasslog::gui {
 
@@ -16,7 +15,8 @@ std::string violation_text(const std::string& name, const std::string& text, Tra
 std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr = {});
 
 // What became of the records, whether or not the scenario expects it: the first loss, or else the
-// first violation. Empty before the end of the run.
-std::string outcome_text(const trace::ScenarioPicture& scenario, Translator tr);
+// first violation, or else why the scenario has failed. That is no failure if a user has changed
+// the run. Begins with "✕" for a failure; empty before the end of the run.
+std::string outcome_text(const Run& run, Translator tr);
 
 }  // namespace glasslog::gui

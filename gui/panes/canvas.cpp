@@ -13,6 +13,13 @@ namespace {
 
 constexpr double stroke_length_min = 14;  // a shorter one is a click
 
+// Pressing it does more than to select it.
+bool is_button(const std::string& id) {
+    const std::string_view kind = kind_in(id);
+    return kind == "command" || kind == "choice" || kind == "stop" || kind == "branch" ||
+           kind == "event";
+}
+
 }  // namespace
 
 Canvas::Canvas(Host& host, Layout layout) : host_(host), layout_(std::move(layout)) {
@@ -60,10 +67,7 @@ void Canvas::focus_on(const std::string& id) {
     focused_ = id;
     setFocus();
     update();
-    const std::string_view kind = kind_in(id);
-    const bool does_something = kind == "command" || kind == "choice" || kind == "stop" ||
-                                kind == "branch" || kind == "event";
-    if (!does_something) press(id);
+    if (!is_button(id)) press(id);
     const std::vector<std::string> ids = scene_.ids();
     const auto at = std::ranges::find(ids, focused_);
     if (at == ids.end() || !QAccessible::isActive()) return;
@@ -124,7 +128,7 @@ void Canvas::resizeEvent(QResizeEvent*) {
 void Canvas::keyPressEvent(QKeyEvent* event) {
     const std::vector<std::string> ids = scene_.ids();
     const int key = event->key();
-    if ((key == Qt::Key_Return || key == Qt::Key_Enter) && !focused_.empty())
+    if ((key == Qt::Key_Return || key == Qt::Key_Enter) && std::ranges::count(ids, focused_) > 0)
         return press(std::string(focused_));
     if ((key != Qt::Key_Up && key != Qt::Key_Down) || ids.empty())
         return Pane::keyPressEvent(event);
@@ -141,7 +145,8 @@ void Canvas::mousePressEvent(QMouseEvent* event) {
     focused_.clear();
     if (is_left && on_stroke) stroke_ = Line{at, at};
     if (is_left && id.empty() && on_drag) return on_drag(at);
-    if (!on_stroke || !is_left) press(id);  // otherwise at the release, so that nothing moves
+    // With a stroke, it is pressed at the release, so that nothing moves.
+    if (is_left ? !on_stroke : !is_button(id)) press(id);
 }
 
 void Canvas::mouseMoveEvent(QMouseEvent* event) {

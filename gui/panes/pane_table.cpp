@@ -1,7 +1,6 @@
 // The list of panes. Docks, menu entries and keys are derived from it.
 
 #include "gui/model/faults.hpp"
-#include "gui/model/verdict.hpp"
 #include "gui/panes/canvas.hpp"
 #include "gui/panes/events.hpp"
 #include "gui/panes/text_panes.hpp"
@@ -125,12 +124,10 @@ Pane* make_timeline(Host& host) {
 Pane* make_lesson(Host& host) {
     return new Canvas(host, [&host](Size size) {
         Session& session = host.session();
-        const trace::ScenarioPicture& scenario = *session.now().scenario;
-        const auto result = session.is_changed() ? outcome_text : verdict_text;
         return layout_lesson({.head = session.run().head(),
                               .state = session.lesson(),
                               .answers = session.answers() ? *session.answers() : Answers(),
-                              .verdict = scenario.is_held ? result(scenario, session.tr) : "",
+                              .verdict = session.result(),
                               .is_playing = session.is_playing(),
                               .is_changed = session.is_changed(),
                               .size = size,

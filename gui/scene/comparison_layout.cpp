@@ -15,16 +15,15 @@ Scene layout_side(View view, const Side& side, std::optional<std::size_t> differ
     view.now = side.run.at(view.time);
     view.all = side.run.all();
     view.highlights.clear();
-    const trace::ScenarioPicture& end = *view.all.scenario;
-    const bool is_bad = !end.violations.empty();
     Box line{side_margin, 4, view.size.width - 2 * side_margin, 22};
     const auto add_line = [&](const std::string& text, const Letters& letters) {
         scene.text(line, letters.elide(text, line.width), letters);
         line.y += line.height;
     };
     add_line(side.name, {.pixels = sizes::clock, .is_bold = true});
-    if (end.is_held) {
-        const std::string text = outcome_text(end, view.tr);
+    if (view.all.scenario->is_held) {
+        const std::string text = outcome_text(side.run, view.tr);
+        const bool is_bad = text.starts_with("✕");
         const Letters letters{is_bad ? Color::trouble : Color::ink, sizes::title, true};
         add_line(text, letters.fitted(text, line.width));
     }

@@ -49,7 +49,7 @@ bool LessonLayout::build() {
     const Letters plain{.color = Color::secondary, .pixels = smaller_};
     if (state.stop == nullptr) {
         add(tr(view_.head.title), {.pixels = pixels_, .is_bold = true});
-        add(tr(view_.head.about), plain);
+        if (!view_.head.has_question) add(tr(view_.head.about), plain);  // it has the answer
     } else {
         add(tr("Stop %1 of %2", state.number, state.count), Letters::strong(Color::secondary));
         add(tr(state.stop->text), view_.is_changed ? plain : Letters{.pixels = pixels_});
@@ -69,6 +69,8 @@ bool LessonLayout::build() {
     }
     if (state.stop != nullptr && !state.stop->suggestion.en.empty())
         add(tr("Try: %1", tr(state.stop->suggestion)), plain);
+    if (view_.head.has_question && !view_.verdict.empty() && !view_.is_changed)
+        add(tr(view_.head.about), {.color = Color::quorum, .pixels = smaller_});
     const Color color = view_.verdict.starts_with("✕") ? Color::trouble : Color::ink;
     add(view_.verdict, {.color = color, .pixels = smaller_, .is_bold = true});
     draw_buttons();

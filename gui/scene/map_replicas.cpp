@@ -31,10 +31,13 @@ void draw_replica_row(Scene& scene, const View& view, const ReplicaPicture& log,
     scene.rectangle(row, look, id);
     const Box inner = row.adjusted(5, 0, -5, 0);
     const Letters name = Letters{.is_bold = leads(&log)}.fitted(title_of(log), inner.width);
-    const Letters letters = Letters::small(is_bad ? Color::trouble : Color::secondary);
+    const std::vector<NodeId> isr = in_sync_replicas(replicas_of(view.now, log.name));
+    const bool lags = is_open && !isr.empty() && std::ranges::count(isr, log.node) == 0;
+    const Letters letters = Letters::small(is_bad || lags ? Color::trouble : Color::secondary);
     const double room = inner.width - name.width(title_of(log)) - 6;
     std::string ends = view.tr("end %1 · HW %2", log.log_end, watermark_text(log));
     if (letters.width(ends) > room) ends = view.tr("end %1", log.log_end);
+    if (lags && letters.width(view.tr("not in sync")) <= room) ends = view.tr("not in sync");
     if (!is_open) ends = state_words(log, view.tr);
     if (letters.width(ends) > room) ends.clear();  // the lanes have it, too
     scene.text(inner, title_of(log), name);

@@ -10,6 +10,7 @@
 #include "gui/scene/quorum_layout.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace glasslog::gui {
 namespace {
@@ -57,13 +58,16 @@ void draw_blank(Scene& page, Point at, double right, const std::string& text) {
     page.line(begin, {right, begin.y}, Look::stroke(Color::outline));
 }
 
-// The first facts about the object that the run is about.
+// The first facts about the highlighted log or group, or else about the object of the run.
 std::vector<Fact> facts_to_find(const View& view, const Run& run) {
     const std::vector<Replicas> partitions = partitions_in_order(view);
     std::string id = partitions.empty() ? "" : log_id(partitions.front().front()->name);
     if (!view.now.groups->empty()) id = "group:" + view.now.groups->begin()->first;
     if (run.head().focus == "quorum" && !view.now.voters().empty())
         id = node_id(view.now.voters().front());
+    for (const std::string& highlight : view.highlights | std::views::reverse) {
+        if (kind_in(highlight) == "log" || kind_in(highlight) == "group") id = highlight;
+    }
     Inspection found = inspect(run, view.now, id, view.tr);
     found.facts.resize(std::min(found.facts.size(), blanks_max));
     for (Fact& fact : found.facts)
@@ -127,11 +131,12 @@ void Handout::add_question(const Stop& stop, const Stop* reveal) {
 
 void Handout::add_blanks(Instant time) {
     View view = view_of(run_, time, handout_size, tr_);
+    const std::vector<Fact> facts = facts_to_find(view, run_);
     view.highlights.clear();
     Scene& page = add_page(view);
     double y = handout_size.height - task_height + 20;
     page.text_at({page_margin, y}, tr_("Read from the picture:"), question_letters);
-    for (const Fact& fact : facts_to_find(view, run_)) {
+    for (const Fact& fact : facts) {
         const std::string task = next_task() + fact.name + ":";
         draw_blank(page, {page_margin, y += 36}, handout_size.width * 0.7, task);
         answers_.push_back(task + " " + fact.value);
@@ -158,7 +163,7 @@ View view_of(const Run& run, Instant time, Size size, Translator tr) {
             .focus = run.head().focus,
             .tr = tr,
             .highlights = stop == nullptr ? std::vector<std::string>() : stop->highlights,
-            .has_disks = shows_pane(run, time, "disk"),
+            .has_disks = !run.is_sampled && shows_pane(run, time, "disk"),
             .is_lesson = !run.panes_at(time).empty()};
 }
 
@@ -206,9 +211,9 @@ std::vector<Scene> layout_handout(const Run& run, Instant time, Translator tr) {
     Handout handout(run, tr);
     bool has_question = false;
     for (const Stop& stop : run.stops()) {
-        if (!stop.question) continue;
-        has_question = true;
         const std::optional<Instant> reveal = lesson_at(run, stop.time).reveal;
+        if (!stop.question || reveal.value_or(stop.time) >= run.head().changed_at) continue;
+        has_question = true;
         handout.add_question(stop, reveal ? lesson_at(run, *reveal).stop : nullptr);
         if (reveal) handout.add_blanks(*reveal);
     }

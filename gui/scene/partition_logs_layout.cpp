@@ -20,7 +20,7 @@ using trace::LogState;
 using trace::ReplicaPicture;
 
 constexpr double margin = 16;
-constexpr double label_width = 70;
+constexpr double label_width = 84;
 constexpr double end_width = 64;  // right of the cells: "end 1234"
 constexpr double legend_height = 54;
 constexpr std::int64_t context_cells = 4;  // shown before the high watermark and the synced offset

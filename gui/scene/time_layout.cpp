@@ -126,14 +126,14 @@ void TimeLayout::draw_branch(std::size_t index) {
 
 // Returns the x at which its text begins.
 double TimeLayout::draw_outcome(const TimeRow& row, double y) {
-    const trace::Snapshot end = row.run->all();
+    const std::string outcome = outcome_text(*row.run, view_.tr);
     const double right = view_.size.width - 6;
-    const bool is_known = row.known >= row.run->edge() && is_visible(*row.run, row.run->edge());
-    if (!end.scenario->is_held || !is_known) return right;
-    const bool is_bad = !end.scenario->violations.empty();
-    const Letters letters = Letters::small(is_bad ? Color::trouble : Color::ink, true);
-    const std::string text =
-        letters.elide(outcome_text(*end.scenario, view_.tr), view_.size.width / 3);
+    const bool is_known =
+        row.known >= row.run->story_end() && is_visible(*row.run, row.run->edge());
+    if (!row.run->all().scenario->is_held || !is_known) return right;
+    const Color color = outcome.starts_with("✕") ? Color::trouble : Color::ink;
+    const Letters letters = Letters::small(color, true);
+    const std::string text = letters.elide(outcome, view_.size.width / 3);
     const Point pole(axis_.x_of(row.run->edge()), y);
     scene_.line(pole + Point(0, -7), pole + Point(0, 7), Look::stroke(letters.color, 3));
     draw_label({right - letters.width(text), y}, text, letters);

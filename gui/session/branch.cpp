@@ -1,5 +1,7 @@
 #include "gui/session/branch.hpp"
 
+#include "gui/model/sentences.hpp"
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -19,7 +21,31 @@ std::string scenario_of(const trace::TraceHeader& header) {
     return text.replace(seed, text.find('\n', seed) - seed, fmt::format(" seed {}", header.seed));
 }
 
+// The `branch` lines of a saved scenario become acts again.
+Origin origin_of(const std::string& scenario) {
+    Origin origin;
+    for (const std::string& line : split(scenario, '\n')) {
+        const std::vector<std::string> words = split(line, ' ');
+        const auto time =
+            words.size() > 3 && words[0] == "branch" ? parse_time(words[2]) : std::nullopt;
+        if (!time || time->nanoseconds() % 1'000'000 != 0) {
+            origin.scenario += line + "\n";
+            continue;
+        }
+        const std::size_t step = line.find(words[2]) + words[2].size() + 1;
+        origin.acts.push_back(act_of(*time, line.substr(step)));
+    }
+    return origin;
+}
+
 }  // namespace
+
+Act act_of(Instant time, const std::string& step) {
+    const std::vector<std::string> words = split(step, ' ');
+    if (words.size() < 3 || words[words.size() - 2] != "as" || step.ends_with('"'))
+        return {time, step, {}};
+    return {time, step.substr(0, step.rfind(" as ")), words.back()};
+}
 
 std::string scenario_text(const Origin& origin) {
     std::string text = origin.scenario;
@@ -36,11 +62,12 @@ bool Branch::take_batch() {
     waiting_at_ = 0;
     if (batch.header && !run_.header()) {
         run_.set_header(*batch.header);
-        if (run_.is_simulation() && !origin_.parent) origin_.scenario = scenario_of(*batch.header);
+        if (run_.is_simulation() && !origin_.parent)
+            origin_ = origin_of(scenario_of(*batch.header));
     }
     const bool is_over = is_live_ && !waiting_.empty();  // a cluster can be reached again
     if (!batch.problem.empty() || is_over) problem_ = {batch.problem};
-    is_sampled_ = batch.is_sampled;
+    run_.is_sampled = batch.is_sampled;
     is_ended_ = batch.is_ended;
     if (is_ended_) source_.reset();
     return is_ended_ || !batch.problem.empty();

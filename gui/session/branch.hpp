@@ -21,6 +21,9 @@ struct Act {
     std::string label;
 };
 
+// step: may end with "as LABEL".
+Act act_of(Instant time, const std::string& step);
+
 // How a branch was made. A run that was opened has no parent. from: the time of the first act that
 // the parent does not have. continues: it replaces its parent on the timeline.
 struct Origin {
@@ -58,13 +61,15 @@ public:
 
     bool may_be_endless() const { return source_ && source_->may_be_endless(); }
 
-    // A running cluster. sampled: only its answers are known, not its events.
+    // A running cluster.
     bool is_live() const { return is_live_; }
 
-    bool is_sampled() const { return is_sampled_; }
+    bool is_sampled() const { return run_.is_sampled; }
 
     std::string name;  // empty: the original run
     Instant seen;      // the latest time that was shown
+    Instant left_at;   // the time shown when the user went to an unrelated run
+    bool is_saved = false;
 
 private:
     bool take_batch();
@@ -76,7 +81,6 @@ private:
     std::size_t waiting_at_ = 0;
     Bilingual problem_;
     bool is_live_ = source_->is_live();
-    bool is_sampled_ = false;
     bool is_ended_ = false;
     std::chrono::steady_clock::time_point last_news_ = std::chrono::steady_clock::now();
 };

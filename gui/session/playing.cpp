@@ -46,7 +46,7 @@ std::int64_t Session::speed() const {
     if (stops.empty() || (speed_ && !is_hurried_)) return chosen;
     const std::size_t passed = run().stop_count_at(time_);
     const Instant begin = passed == 0 ? Instant() : stops[passed - 1].time;
-    const Instant end = passed < stops.size() ? stops[passed].time : run().edge();
+    const Instant end = passed < stops.size() ? stops[passed].time : run().story_end();
     const Duration length =
         is_hurried_ || passed == 0 ? hurried_stretch_length : stretch_length_max;
     const std::int64_t needed = (end - begin).milliseconds() * 1000 / length.milliseconds();
@@ -62,7 +62,7 @@ bool Session::advance(Duration elapsed) {
         reached = run().stops()[next].time;
         if (reveal_ ? reached >= *reveal_ : has_stops) play(false);
         if (!reveal_) is_hurried_ = false;
-    } else if (target > run().edge() && branch().is_ended()) {
+    } else if (target > run().story_end() && branch().is_ended()) {
         play(false);
     }
     if (reached == time_) return !is_playing_;
@@ -71,7 +71,7 @@ bool Session::advance(Duration elapsed) {
 }
 
 Instant Session::playable_until() const {
-    if (!branch().is_live()) return run().edge();
+    if (!branch().is_live()) return run().story_end();
     return std::max(Instant(), run().edge() - scaled(flight_length) - Duration::milliseconds(250));
 }
 
@@ -92,14 +92,14 @@ std::vector<trace::MessagePicture> Session::moving() const {
 }
 
 void Session::play(bool is_playing) {
-    if (is_playing && branch().is_ended() && time_ >= run().edge()) seek(Instant());
+    if (is_playing && is_at_end()) seek(Instant());
     is_playing_ = is_playing;
     is_hurried_ = false;
     reveal_.reset();
 }
 
 void Session::go_on() {
-    if (branch().is_ended() && time_ >= run().edge()) return;
+    if (is_at_end()) return;
     if (!is_playing_) return play(true);
     is_hurried_ = true;
 }

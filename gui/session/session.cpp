@@ -3,6 +3,7 @@
 #include "core/os/process.hpp"
 #include "core/trace/diff.hpp"
 #include "gui/model/faults.hpp"
+#include "gui/model/verdict.hpp"
 #include "gui/scene/page_layout.hpp"
 
 #include <algorithm>
@@ -38,7 +39,10 @@ bool Session::receive(int budget_ms) {
     const bool is_stepped = count() < run().timeline().count_at(time_);
     const auto open_count = std::ranges::count(branches_, false, &Branch::is_ended);
     bool has_changed = false;
-    for (Branch& one : branches_) {
+    const bool is_full = open_count > 0 && event_count() > trace::Timeline::events_max;
+    for (std::size_t i = 0; i < branches_.size(); ++i) {
+        Branch& one = branches_[i];
+        if (is_full && i != current_ && i != other_ && i != pending_) continue;
         if (!one.is_ended() && one.receive(std::chrono::milliseconds(budget_ms / open_count)))
             has_changed = true;
     }
@@ -70,17 +74,19 @@ void Session::act(const std::vector<std::string>& steps, const std::string& name
                   .acts = acts_until(parent, time_)};
     for (const std::string& step : steps) {
         const std::size_t number = origin.scenario.size() + origin.acts.size();  // unique in a file
-        origin.acts.push_back(
-            {origin.from, step, is_lasting(step) ? fmt::format("f{}", number) : ""});
+        Act& act = origin.acts.emplace_back(act_of(origin.from, step));
+        if (act.label.empty() && is_lasting(step)) act.label = fmt::format("f{}", number);
     }
+
     // Nobody has seen the future of the parent, so it needs no row of its own.
-    const std::vector<std::size_t> listed = listed_branches();
     origin.continues = parent.parent && name.empty() && time_ >= branch().seen &&
                        std::ranges::none_of(branches_, [this](const Branch& one) {
                            return one.origin().parent == current_;
                        });
     std::string title = origin.continues ? branch().name + ", " + join(steps, ", ") : name;
-    if (title.empty()) title = fmt::format("{}: {}", listed.size(), join(steps, ", "));
+    const auto has_row = [](const Branch& one) { return !one.origin().continues; };
+    if (title.empty())
+        title = fmt::format("{}: {}", std::ranges::count_if(branches_, has_row), join(steps, ", "));
     std::unique_ptr<Source> source = simulator_.run_text(scenario_text(origin));
     pending_ = branches_.size();
     problem_ = {};
@@ -104,9 +110,18 @@ void Session::finish_branching() {
         problem_ = {text, in_portuguese(text)};
     }
     const std::optional<std::size_t> compared = other_;
+    const Bilingual problem = problem_;
     switch_to(index);
+    problem_ = problem;
     if (made.origin().continues) other_ = compared;
     seek(std::max(time_, from));
+}
+
+std::size_t Session::event_count() const {
+    std::size_t count = 0;
+    for (const Branch& one : branches_)
+        count += one.run().events().size();
+    return count;
 }
 
 std::string Session::act_refusal() const {
@@ -114,10 +129,8 @@ std::string Session::act_refusal() const {
     if (pending_) return tr("the previous fault has not been applied yet");
     if (time_ >= std::min(run().head().end - Duration::milliseconds(1), run().edge()))
         return tr("the scenario has ended; go back in time");
-    std::size_t event_count = run().events().size();
-    for (const Branch& one : branches_)
-        event_count += one.run().events().size();
-    if (branches_.size() >= branches_max || event_count > 2 * trace::Timeline::events_max)
+    if (branches_.size() >= branches_max ||
+        event_count() + run().events().size() > 2 * trace::Timeline::events_max)
         return tr("there are too many branches; save this one, and open it");
     return {};
 }
@@ -140,12 +153,23 @@ void Session::add_run(std::string name, std::unique_ptr<Source> source) {
 
 void Session::switch_to(std::size_t index) {
     if (index == current_ || index >= branches_.size() || index == pending_) return;
+    if (root_of(index) != root_of(current_)) {  // its story has other times
+        branches_[root_of(current_)].left_at = time_;
+        time_ = branches_[root_of(index)].left_at;
+    }
     other_ = std::exchange(current_, index);
+    problem_ = {};
     equal_count_ = 0;
     reveal_.reset();
     now_ = {};
     if (event_in(selected)) selected.clear();  // another event has that id here
     seek(time_);
+}
+
+std::size_t Session::root_of(std::size_t index) const {
+    while (const auto parent = branches_[index].origin().parent)
+        index = *parent;
+    return index;
 }
 
 void Session::switch_to(Direction direction) {
@@ -196,15 +220,17 @@ std::vector<std::size_t> Session::listed_branches() const {
     return listed;
 }
 
-bool Session::is_changed() const {
-    const std::vector<Act>& acts = branch().origin().acts;
-    return !acts.empty() && acts.front().time <= time_;
+std::size_t Session::unsaved_count() const {
+    return std::size_t(std::ranges::count_if(listed_branches(), [this](std::size_t index) {
+        const Branch& one = branches_[index];
+        return one.origin().parent && !one.origin().acts.empty() && !one.is_saved;
+    }));
 }
 
-LessonState Session::lesson() const {
-    LessonState state = lesson_at(run(), time_);
-    if (is_changed()) state.question = nullptr;
-    return state;
+std::string Session::result() const {
+    const trace::Snapshot end = run().all();
+    if (!is_at_end() || !end.scenario->is_held) return {};
+    return is_changed() ? outcome_text(run(), tr) : verdict_text(*end.scenario, tr);
 }
 
 Answers* Session::answers() {
@@ -228,6 +254,16 @@ View Session::view(Size size) const {
             .is_lesson = !is_detailed && !run().panes_at(time_).empty()};
 }
 
+// The future of a lesson stays hidden; with several runs, only until the last answer was seen.
+Instant Session::known_until(const Branch& one) const {
+    const Instant seen = std::ranges::max_element(branches_, {}, &Branch::seen)->seen;
+    const bool has_secret = std::ranges::any_of(one.run().stops(), [seen](const Stop& stop) {
+        return stop.reveals && stop.time > seen;
+    });
+    const bool is_hidden = one.run().head().has_narration && (branches_.size() == 1 || has_secret);
+    return is_hidden ? seen : Instant::never();
+}
+
 TimeView Session::time_view(Size size) const {
     std::vector<std::size_t> shown = listed_branches();
     for (auto at = shown.begin() + 1; shown.size() > rows_max;)  // the oldest branches have no row
@@ -245,7 +281,7 @@ TimeView Session::time_view(Size size) const {
             if (parent != shown.end()) row.parent_row = std::size_t(parent - shown.begin());
             origin = &branches_[*origin->parent].origin();
         }
-        if (branches_.size() == 1 && one.run().head().has_narration) row.known = one.seen;
+        row.known = known_until(one);
         if (index == current_) view.current_row = view.rows.size();
         view.rows.push_back(std::move(row));
     }

@@ -102,6 +102,11 @@ public:
     void undo();
     void redo();
 
+    // The branches on the timeline that have acts which are in no file.
+    std::size_t unsaved_count() const;
+
+    void mark_saved() { branches_[current_].is_saved = true; }
+
     // The run that is compared with the current one: the one that was shown before it.
     std::optional<std::size_t> other() const { return other_; }
 
@@ -136,11 +141,15 @@ public:
 
     const trace::Snapshot& now() const { return now_; }
 
-    // Without its question once the user has changed the run, which may then answer differently.
-    LessonState lesson() const;
+    LessonState lesson() const { return lesson_at(run(), time_); }
 
     // True from the first act of the user on.
-    bool is_changed() const;
+    bool is_changed() const { return time_ >= run().head().changed_at; }
+
+    bool is_at_end() const { return branch().is_ended() && time_ >= run().story_end(); }
+
+    // The verdict of the scenario or, for a changed run, its outcome. Empty before the end.
+    std::string result() const;
 
     // To the question that is shown; null without one.
     Answers* answers();
@@ -165,6 +174,9 @@ public:
 private:
     void finish_branching();
     void show(std::size_t count);
+    std::size_t event_count() const;
+    std::size_t root_of(std::size_t branch) const;
+    Instant known_until(const Branch& one) const;
     std::vector<std::size_t> listed_branches() const;
     std::pair<Instant, Instant> axis() const;
 

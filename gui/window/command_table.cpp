@@ -111,7 +111,7 @@ Menu time_menu() {
           {"end",
            tr_later("Go to the end"),
            "End",
-           [](MainWindow& w) { w.session().seek(Instant::never()); }},
+           [](MainWindow& w) { w.session().seek(w.session().run().story_end()); }},
           {"go", tr_later("Go to a time, event or offset…"), "G", ask_for_place},
           {"failure",
            tr_later("Go to the first violation"),

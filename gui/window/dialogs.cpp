@@ -14,6 +14,7 @@
 #include <QInputDialog>
 #include <QLabel>
 #include <QProgressDialog>
+#include <QPushButton>
 #include <QSpinBox>
 #include <QTextBrowser>
 #include <QTreeWidget>
@@ -224,6 +225,17 @@ void open_twin(MainWindow& window) {
     session.switch_to(&*open == &session.branch() ? 0 : std::size_t(open - branches.begin()));
 }
 
+void ask_to_discard(MainWindow& window, std::function<void()> then) {
+    const std::size_t count = window.session().unsaved_count();
+    if (count == 0) return then();
+    auto* const label = new QLabel(
+        tr("Branches that are not saved: %1. Ctrl+S saves the one that is shown.").arg(count));
+    QDialog* const dialog =
+        dialog_of(window, {label}, QDialogButtonBox::Ok | QDialogButtonBox::Cancel);
+    dialog->findChild<QDialogButtonBox*>()->button(QDialogButtonBox::Ok)->setText(tr("Discard"));
+    open_dialog(window, dialog, tr("Discard the branches?"), std::move(then));
+}
+
 void ask_for_input(MainWindow& window) {
     ask_for_run(window, [&window](const Input& input) { window.open(input); });
 }
@@ -259,6 +271,7 @@ void ask_where_to_save(MainWindow& window) {
         const QString path = dialog->selectedFiles().front();
         const std::string text = scenario_text(window.session().branch().origin());
         const auto written = os::replace_file(path.toStdString(), as_bytes(text));
+        if (written) window.session().mark_saved();
         window.report(written ? tr("Saved: %1").arg(path) : shown(written.error().text()));
     });
 }
@@ -309,6 +322,7 @@ void ask_for_votes(MainWindow& window) {
         std::ranges::transform(content->findChildren<QSpinBox*>(), votes.begin(), &QSpinBox::value);
     });
     content->findChild<QSpinBox*>()->setFocus(Qt::TabFocusReason);
+    content->findChild<QSpinBox*>()->selectAll();  // typing replaces the 0
 }
 
 void ask_for_setting(MainWindow& window) {

@@ -3,6 +3,8 @@
 // The commands that need an answer of the user, or a file. None of them blocks: each opens its
 // dialog and returns.
 
+#include <functional>
+
 namespace glasslog::gui {
 
 class MainWindow;
@@ -11,6 +13,9 @@ void show_course(MainWindow& window);
 void show_keys(MainWindow& window);
 void open_next_lesson(MainWindow& window);
 void open_twin(MainWindow& window);
+
+// Calls `then` at once if all branches are saved, or else when the user agrees to discard them.
+void ask_to_discard(MainWindow& window, std::function<void()> then);
 
 void ask_for_input(MainWindow& window);
 void ask_for_other_run(MainWindow& window);

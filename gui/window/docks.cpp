@@ -57,13 +57,23 @@ bool lists(const char* names, std::string_view name) {
     return std::ranges::count(split(names, ' '), name) > 0;
 }
 
-// The pane for the projector: that of the first object that the lesson highlights.
+// The pane for the projector: that of the focus, unless only clients or controllers are
+// highlighted.
 std::string presented_pane(const Session& session) {
+    const std::string& focus = session.run().head().focus;
+    const char* wanted = focus == "quorum" ? "quorum" : focus.empty() ? "map" : "logs";
     const Stop* const stop = session.lesson().stop;
-    const std::string_view kind =
-        stop == nullptr || stop->highlights.empty() ? "" : kind_in(stop->highlights.front());
-    const char* wanted = session.run().head().focus == "quorum" ? "quorum" : "map";
-    if (kind == "log" || kind == "hw" || kind == "group") wanted = "logs";
+    for (const std::string& id : stop == nullptr ? std::vector<std::string>() : stop->highlights) {
+        const auto node = node_in(id);
+        if (!node) {
+            wanted = "logs";
+            break;
+        }
+        const auto found = session.now().nodes->find(*node);
+        const bool is_broker =
+            found != session.now().nodes->end() && found->second->role == "broker";
+        if (!is_broker && focus != "quorum") wanted = "map";
+    }
     return shows_pane(session.run(), session.time(), wanted) ? wanted : "map";
 }
 

@@ -5,9 +5,12 @@
 #include "gui/model/verdict.hpp"
 #include "gui/panes/canvas.hpp"
 #include "gui/window/appearance.hpp"
+#include "gui/window/dialogs.hpp"
 
 #include <QAction>
 #include <QApplication>
+#include <QCloseEvent>
+#include <QDialog>
 #include <QLabel>
 #include <QMenuBar>
 #include <QSlider>
@@ -147,7 +150,25 @@ void MainWindow::begin_session(std::unique_ptr<Source> source, const Simulator& 
 }
 
 void MainWindow::open(const Input& input) {
-    next_input_ = input;
+    ask_to_discard(*this, [this, input] { next_input_ = input; });
+}
+
+void MainWindow::closeEvent(QCloseEvent* event) {
+    event->setAccepted(may_close_ || session_->unsaved_count() == 0);
+    if (event->isAccepted()) return;
+    ask_to_discard(*this, [this] {
+        may_close_ = true;
+        QMetaObject::invokeMethod(this, &QWidget::close, Qt::QueuedConnection);
+    });
+}
+
+// The key of a disabled command arrives here.
+void MainWindow::keyPressEvent(QKeyEvent* event) {
+    for (const auto& [command, made] : commands_) {
+        if (!made->isEnabled() && made->shortcuts().contains(QKeySequence(event->keyCombination())))
+            return report(made->toolTip());
+    }
+    QMainWindow::keyPressEvent(event);
 }
 
 void MainWindow::tick() {
@@ -155,6 +176,10 @@ void MainWindow::tick() {
         const Simulator simulator = session_->simulator();
         auto source = open_input(*input, simulator);
         if (!source) return report(source.error());
+        if (session_->run().header()) resumed_stop_ = session_->lesson().number;
+        if (input->paths != input_.paths) resumed_stop_ = 0;
+        for (QDialog* dialog : findChildren<QDialog*>())
+            dialog->reject();  // it refers to the old session
         input_ = *input;
         begin_session(std::move(*source), simulator);
         set_layout(preferences_.layout);
@@ -163,9 +188,17 @@ void MainWindow::tick() {
     const bool has_more = session_->receive(receive_budget_ms);
     const bool has_moved = session_->advance(elapsed);
     const bool was_quiet = std::exchange(is_quiet_, session_->branch().is_quiet());
+    resume_stop();
     show_failure_once();
     if (has_more || has_moved || is_quiet_ != was_quiet) refresh();
     docks_.poll();
+}
+
+void MainWindow::resume_stop() {
+    const std::vector<Stop>& stops = session_->run().stops();
+    if (resumed_stop_ == 0 || stops.size() < resumed_stop_) return;
+    session_->seek(stops[std::exchange(resumed_stop_, 0) - 1].time);
+    refresh();
 }
 
 // Not for the twin of a lesson, whose narration leads to its failure.
@@ -175,8 +208,9 @@ void MainWindow::show_failure_once() {
     const bool is_lesson = session_->run().head().has_narration && !input_.seed;
     if (!has_failed || is_lesson || session_->time() > Instant()) return;
     session_->go_to_failure();
-    docks_.arrange(Layout::debug);
-    apply_appearance();
+    const Layout preferred = preferences_.layout;
+    set_layout(Layout::debug);
+    preferences_.layout = preferred;
 }
 
 void MainWindow::load_until(Instant time) {
@@ -359,10 +393,10 @@ void MainWindow::refresh_texts() {
     badge_->setText(badge_text());
     status_->setText(
         tr("event %1 of %2").arg(session_->count()).arg(session_->run().events().size()));
-    const trace::ScenarioPicture& scenario = *session_->now().scenario;
+    const trace::Snapshot known = session_->is_at_end() ? session_->run().all() : session_->now();
     const QString problem = shown(session_->problem());
     const QString verdict =
-        docks_.is_shown("lesson") ? "" : shown(verdict_text(scenario, session_->tr));
+        docks_.is_shown("lesson") ? "" : shown(verdict_text(*known.scenario, session_->tr));
     problem_->setText(!report_.isEmpty() ? report_ : !problem.isEmpty() ? problem : verdict);
     const bool is_bad = report_.isEmpty() && (!problem.isEmpty() || verdict.startsWith("✕"));
     set_color(problem_,

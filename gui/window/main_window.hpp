@@ -38,7 +38,8 @@ public:
                const Preferences& preferences = {});
     ~MainWindow() override;
 
-    // Replaces the session, in the next frame. An error is shown in the status bar.
+    // Replaces the session, in the next frame, unless the user keeps unsaved branches. The same
+    // input continues at the same stop. An error is shown in the status bar.
     void open(const Input& input);
 
     // Waits for the run to reach `time`, and shows that time. Instant::never(): its end.
@@ -82,12 +83,15 @@ public:
 
 protected:
     void resizeEvent(QResizeEvent* event) override;
+    void closeEvent(QCloseEvent* event) override;
+    void keyPressEvent(QKeyEvent* event) override;
 
 private:
     void make_menus();
     void make_tool_bar();
     void begin_session(std::unique_ptr<Source> source, const Simulator& simulator);
     void show_failure_once();
+    void resume_stop();
     void apply_appearance();
     void translate();
     void refresh_actions();
@@ -106,6 +110,8 @@ private:
     double scale_ = 0;
     bool is_quiet_ = false;           // as shown by the badge
     bool is_failure_wanted_ = false;  // a failing run opens at its failure
+    bool may_close_ = false;          // the user has agreed to discard the branches
+    std::size_t resumed_stop_ = 0;    // after Reload, from 1
     QString report_;
     QToolBar* tool_bar_ = nullptr;
     QLabel* clock_ = nullptr;

@@ -61,6 +61,7 @@ def use_window(program):
         wait_for("a crashed broker", lambda: "crashed" in named("broker b1", "list item").description)
         press(named("Português", "menu item"))
         press(named("Sair", "menu item"))
+        press(named("Descartar", "push button"))
         assert window.wait(SECONDS_MAX) == 0
         window = subprocess.Popen([program, "--lesson", "leader-crash"])
         named("Começar (Espaço)", "push button")

@@ -25,11 +25,14 @@ Expected<StarredQuestion, InputError> take_question(TokenReader& line) {
     out.choices_place = line.place();
     std::vector<std::string>& choices = out.question.choices;
     while (!line.is_at_end()) {
+        const TextPlace place = line.place();
         std::string choice = TRY(line.take_text());
         if (choice.starts_with('*')) {
             out.stars.push_back(choices.size());
             choice.erase(0, choice.find_first_not_of("* "));
         }
+        if (choice.empty())
+            return Unexpected{line.error_at(place, "an empty choice", "a text", "remove it")};
         choices.push_back(std::move(choice));
     }
     return out;
@@ -185,6 +188,12 @@ Expected<void, InputError> check_lesson_order(const TokenReader& line,
                                         "reveal without an open question",
                                         "an ask step above",
                                         "each reveal answers the last ask before it")};
+    }
+    if (is_ask && has_step<RevealStep>(blocks.back())) {
+        return Unexpected{line.error_at(place,
+                                        "ask after reveal in one block",
+                                        "one question at each stop",
+                                        "begin a new block, as in after 100ms say")};
     }
     const bool needs_say = is_reveal || is_ask || std::holds_alternative<HighlightStep>(step);
     if (!needs_say || has_step<SayStep>(blocks.back())) return {};

@@ -4,6 +4,7 @@
 
 #include "gui/browser/formats.hpp"
 #include "gui/browser/table.hpp"
+#include "gui/browser/worker.hpp"
 #include "tests/gui/browser/broker_process.hpp"
 
 #include <QApplication>
@@ -237,7 +238,7 @@ TEST_F(ClusterBrowserTest, SendsAMessageAndShowsItAsPlainText) {
     choose("Partition", "1");
     named<QLineEdit>("Key").setText("<b>k</b>");
     named<QPlainTextEdit>("Value").setPlainText(R"({"id":7})");
-    named<QPlainTextEdit>("Headers").setPlainText("source=a=b");
+    named<QPlainTextEdit>("Headers").setPlainText("source=a=" + QString(400, 'b'));
 
     click("Send");
 
@@ -245,7 +246,8 @@ TEST_F(ClusterBrowserTest, SendsAMessageAndShowsItAsPlainText) {
     open("Messages");
     ASSERT_TRUE(shows("Messages", {0, 3}, "1 <b>k</b>;"));
     EXPECT_EQ(named<QPlainTextEdit>("Selected message").toPlainText().toStdString(),
-              "Key (8 bytes): <b>k</b>\nHeader source: a=b\nValue (8 bytes):\n{\n  \"id\": 7\n}");
+              "Key (8 bytes): <b>k</b>\nHeader source: a=" + std::string(400, 'b') +
+                  "\nValue (8 bytes):\n{\n  \"id\": 7\n}");
 }
 
 TEST_F(ClusterBrowserTest, ShowsOnlyTheBeginningOfALargeValue) {
@@ -336,6 +338,18 @@ TEST_F(ClusterBrowserTest, PlainKeysAreNotShortcutsOfTheWindow) {
     EXPECT_TRUE(is_kept(Qt::Key_S, Qt::ControlModifier));
     EXPECT_FALSE(is_kept(Qt::Key_Q, Qt::ControlModifier));
     EXPECT_FALSE(is_kept(Qt::Key_F11, Qt::NoModifier));
+}
+
+TEST_F(ClusterBrowserTest, OneTabTellsTheOthersAboutTheBrokers) {
+    const browser::Bootstrap bootstrap({.host = "localhost", .port = broker_.endpoint().port});
+    browser::Worker worker(bootstrap);
+
+    worker.start([](browser::Link& link) {
+        EXPECT_TRUE(link.refresh());
+        return browser::Reply();
+    });
+
+    EXPECT_TRUE(eventually([&] { return bootstrap.config().bootstrap[0] == broker_.endpoint(); }));
 }
 
 TEST(BrowserTableTest, SortsNumbersByKeyboardAndKeepsTheSelection) {

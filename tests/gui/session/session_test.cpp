@@ -207,7 +207,7 @@ TEST_F(BranchTest, ItsScenarioGivesTheSameRun) {
 TEST_F(BranchTest, AnInvalidStepLeavesTheRunAsItIs) {
     act_at(3'000, {"crsh b1"});
 
-    EXPECT_THAT(session_.problem(), HasSubstr("crash"));
+    EXPECT_THAT(session_.problem(), HasSubstr("'crsh'; did you mean 'crash'?"));
     EXPECT_EQ(session_.branches().size(), 1U);
 }
 

@@ -64,22 +64,86 @@ TEST_F(LessonTest, IsPlayedToItsVerdictByKeysAndMouse) {
 
     click("lesson", "choice:0");
     press("V");
+    QTest::keyClicks(dialog()->findChild<QSpinBox*>(), "7");
     dialog()->findChildren<QSpinBox*>()[1]->setValue(31);
     dialog()->accept();
     settle();
     EXPECT_THAT(words("timeline"), Not(HasSubstr("crash")));
     press_and_watch("R");
 
-    EXPECT_THAT(words("lesson"), HasSubstr("A\n✕\n0\n"));
+    EXPECT_THAT(words("lesson"), HasSubstr("A\n✕\n7\n"));
     EXPECT_THAT(words("lesson"), HasSubstr("B\n✓\n31\n"));
     EXPECT_THAT(words("logs"), HasSubstr("✕ crashed"));
-    while (session().time() < session().run().edge())
+    while (!session().is_at_end())
         press_and_watch("PgDown");
     EXPECT_THAT(words("lesson"), HasSubstr("✓ holds"));
+    EXPECT_LT(session().time(), session().run().head().end) << "where all faults are healed";
 
     click("lesson", "command:twin");
+    EXPECT_EQ(session().time(), Instant());
     press("End");
     EXPECT_THAT(words("lesson"), HasSubstr("✕ failed"));
+    EXPECT_THAT(words("timeline"), HasSubstr("\n✕ "));
+}
+
+TEST_F(LessonTest, NothingGivesTheAnswerAway) {
+    open_lesson("leader-crash");
+    EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));
+    show_stop(1);
+
+    session().act({}, "copy");
+    settle();
+    QTest::mouseClick(&canvas("lesson"),
+                      Qt::RightButton,
+                      {},
+                      canvas("lesson").place_of("command:reveal").center());
+
+    EXPECT_THAT(words("timeline"), Not(HasSubstr("crash")));
+    EXPECT_FALSE(session().is_playing());
+}
+
+TEST_F(LessonTest, ASavedBranchHasNoQuestionsAndItsFaultsCanBeHealed) {
+    open_lesson("leader-crash");
+    show_stop(0);
+    session().act({"cut b1 | b2 as mine"});
+    settle();
+
+    open(test_simulator().run_text(scenario_text(session().branch().origin())));
+    show_stop(1);
+
+    EXPECT_EQ(session().lesson().question, nullptr);
+    EXPECT_THAT(layout_handout(session().run(), {}, {}).front().words(), Not(HasSubstr("☐")));
+    EXPECT_EQ(session().heal_steps(), std::vector<std::string>{"heal mine"});
+}
+
+TEST_F(LessonTest, TheProjectorShowsWhatAcksAllWaitsFor) {
+    open_lesson("acks");
+    press("F11");
+
+    show_stop(2);
+
+    EXPECT_EQ(shown_panes(), "logs lesson");
+}
+
+TEST_F(LessonTest, TheMapMarksAReplicaThatIsNotInSync) {
+    open_lesson("slow-follower");
+    std::string shown;
+
+    for (const Stop& stop : session().run().stops()) {
+        show(stop.time);
+        shown += words("map");
+    }
+
+    EXPECT_THAT(shown, HasSubstr("not in sync"));
+}
+
+TEST(PageTest, ASampledClusterHasNoDisks) {
+    gui::Run run;
+    EXPECT_TRUE(view_of(run, {}, {}, {}).has_disks);
+
+    run.is_sampled = true;
+
+    EXPECT_FALSE(view_of(run, {}, {}, {}).has_disks);
 }
 
 TEST_F(LessonTest, ShowsOnlyThePanesThatItHasIntroduced) {

@@ -139,8 +139,44 @@ TEST_F(WindowTest, EveryCommandHasAnEffectByItsKeyOrItsMenuEntry) {
                 check(command, key);
         }
     }
+}
+
+TEST_F(WindowTest, UnsavedBranchesAreDiscardedOnlyOnRequest) {
+    open_lesson("leader-crash");
+    show(at_ms(3'000));
+    type(":", "crash b1");
+
+    press("N");
+    dialog()->reject();
+    settle();
     press("Ctrl+Q");
+
+    EXPECT_EQ(session().branches().size(), 2U);
+    EXPECT_TRUE(window_->isVisible());
+    dialog()->accept();
+    settle();
     EXPECT_FALSE(window_->isVisible());
+}
+
+TEST_F(WindowTest, ReloadingKeepsTheStopAndClosesDialogs) {
+    open_lesson("leader-crash");
+    show(session().run().stops().at(1).time);
+    press("V");
+
+    window_->open(window_->input());
+    settle();
+    settle();
+
+    EXPECT_EQ(dialog(), nullptr);
+    EXPECT_EQ(session().lesson().number, 2U);
+}
+
+TEST_F(WindowTest, TheKeyOfADisabledCommandShowsTheReason) {
+    open_calm();
+
+    press("K");
+
+    EXPECT_THAT(labels(), HasSubstr("Not available: click a node first."));
 }
 
 TEST_F(WindowTest, TheSheetOfKeysHasEveryCommand) {
@@ -160,10 +196,10 @@ TEST_F(WindowTest, EachLayoutHasItsPanes) {
     press("F7");
     EXPECT_EQ(shown_panes(), "map logs inspector events metrics timeline");
     press("F11");
-    EXPECT_EQ(shown_panes(), "map lesson");
-    EXPECT_EQ(window_->theme(), Theme::projector);
-    press("2");
     EXPECT_EQ(shown_panes(), "logs lesson");
+    EXPECT_EQ(window_->theme(), Theme::projector);
+    press("1");
+    EXPECT_EQ(shown_panes(), "map lesson");
     press("F8");
     EXPECT_EQ(shown_panes(), "map logs lesson");
     EXPECT_EQ(window_->theme(), Theme::print);

@@ -79,6 +79,8 @@ TEST(LessonParserTest, ReportsThePlaceOfAnErrorAndAHint) {
         {ask + R"( ask.pt "p" "a" "b" "c")", "x:8:13: the number of choices is 3", "same order"},
         {ask + R"( ask.pt "p" "a" "* b")", "x:8:13: another choice", "same order"},
         {R"( ask.pt "p" "a" "b")", "x:7:2: ask.pt without an ask step", "directly before"},
+        {R"( ask "q" "* a" "")", "x:7:16: an empty choice", "remove it"},
+        {ask + " reveal\n" + ask, "x:9:2: ask after reveal in one block", "a new block"},
         {" reveal", "x:7:2: reveal without an open question", "the last ask"},
         {ask + " reveal\n reveal", "x:9:2: reveal without an open question", "the last ask"},
         {ask + "at 2s reveal", "x:8:7: reveal without a say step", "same block"},
