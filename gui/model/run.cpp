@@ -166,7 +166,7 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
 }
 
 Instant Run::story_end() const {
-    if (stops_.empty() || edge() < head_.end) return edge();
+    if (stops_.empty() || edge() < head_.end || head_.end == Instant::never()) return edge();
     return std::max(head_.end - Duration::nanoseconds(1), stops_.back().time);
 }
 

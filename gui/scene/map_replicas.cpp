@@ -37,7 +37,8 @@ void draw_replica_row(Scene& scene, const View& view, const ReplicaPicture& log,
     const double room = inner.width - name.width(title_of(log)) - 6;
     std::string ends = view.tr("end %1 · HW %2", log.log_end, watermark_text(log));
     if (letters.width(ends) > room) ends = view.tr("end %1", log.log_end);
-    if (lags && letters.width(view.tr("not in sync")) <= room) ends = view.tr("not in sync");
+    if (lags) ends = view.tr("not in sync");
+    if (lags && letters.width(ends) > room) ends = "✕ ISR";
     if (!is_open) ends = state_words(log, view.tr);
     if (letters.width(ends) > room) ends.clear();  // the lanes have it, too
     scene.text(inner, title_of(log), name);

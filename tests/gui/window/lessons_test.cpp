@@ -134,7 +134,7 @@ TEST_F(LessonTest, TheMapMarksAReplicaThatIsNotInSync) {
         shown += words("map");
     }
 
-    EXPECT_THAT(shown, HasSubstr("not in sync"));
+    EXPECT_THAT(shown, HasSubstr("✕ ISR"));
 }
 
 TEST(PageTest, ASampledClusterHasNoDisks) {
