@@ -13,13 +13,16 @@ bool is_earlier(const Event& a, const Event& b) {
 }
 
 // A keyframe can hold its own copy of each map. With at least as many events between keyframes as
-// the maps have entries, memory grows only in proportion to the events.
+// the maps have entries, memory grows only in proportion to the events. A replica counts more,
+// because of its recent batches, up to a distance at which seeking still takes milliseconds.
 std::size_t keyframe_distance(const Snapshot& snapshot) {
+    const std::size_t batches =
+        std::min<std::size_t>(snapshot.replicas->size() * recent_batches_max, 8192);
     return std::max(Timeline::keyframe_events,
-                    snapshot.nodes->size() + snapshot.replicas->size() + snapshot.clients->size() +
-                        snapshot.connections->size() + snapshot.requests->size() +
-                        snapshot.links->size() + snapshot.in_flight->size() +
-                        snapshot.groups->size());
+                    batches + snapshot.nodes->size() + snapshot.replicas->size() +
+                        snapshot.clients->size() + snapshot.connections->size() +
+                        snapshot.requests->size() + snapshot.links->size() +
+                        snapshot.in_flight->size() + snapshot.groups->size());
 }
 
 }  // namespace
