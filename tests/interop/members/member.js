@@ -55,7 +55,7 @@ async function main({ producer, consumer, subscription, run }) {
   await producer.connect();
   await consumer.connect();
   await consumer.subscribe({ topics: [topic], ...subscription });
-  await consumer.run({
+  const consume = () => consumer.run({
     ...run,
     eachMessage: async ({ partition, message }) => {
       report("record", partition, message.offset, message.value);
@@ -65,6 +65,15 @@ async function main({ producer, consumer, subscription, run }) {
       if (client !== "kafkajs") report("committed", partition, offset);
     },
   });
+  // KafkaJS stops consuming after some errors of a fail-over; an application must start it again.
+  if (client === "kafkajs") {
+    consumer.on(consumer.events.CRASH, ({ payload }) => {
+      if (payload.restart) return;
+      report("stopped", payload.error.name, payload.error.message);
+      setTimeout(consume, 300);
+    });
+  }
+  await consume();
   await produceInput(producer);
   await consumer.disconnect();
   await producer.disconnect();

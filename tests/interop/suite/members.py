@@ -6,6 +6,7 @@ time, commits the records that it has printed, and leaves the group at the end o
 
     assigned PARTITION...       record PARTITION OFFSET VALUE      acked PARTITION OFFSET VALUE
     revoked PARTITION...        committed PARTITION OFFSET         failed REASON
+    stopped REASON
 """
 import os
 import signal
@@ -18,7 +19,7 @@ from confluent_kafka import ConsumerGroupTopicPartitions, KafkaException
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from suite import place
-from suite.outcome import check
+from suite.outcome import check, say
 
 ALL_MODES = ("eager", "cooperative", "consumer")
 MODES = {"kcat": ALL_MODES[:2], "confluent": ALL_MODES, "kafka-python": ALL_MODES[:2],
@@ -83,6 +84,8 @@ class Member:
                     self.acked.append((int(partition), int(offset), value))
                 case ["committed", partition, offset]:
                     self.committed[int(partition)] = int(offset)
+                case ["stopped", *reason]:
+                    say(f"  {self.name} stopped consuming, and starts again: {' '.join(reason)}")
                 case ["failed", *_]:
                     self.failed.append(line)
 
