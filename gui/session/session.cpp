@@ -230,7 +230,8 @@ std::size_t Session::unsaved_count() const {
 std::string Session::result() const {
     const trace::Snapshot end = run().all();
     if (!is_at_end() || !end.scenario->is_held) return {};
-    return is_changed() ? outcome_text(run(), tr) : verdict_text(*end.scenario, tr);
+    if (is_changed() || !*end.scenario->is_held) return outcome_text(run(), tr);
+    return verdict_text(*end.scenario, tr);
 }
 
 Answers* Session::answers() {

@@ -148,7 +148,8 @@ public:
 
     bool is_at_end() const { return branch().is_ended() && time_ >= run().story_end(); }
 
-    // The verdict of the scenario or, for a changed run, its outcome. Empty before the end.
+    // The verdict of the scenario or, for a changed or failed run, its outcome. Empty before the
+    // end.
     std::string result() const;
 
     // To the question that is shown; null without one.

@@ -395,8 +395,11 @@ void MainWindow::refresh_texts() {
         tr("event %1 of %2").arg(session_->count()).arg(session_->run().events().size()));
     const trace::Snapshot known = session_->is_at_end() ? session_->run().all() : session_->now();
     const QString problem = shown(session_->problem());
-    const QString verdict =
-        docks_.is_shown("lesson") ? "" : shown(verdict_text(*known.scenario, session_->tr));
+    const bool needs_line = known.scenario->is_held == false && !session_->is_changed() &&
+                            docks_.layout() != Layout::present;  // the lesson has only the reason
+    const QString verdict = docks_.is_shown("lesson") && !needs_line
+                                ? ""
+                                : shown(verdict_text(*known.scenario, session_->tr));
     problem_->setText(!report_.isEmpty() ? report_ : !problem.isEmpty() ? problem : verdict);
     const bool is_bad = report_.isEmpty() && (!problem.isEmpty() || verdict.startsWith("✕"));
     set_color(problem_,

@@ -31,6 +31,8 @@ protected:
             show_stop(stop);
             expect_readable(fmt::format("{}, stop {}", name, stop + 1));
         }
+        show(session().run().story_end());
+        expect_readable(name + ", end");
     }
 };
 
@@ -82,7 +84,8 @@ TEST_F(LessonTest, IsPlayedToItsVerdictByKeysAndMouse) {
     click("lesson", "command:twin");
     EXPECT_EQ(session().time(), Instant());
     press("End");
-    EXPECT_THAT(words("lesson"), HasSubstr("✕ failed"));
+    EXPECT_THAT(words("lesson"), HasSubstr("\n✕ "));
+    EXPECT_THAT(words("lesson"), Not(HasSubstr("line ")));
     EXPECT_THAT(words("timeline"), HasSubstr("\n✕ "));
 }
 
