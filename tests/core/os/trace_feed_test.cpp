@@ -57,10 +57,11 @@ TEST_F(TraceFeedTest, ASlowWatcherMissesFramesButDelaysNoWriter) {
     std::size_t size = 0;
     std::string end;
     while (!end.ends_with("last")) {
-        const std::string byte = read_bytes(*watcher, 1);
-        ASSERT_FALSE(byte.empty());
-        end = (end + byte).substr(end.size() < 4 ? 0 : 1);
-        ++size;
+        ASSERT_TRUE(wait_readable({watcher->get()}, Duration::seconds(10)));
+        const auto piece = read_some(watcher->get(), 1 << 16);
+        ASSERT_TRUE(piece && !piece->empty());
+        end = end.substr(end.size() < 4 ? 0 : end.size() - 4) + std::string(as_text(piece->view()));
+        size += piece->size();
     }
 
     EXPECT_LT(size, frames << 20);

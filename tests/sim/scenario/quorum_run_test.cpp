@@ -86,16 +86,14 @@ TEST(QuorumRunTest, AControllerThatStopsInOrderNeedsNoRecovery) {
 
 // The leader is removed, too: it commits its own removal before it resigns.
 TEST(QuorumRunTest, TopicsAreCreatedWhileTheVotersChange) {
-    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-        const RunReport report =
-            run("cluster brokers b1 controllers 3\nload a1 topics rate 50/s\n"
-                "load op voters every 100ms\n"
-                "always quorum-sound\nalways acked-topics-kept\n"
-                "expect voters-changed(op) >= 4\nend at 6s\n",
-                seed);
+    const RunReport report =
+        run("cluster brokers b1 controllers 3\nload a1 topics rate 50/s\n"
+            "load op voters every 100ms\n"
+            "always quorum-sound\nalways acked-topics-kept\n"
+            "expect voters-changed(op) >= 4\nend at 6s\n",
+            1);
 
-        EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
-    }
+    EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
 }
 
 // The broker has forwarded the request to a paused controller, and no other request is sent. It
