@@ -105,14 +105,13 @@ void ChaosPlay::plan(Line& line, const ChaosKind& kind, Instant after) {
 }
 
 void ChaosPlay::fire(Line& line, const ChaosKind& kind) {
-    const auto at = [&](const char* what, std::size_t below) {
-        return static_cast<std::size_t>(
-            draw(fmt::format("{} {} {}", line.key, what, kind.verb), below));
+    const auto at = [&](const char* what, std::uint64_t below) {
+        return draw(fmt::format("{} {} {}", line.key, what, kind.verb), below);
     };
-    const std::string target = line.nodes[at("target", line.nodes.size())];
-    const std::size_t other = at("other", line.nodes.size() + 1);
-    const auto most = static_cast<std::size_t>(kind.lasting_max.nanoseconds());
-    const Duration lasting = Duration::nanoseconds(static_cast<std::int64_t>(at("time", most) + 1));
+    const std::string target = line.nodes[std::size_t(at("target", line.nodes.size()))];
+    const auto other = std::size_t(at("other", line.nodes.size() + 1));
+    const auto most = std::uint64_t(kind.lasting_max.nanoseconds());
+    const Duration lasting = Duration::nanoseconds(std::int64_t(at("time", most) + 1));
     const Instant now = world_.now();
     std::erase_if(line.touched, [now](const auto& entry) { return entry.second <= now; });
     const bool is_within = std::ssize(line.touched) < line.chaos.at_most;

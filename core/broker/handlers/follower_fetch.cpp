@@ -164,9 +164,9 @@ void run(Reactor& reactor, FollowerFetch fetch, std::map<ReactorId, FeedRequest>
             interrupt_feeds(reactor, fetch.session());
         });
     for (auto& [owner, part] : parts) {
-        reactor.tell(owner, [home, token, part = std::move(part)](Reactor& there) mutable {
+        reactor.tell(owner, [home, token, owned = std::move(part)](Reactor& there) mutable {
             there.replicas().feed(
-                std::move(part),
+                std::move(owned),
                 [&there, home, token](std::vector<FeedResult> results) {
                     there.tell(
                         home,
