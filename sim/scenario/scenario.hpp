@@ -165,11 +165,22 @@ struct CoursePosition {
     std::int32_t position = 0;
 };
 
+// Words that are appended to the line of a load or topic, or to the cluster line.
+struct Change {
+    std::string name;   // of the load or topic, or "cluster"
+    std::string words;  // separated by one space
+
+    bool operator==(const Change&) const = default;
+};
+
 struct Scenario {
     std::string title;
     std::string title_pt;
     std::string about;
     std::string about_pt;
+    std::string task;  // what an exercise asks
+    std::string task_pt;
+    std::vector<Change> offers;  // of an exercise: a student chooses one of these changes
     CoursePosition course;
     std::string level;
     std::int32_t minutes = 0;
@@ -193,6 +204,11 @@ struct Scenario {
     std::vector<LoadSpec> loads;
     std::vector<Chaos> chaos;
 
+    // The members above include the changes. `unchanged_setup` is print_setup() without them, so
+    // that a change can be removed from the printed scenario; it is empty if there are no changes.
+    std::vector<Change> changes;
+    std::string unchanged_setup;
+
     std::vector<Block> blocks;
     std::vector<Branch> branches;  // by time, then in the order of the text
     std::vector<Always> always;
@@ -211,5 +227,11 @@ std::string print(const Scenario& scenario);
 std::string print(const Term& term);
 std::string print(const Condition& condition);
 std::string print(const Step& step);
+
+// "p1 acks=all".
+std::string print(const Change& change);
+
+// The lines of the cluster, the network, the disks, the topics and the loads.
+std::string print_setup(const Scenario& scenario);
 
 }  // namespace glasslog::sim

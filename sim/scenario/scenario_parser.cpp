@@ -4,6 +4,7 @@
 #include "core/metadata/configs/configs.hpp"
 #include "sim/scenario/chaos.hpp"
 #include "sim/scenario/groups/member_parser.hpp"
+#include "sim/scenario/lessons/changes.hpp"
 #include "sim/scenario/lessons/lesson_parser.hpp"
 #include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/scenario_cluster.hpp"
@@ -32,6 +33,8 @@ const std::vector<std::string>& header_words() {
                                                 "scenario.pt",
                                                 "about",
                                                 "about.pt",
+                                                "task",
+                                                "task.pt",
                                                 "course",
                                                 "level",
                                                 "minutes",
@@ -56,6 +59,8 @@ const std::vector<std::string>& openers() {
                                  "when",
                                  "after",
                                  "branch",
+                                 "change",
+                                 "offer",
                                  "always",
                                  "expect",
                                  "end"})
@@ -83,16 +88,11 @@ class Parser {
 public:
     explicit Parser(std::string where) : where_(std::move(where)) {}
 
-    Read<Scenario> parse(std::string_view text) {
-        std::int32_t number = 0;
-        while (!text.empty()) {
-            const std::size_t end = std::min(text.find('\n'), text.size());
-            TokenReader line = TRY(TokenReader::split(text.substr(0, end), where_, ++number));
-            text.remove_prefix(std::min(end + 1, text.size()));
-            if (!line.is_empty()) TRY(read_line(line));
-        }
+    Read<Scenario> parse(std::vector<TokenReader> lines, std::int32_t line_count) {
+        for (TokenReader& line : lines)
+            TRY(read_line(line));
         if (scenario_.brokers.empty()) {
-            return Unexpected{InputError{fmt::format("{}:{}:1", where_, number + 1),
+            return Unexpected{InputError{fmt::format("{}:{}:1", where_, line_count + 1),
                                          "the scenario has no cluster line",
                                          "cluster brokers b1",
                                          {}}};
@@ -112,6 +112,12 @@ private:
         const TextPlace place = line.place();
         if (std::ranges::find(step_words(), line.peek().text) != step_words().end()) {
             return Unexpected{step_without_block(line)};
+        }
+        if (line.skip("from")) {
+            return Unexpected{line.error_at(place,
+                                            "from is not allowed here",
+                                            "from only as the first statement of a file",
+                                            "the scenario that it names cannot have a from line")};
         }
         const std::string word = TRY(line.take_one_of(openers()));
         if (word == "at" || word == "when" || word == "after") return read_block(line, word, place);
@@ -148,6 +154,8 @@ private:
             if (word == "about") scenario_.about = TRY(line.take_text());
             if (word == "scenario.pt") scenario_.title_pt = TRY(line.take_text());
             if (word == "about.pt") scenario_.about_pt = TRY(line.take_text());
+            if (word == "task") scenario_.task = TRY(line.take_text());
+            if (word == "task.pt") scenario_.task_pt = TRY(line.take_text());
             if (word == "course") scenario_.course = TRY(take_course(line));
             if (word == "twin-of") scenario_.twin_of = TRY(line.take_text());
             if (word == "level") {
@@ -506,7 +514,9 @@ private:
 }  // namespace
 
 Expected<Scenario, InputError> parse_scenario(std::string_view text, const std::string& where) {
-    return Parser(where).parse(text);
+    return parse_with_changes(text, where, [&](std::vector<TokenReader> lines, std::int32_t count) {
+        return Parser(where).parse(std::move(lines), count);
+    });
 }
 
 Expected<Command, InputError> parse_command(std::string_view text,

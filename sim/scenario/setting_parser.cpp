@@ -52,7 +52,9 @@ Expected<void, InputError> take_setting(TokenReader& line, Settings& into) {
         return Unexpected{
             line.error_at(place, fmt::format("unexpected word '{}'", text), "key=value", {})};
     }
-    into.emplace_back(text.substr(0, equals), text.substr(equals + 1));
+    const std::string key = text.substr(0, equals);
+    std::erase_if(into, [&](const auto& setting) { return setting.first == key; });
+    into.emplace_back(key, text.substr(equals + 1));
     return {};
 }
 
@@ -93,12 +95,14 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of(words));
         if (word == "rate") load.rate_per_second = TRY(take_rate(line));
+        if (word == "rate") load.every.reset();
         if (word == "every") load.every = TRY(take_interval(line));
         if (word == "size") load.size_bytes = TRY(line.take_count(1, size_max));
         if (word == "count") load.count = TRY(line.take_count(0));
         if (word == "linger") load.linger = TRY(line.take_duration());
         if (word == "idempotent") load.is_idempotent = true;
         if (word == "keyed") load.is_keyed = true;
+        if (word == "keyed") load.key.clear();
         if (word == "key") load.key = TRY(line.take_word("the key of all records"));
         if (word == "later") load.starts_later = true;
         if (word.starts_with("acks=")) load.acks = word.substr(5);
@@ -132,8 +136,12 @@ Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line) {
 }
 
 Expected<Duration, InputError> take_every(TokenReader& line) {
-    if (!line.skip("every")) return Duration::seconds(1);
-    return take_interval(line);
+    Duration every = Duration::seconds(1);
+    while (!line.is_at_end()) {
+        TRY(line.take_one_of({"every"}));
+        every = TRY(take_interval(line));
+    }
+    return every;
 }
 
 Expected<Step, InputError> take_set_step(TokenReader& line, const Vocabulary& words) {

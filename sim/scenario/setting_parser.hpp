@@ -10,7 +10,7 @@
 
 namespace glasslog::sim {
 
-// Appends one key=value.
+// Appends one key=value, and removes an earlier value of the key.
 Expected<void, InputError> take_setting(TokenReader& line, Settings& into);
 
 // Also rejects an unknown key and an invalid value.

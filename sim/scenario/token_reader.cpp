@@ -74,7 +74,6 @@ TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
                                                   std::int32_t number) {
     TokenReader out;
     out.where_ = where;
-    out.number_ = number;
     out.is_indented_ = !line.empty() && is_blank(line.front());
     std::size_t at = 0;
     while (at < line.size()) {
@@ -84,6 +83,7 @@ TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
         }
         if (line[at] == '#') break;
         Token token;
+        token.line = number;
         token.column = static_cast<std::int32_t>(at) + 1;
         if (line[at] == '"') {
             const std::size_t close = line.find('"', at + 1);
@@ -109,7 +109,7 @@ TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
         }
         out.tokens_.push_back(std::move(token));
     }
-    out.tokens_.push_back({TokenKind::end, "", static_cast<std::int32_t>(line.size()) + 1});
+    out.tokens_.push_back({TokenKind::end, "", number, static_cast<std::int32_t>(line.size()) + 1});
     return out;
 }
 
@@ -118,6 +118,12 @@ bool TokenReader::skip(std::string_view text) {
     if (peek().text != text) return false;
     next();
     return true;
+}
+
+void TokenReader::append(const TokenReader& other) {
+    tokens_.pop_back();
+    const auto unread = other.tokens_.begin() + static_cast<std::ptrdiff_t>(other.at_);
+    tokens_.insert(tokens_.end(), unread, other.tokens_.end());
 }
 
 InputError TokenReader::error_at(TextPlace place,

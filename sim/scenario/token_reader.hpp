@@ -21,6 +21,7 @@ enum class TokenKind : std::uint8_t { word, text, sign, end };
 struct Token {
     TokenKind kind = TokenKind::end;
     std::string text;  // of a text: without quotes
+    std::int32_t line = 0;
     std::int32_t column = 0;
 };
 
@@ -47,10 +48,13 @@ public:
     // True before a word with an argument: "leader(orders-0)".
     bool is_at_call() const { return !is_at_end() && tokens_[at_ + 1].text == "("; }
 
-    TextPlace place() const { return {number_, peek().column}; }
+    TextPlace place() const { return {peek().line, peek().column}; }
 
     // Skips the next token and returns true if it is this word or sign.
     bool skip(std::string_view text);
+
+    // Appends the tokens that `other` has not read yet. They keep their positions.
+    void append(const TokenReader& other);
 
     Read<std::string> take_word(const std::string& expected);
     Read<std::string> take_text();
@@ -87,7 +91,6 @@ private:
     const Token& next() { return tokens_[at_ + 1 < tokens_.size() ? at_++ : at_]; }
 
     std::string where_;
-    std::int32_t number_ = 0;
     bool is_indented_ = false;
     std::vector<Token> tokens_;  // ends with an `end`
     std::size_t at_ = 0;
