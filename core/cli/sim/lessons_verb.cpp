@@ -1,76 +1,24 @@
 // glasslog sim lessons: lists the lessons in the order of the course.
 
-#include "core/cli/sim/scenario_file.hpp"
+#include "core/cli/sim/course/course.hpp"
 #include "core/cli/verbs.hpp"
-#include "core/os/trace_files.hpp"
 #include "core/trace/json.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-#include <filesystem>
 #include <memory>
-#include <tuple>
 #include <vector>
 
 namespace glasslog::cli {
 namespace {
 
-namespace fs = std::filesystem;
-
 struct LessonsFlags {
     std::string directory;
+    bool lists_exercises = false;
     bool is_json = false;
     std::string language = "en";
 };
-
-struct Lesson {
-    std::string name;
-    std::string path;
-    std::string twin;  // empty: it has no twin
-    sim::Scenario scenario;
-};
-
-// That of an installation, or else that of the source tree.
-std::string default_lessons_directory() {
-    const fs::path bin = fs::path(os::executable_path()).parent_path();
-    const fs::path installed = (bin / "../share/glasslog/lessons").lexically_normal();
-    if (os::is_directory(installed)) return installed;
-    return (bin / "../../../scenarios/lessons").lexically_normal();
-}
-
-// Lessons without a `course` line come last.
-auto course_order(const Lesson& lesson) {
-    const sim::CoursePosition& course = lesson.scenario.course;
-    return std::tuple(course.session == 0, course.session, course.position, lesson.name);
-}
-
-// Reports an invalid file and skips it, so that the other lessons can still be used.
-Expected<std::vector<Lesson>, InputError> read_lessons(const fs::path& directory) {
-    std::vector<Lesson> lessons;
-    std::error_code error;
-    for (fs::directory_iterator entry(directory, error), end; !error && entry != end;
-         entry.increment(error)) {
-        const fs::path& path = entry->path();
-        if (path.extension() != ".scenario") continue;
-        auto scenario = read_scenario(path);
-        if (!scenario) {
-            complain("sim lessons", scenario.error());
-            continue;
-        }
-        const std::string twin = directory / "twins" / path.filename();
-        lessons.push_back({path.stem(), path, os::path_exists(twin) ? twin : "", *scenario});
-    }
-    if (error) {
-        return Unexpected{InputError{directory,
-                                     error.message(),
-                                     "a directory with .scenario files",
-                                     "for example glasslog sim lessons scenarios/lessons"}};
-    }
-    std::ranges::sort(lessons, {}, course_order);
-    return lessons;
-}
 
 std::string lesson_json(const Lesson& lesson) {
     const sim::Scenario& scenario = lesson.scenario;
@@ -100,11 +48,14 @@ std::string lesson_line(const Lesson& lesson, const std::string& language) {
 }
 
 ExitCode list_lessons(const LessonsFlags& flags) {
-    const auto lessons =
-        read_lessons(flags.directory.empty() ? default_lessons_directory() : flags.directory);
-    if (!lessons) return complain("sim lessons", lessons.error());
+    const std::string directory = flags.directory.empty() ? lessons_directory() : flags.directory;
+    const auto course = read_course(flags.lists_exercises ? directory + "/exercises" : directory);
+    if (!course) return complain("sim lessons", course.error());
+    // An invalid file is only reported, so that the other lessons can still be used.
+    for (const InputError& error : course->errors)
+        complain("sim lessons", error);
     std::vector<std::string> items;
-    for (const Lesson& lesson : *lessons)
+    for (const Lesson& lesson : course->lessons)
         items.push_back(flags.is_json ? lesson_json(lesson) : lesson_line(lesson, flags.language));
     if (flags.is_json) {
         fmt::print("[{}]\n", fmt::join(items, ",\n "));
@@ -124,6 +75,7 @@ void add_lessons_verb(CLI::App& sim, Action& action) {
                      "Directory of scenario files (default: the lessons of this program)");
     verb->add_option("--lang LANGUAGE", flags->language, "Language of the titles: en or pt_BR")
         ->check(CLI::IsMember({"en", "pt_BR"}));
+    verb->add_flag("--exercises", flags->lists_exercises, "List the exercises instead");
     verb->add_flag("--json", flags->is_json, "Print a JSON array, with paths and both languages");
     verb->footer(
         "Examples:\n"

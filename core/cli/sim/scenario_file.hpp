@@ -1,21 +1,37 @@
 #pragma once
 
-// Reads the scenario files of `glasslog sim`.
+// Reads the scenario files of `glasslog sim`. Resolves `from NAME` and links to the page, which the
+// parser cannot, because it reads no files.
 
 #include "core/cli/session.hpp"
 #include "core/os/process.hpp"
 #include "sim/scenario/scenario_parser.hpp"
 
 #include <string>
+#include <string_view>
 
 namespace glasslog::cli {
 
 inline constexpr std::size_t scenario_bytes_max = 1 << 20;
 
-inline Expected<sim::Scenario, InputError> read_scenario(const std::string& path) {
-    auto text = os::read_file(path, scenario_bytes_max);
-    if (!text) return Unexpected{unreadable(text.error(), "a readable scenario file")};
-    return sim::parse_scenario(as_text(text->view()), path);
-}
+// A valid scenario and its text.
+struct ScenarioFile {
+    std::string text;  // with `from` expanded
+    sim::Scenario scenario;
+};
+
+// That of an installation, or else that of the source tree.
+std::string lessons_directory();
+
+// The path of the installed scenario `name`: "acks", "twins/acks", "exercises/one-copy". The error
+// has no `where`, and suggests a similar name.
+Expected<std::string, InputError> installed_path(const std::string& name);
+
+// The content of a file without its byte order mark; if it is a link, the scenario in the link.
+std::string scenario_text(std::string_view content);
+
+// An error has the name and the line of the file that contains the mistake.
+Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path);
+Expected<sim::Scenario, InputError> read_scenario(const std::string& path);
 
 }  // namespace glasslog::cli

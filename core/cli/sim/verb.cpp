@@ -2,6 +2,7 @@
 
 #include "core/cli/session.hpp"
 #include "core/cli/sim/campaign.hpp"
+#include "core/cli/sim/course/course.hpp"
 #include "core/cli/sim/scenario_file.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/os/file_sink.hpp"
@@ -176,6 +177,7 @@ void add_sim_verb(CLI::App& app, Action& action) {
     add_run(*verb, flags, action);
     add_serve(*verb, flags, action);
     add_lessons_verb(*verb, action);
+    add_page_verb(*verb, action);
     add_trace_verb(*verb, action);
     add_message_verb(*verb, action);
     add_direct_verb(*verb, action);
