@@ -93,9 +93,15 @@ const std::string& expected_failure(const std::string& file) {
     return found == reasons.end() ? unknown : found->second;
 }
 
+// The verdicts of the exercises are tested by scenarios/exercises_test.cpp.
+bool is_exercise(const std::string& file) {
+    return file.starts_with("lessons/exercises/");
+}
+
 class ScenarioFile : public testing::TestWithParam<std::string> {};
 
 TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
+    if (is_exercise(GetParam())) return;
     const Scenario scenario = load(GetParam());
     const bool is_twin = !scenario.twin_of.empty();
     // Lessons have few records, so that each one can be seen.
@@ -134,6 +140,7 @@ TEST_P(ScenarioFile, PrintsAsAScenarioThatParsesToTheSame) {
 }
 
 TEST_P(ScenarioFile, EveryLessonHasATwin) {
+    if (is_exercise(GetParam())) return;
     const Scenario scenario = load(GetParam());
     // The scenarios in regressions/ search for unknown mistakes, so they have no twin.
     if (!scenario.twin_of.empty() || GetParam().starts_with("regressions/")) return;
@@ -182,8 +189,12 @@ TEST_P(ScenarioFile, ALessonOrTwinHasShortSentencesInBothLanguages) {
     }
     for (const AskStep& ask : steps_of<AskStep>(scenario))
         EXPECT_NE(ask.pt.text, "") << ask.en.text;
-    for (const TryStep& suggestion : steps_of<TryStep>(scenario))
+    for (const TryStep& suggestion : steps_of<TryStep>(scenario)) {
         EXPECT_NE(suggestion.pt, "") << suggestion.en;
+        // Lessons also play on phones.
+        EXPECT_THAT(suggestion.en,
+                    testing::Not(testing::ContainsRegex("[Pp]ress |[Cc]lick |drag ")));
+    }
 }
 
 TEST_P(ScenarioFile, ALessonAsksAQuestionThatTheRunAnswers) {
