@@ -178,6 +178,7 @@ void add_sim_verb(CLI::App& app, Action& action) {
     add_serve(*verb, flags, action);
     add_lessons_verb(*verb, action);
     add_page_verb(*verb, action);
+    add_grade_verb(*verb, action);
     add_trace_verb(*verb, action);
     add_message_verb(*verb, action);
     add_direct_verb(*verb, action);

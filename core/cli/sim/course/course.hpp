@@ -39,5 +39,6 @@ Expected<std::vector<Lesson>, InputError> read_valid_course(const std::string& d
 Expected<void, IoError> write_output(const std::string& path, std::string_view text);
 
 void add_page_verb(CLI::App& sim, Action& action);
+void add_grade_verb(CLI::App& sim, Action& action);
 
 }  // namespace glasslog::cli

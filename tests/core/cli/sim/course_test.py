@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
 """course_test.py GLASSLOG: tests `from`, links, and the verbs of `glasslog sim` for a class."""
 
+import csv
+import io
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -83,6 +86,15 @@ class PageTest(Case):
                           ("acks", "lesson", True, 5), ("twins/acks", "twin", True, 5)])
         self.assertEqual(entries[2]["text"], (LESSONS / "acks.scenario").read_text("utf-8"))
 
+    def test_has_the_whole_course_by_default(self):
+        entries = self.entries()
+
+        self.assertEqual(len(entries), len(list(LESSONS.rglob("*.scenario"))))
+        self.assertEqual([e["name"] for e in entries[:2]], ["restaurant", "twins/restaurant"])
+        self.assertEqual(entries[-10:], self.entries("exercises"))
+        self.assertEqual((entries[-10]["name"], entries[-10]["kind"]),
+                         ("exercises/one-copy", "exercise"))
+
     def test_expands_an_own_file(self):
         rest = 'scenario "</script>@SCENARIOS@"\n'
 
@@ -115,6 +127,89 @@ class PageTest(Case):
         self.assertIn("./run page", missing.stderr)
         for template in ("", "@SCENARIOS@ @SCENARIOS@"):
             self.assertIn("exactly one marker", self.page("acks", template=template, code=2).stderr)
+
+
+class GradeTest(Case):
+    FROM = "from exercises/one-copy\n"
+    RIGHT = "change orders replicas 3\n"
+    WRONG = "change orders partitions 3\n"
+    WHOLE = (LESSONS / "exercises/one-copy.scenario").read_text("utf-8")
+
+    def rows(self, answers, *options):
+        for name, content in answers.items():
+            self.write("answers/" + name, content)
+        return list(csv.DictReader(io.StringIO(self.sim("grade", "answers", *options).stdout)))
+
+    def results(self, *answers):
+        return [row["result"] for row in self.rows({f"{i:02}": a for i, a in enumerate(answers)})]
+
+    def test_writes_a_sorted_table_and_a_summary(self):
+        self.write("answers/João_1/a.txt", self.FROM + self.WRONG)
+        self.write("answers/Ana_2/a", self.FROM + self.RIGHT)
+        self.write("answers/grades.csv", "of an earlier call")
+
+        done = self.sim("grade", "answers", "--out", "answers/grades.csv")
+
+        lines = (self.place / "answers/grades.csv").read_text("utf-8").splitlines()
+        self.assertEqual(lines[:2], ["file,exercise,change,result,reason",
+                                     "Ana_2/a,one-copy,orders replicas 3,passed,all checks hold"])
+        self.assertRegex(lines[2], "^João_1/a.txt,one-copy,orders partitions 3,failed,.*are lost")
+        self.assertEqual(done.stderr, "2 files: 1 passed, 1 failed, 0 invalid\n")
+
+    def test_json_has_the_same_rows(self):
+        rows = self.rows({"a": self.FROM + self.WRONG, "b": ""})
+
+        self.assertEqual(json.loads(self.sim("grade", "answers", "--json").stdout), rows)
+
+    def test_accepts_every_form_of_an_answer(self):
+        self.assertEqual(self.results(
+            "\ufeff" + (self.FROM + self.RIGHT).replace("\n", "\r\n"),
+            "\ufeff" + link(self.FROM + self.RIGHT) + "&lang=pt\r\n",
+            self.FROM + "  change  orders\treplicas 3  # three copies",
+            self.WHOLE + self.RIGHT), ["passed"] * 4)
+
+    def test_ignores_everything_but_the_change(self):
+        self.assertEqual(self.results(
+            self.WHOLE.replace("replicas 1", "replicas 3") + self.WRONG,
+            self.FROM + self.WRONG + "expect violation acked-records-kept\nend at 9999999s"),
+            ["failed"] * 2)
+
+    def test_needs_an_exercise_and_exactly_one_offered_change(self):
+        self.assertEqual(self.results(
+            self.FROM, self.RIGHT, self.FROM + self.WRONG + self.RIGHT, self.FROM + "change",
+            self.FROM + "offer orders replicas 2\nchange orders replicas 2",
+            "from acks\n" + self.RIGHT, "from exercises/../exercises/one-copy\n" + self.RIGHT),
+            ["invalid"] * 7)
+
+    def test_other_files_are_invalid(self):
+        self.write("right", self.FROM + self.RIGHT)
+        self.write("answers/huge", self.FROM + self.RIGHT + " " * 2_000_000)
+        os.mkfifo(self.place / "answers/fifo")
+        for name, target in {"loop": "loop", "up": "..", "copy": "../right"}.items():
+            (self.place / "answers" / name).symlink_to(target)
+
+        rows = self.rows({"binary": bytes(range(256)), "latin": b'scenario "\xe7\x1b"', "q": '"'})
+
+        self.assertEqual([row["result"] for row in rows], ["invalid"] * 8)
+
+    def test_quotes_cells_and_disables_formulas(self):
+        rows = self.rows({'=a,"b"\nc': self.FROM + "change @x +1", "a;-b": ""})
+
+        self.assertEqual([(row["file"], row["change"]) for row in rows],
+                         [('\'=a,"b"\nc', "'@x +1"), ("a;'-b", "")])
+
+    def test_reads_own_exercises(self):
+        own = self.FROM + 'scenario "Mine"\nchange p1 size 5\n'
+        self.write("own/mine.scenario", own)
+
+        rows = self.rows({"a": "from exercises/mine\n" + self.RIGHT,
+                          "b": own.removeprefix(self.FROM) + self.RIGHT,
+                          "c": self.FROM + self.RIGHT}, "--exercises", "own")
+
+        self.assertEqual([row["result"] for row in rows], ["passed", "passed", "invalid"])
+
+    def test_rejects_a_missing_directory(self):
+        self.assertIn("not a directory", self.sim("grade", "missing", code=2).stderr)
 
 
 if __name__ == "__main__":
