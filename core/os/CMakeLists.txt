@@ -18,3 +18,11 @@ glasslog_library(glasslog_os_operations
     HEADERS http_server.hpp machine.hpp reactor_caller.hpp
     DEPENDS glasslog_os
     EXTERNAL ${MICROHTTPD})
+
+# What only the window needs, for the phones of a class.
+glasslog_library(glasslog_os_web
+    SOURCES network_interfaces.cpp web_server.cpp
+    HEADERS network_interfaces.hpp web_server.hpp
+    DEPENDS glasslog_os)
+# A few hundred small messages a second need no optimized templates.
+target_compile_options(glasslog_os_web PRIVATE -Og)
