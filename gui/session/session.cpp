@@ -87,10 +87,14 @@ void Session::act(const std::vector<std::string>& steps, const std::string& name
     const auto has_row = [](const Branch& one) { return !one.origin().continues; };
     if (title.empty())
         title = fmt::format("{}: {}", std::ranges::count_if(branches_, has_row), join(steps, ", "));
+    add_branch(std::move(title), std::move(origin));
+}
+
+void Session::add_branch(std::string name, Origin origin) {
     std::unique_ptr<Source> source = simulator_.run_text(scenario_text(origin));
     pending_ = branches_.size();
     problem_ = {};
-    branches_.emplace_back(std::move(title), std::move(source), std::move(origin));
+    branches_.emplace_back(std::move(name), std::move(source), std::move(origin));
 }
 
 void Session::finish_branching() {

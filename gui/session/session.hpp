@@ -84,6 +84,9 @@ public:
     // by the first step. Has no effect if there is an act_refusal().
     void act(const std::vector<std::string>& steps, const std::string& name = {});
 
+    // As act(), for a branch that was made elsewhere. There must be no act_refusal().
+    void add_branch(std::string name, Origin origin);
+
     // Why act() is not possible now; empty if it is.
     std::string act_refusal() const;
 
