@@ -7,7 +7,6 @@
 #include "gui/window/main_window.hpp"
 
 #include <QAction>
-#include <QDialogButtonBox>
 #include <QFileDialog>
 #include <QFormLayout>
 #include <QHeaderView>
@@ -30,36 +29,6 @@ constexpr Duration slice_length = Duration::seconds(2);  // on each side of the 
 
 QString tr(const char* text) {
     return QObject::tr(text);
-}
-
-// Opens the dialog. `accepted` runs after it has closed, and is followed by a refresh.
-void open_dialog(MainWindow& window,
-                 QDialog* dialog,
-                 const QString& title,
-                 std::function<void()> accepted) {
-    window.session().play(window.session().is_playing() && window.session().branch().is_live());
-    dialog->setWindowTitle(title);
-    dialog->setAttribute(Qt::WA_DeleteOnClose);
-    QObject::connect(dialog, &QDialog::accepted, &window, [&window, then = std::move(accepted)] {
-        if (then) then();
-        window.refresh();
-    });
-    dialog->open();
-}
-
-// A dialog with these widgets above its buttons.
-QDialog* dialog_of(MainWindow& window,
-                   std::initializer_list<QWidget*> widgets,
-                   QDialogButtonBox::StandardButtons buttons) {
-    auto* const dialog = new QDialog(&window);
-    auto* const column = new QVBoxLayout(dialog);
-    auto* const row = new QDialogButtonBox(buttons);
-    for (QWidget* widget : widgets)
-        column->addWidget(widget);
-    column->addWidget(row);
-    QObject::connect(row, &QDialogButtonBox::accepted, dialog, &QDialog::accept);
-    QObject::connect(row, &QDialogButtonBox::rejected, dialog, &QDialog::reject);
-    return dialog;
 }
 
 // The first suggestion is the initial text.
@@ -133,6 +102,34 @@ void export_to(MainWindow& window, const QString& path) {
 }
 
 }  // namespace
+
+void open_dialog(MainWindow& window,
+                 QDialog* dialog,
+                 const QString& title,
+                 std::function<void()> accepted) {
+    window.session().play(window.session().is_playing() && window.session().branch().is_live());
+    dialog->setWindowTitle(title);
+    dialog->setAttribute(Qt::WA_DeleteOnClose);
+    QObject::connect(dialog, &QDialog::accepted, &window, [&window, then = std::move(accepted)] {
+        if (then) then();
+        window.refresh();
+    });
+    dialog->open();
+}
+
+QDialog* dialog_of(MainWindow& window,
+                   std::initializer_list<QWidget*> widgets,
+                   QDialogButtonBox::StandardButtons buttons) {
+    auto* const dialog = new QDialog(&window);
+    auto* const column = new QVBoxLayout(dialog);
+    auto* const row = new QDialogButtonBox(buttons);
+    for (QWidget* widget : widgets)
+        column->addWidget(widget);
+    column->addWidget(row);
+    QObject::connect(row, &QDialogButtonBox::accepted, dialog, &QDialog::accept);
+    QObject::connect(row, &QDialogButtonBox::rejected, dialog, &QDialog::reject);
+    return dialog;
+}
 
 void show_course(MainWindow& window) {
     const std::vector<Lesson> lessons = list_lessons(window.session().simulator());

@@ -3,11 +3,26 @@
 // The commands that need an answer of the user, or a file. None of them blocks: each opens its
 // dialog and returns.
 
+#include <QDialogButtonBox>
+
 #include <functional>
+
+class QDialog;
 
 namespace glasslog::gui {
 
 class MainWindow;
+
+// A dialog with these widgets above its buttons.
+QDialog* dialog_of(MainWindow& window,
+                   std::initializer_list<QWidget*> widgets,
+                   QDialogButtonBox::StandardButtons buttons);
+
+// Opens the dialog. `accepted` runs after it has closed, and is followed by a refresh.
+void open_dialog(MainWindow& window,
+                 QDialog* dialog,
+                 const QString& title,
+                 std::function<void()> accepted);
 
 void show_course(MainWindow& window);
 void show_keys(MainWindow& window);
