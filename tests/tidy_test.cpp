@@ -430,7 +430,7 @@ const std::vector<Ban>& include_bans() {
         {R"(#include <Q)", "gui/", core_and_sim, {}, {"#include <Q"}},
         {R"(#include <Q)",
          "gui/panes",
-         {"gui/model/", "gui/scene/", "gui/session/"},
+         {"gui/model/", "gui/scene/", "gui/session/", "gui/classroom/"},
          {},
          {"#include <Q"}},
     };
