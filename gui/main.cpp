@@ -1,9 +1,11 @@
 // glasslog-gui: plays lessons and scenarios, shows traces, follows running clusters, and exports
 // pictures of all these.
 
+#include "core/os/network_interfaces.hpp"
 #include "gui/export/files.hpp"
 #include "gui/model/sentences.hpp"
 #include "gui/window/appearance.hpp"
+#include "gui/window/class_dialogs.hpp"
 #include "gui/window/main_window.hpp"
 
 #include <QAction>
@@ -55,6 +57,8 @@ void add_options(QCommandLineParser& parser) {
         {"layout", "Panes: teach, debug, present or print.", "layout"},
         {"size", "Size of the picture or the window (1920x1080).", "size"},
         {"no-stops", "Do not pause at the stops of a lesson."},
+        {"class", "Let phones take part, and print the address that they open."},
+        {"class-port", "The port for --class (default: 8092, or else any free one).", "port"},
         {"at", "Show this time of the run (3s, 250ms).", "time"},
         {"stop", "Show this stop of the lesson, counted from 1.", "number"},
         {"do", "Branch there with this step of a scenario; can be repeated.", "step"},
@@ -233,6 +237,7 @@ struct Request {
     Export wanted;
     std::optional<std::int64_t> seed;
     std::optional<QSize> size;
+    std::optional<std::uint16_t> class_port;
 };
 
 Expected<Request, QString> read_request(const QCommandLineParser& parser,
@@ -252,6 +257,8 @@ Expected<Request, QString> read_request(const QCommandLineParser& parser,
     if (parser.isSet("no-stops")) chosen.has_stops = false;
     request.seed = options.number("seed", 0, INT64_MAX);
     request.size = options.size();
+    if (const auto port = options.number("class-port", 0, UINT16_MAX))
+        request.class_port = std::uint16_t(*port);
     Export& wanted = request.wanted;
     wanted.path = parser.value("export").toStdString();
     wanted.from = options.time("from").value_or(wanted.from);
@@ -275,6 +282,13 @@ void show_window(MainWindow& window, const Request& request, const QSettings& se
     window.showMaximized();
 }
 
+Outcome start_class(MainWindow& window, std::optional<std::uint16_t> port) {
+    TRY(open_class(window, port));
+    std::puts(window.classroom().url(os::network_interfaces().front().address).c_str());
+    std::fflush(stdout);
+    return {};
+}
+
 Outcome run(bool has_display) {
     QCommandLineParser parser;
     add_options(parser);
@@ -291,6 +305,7 @@ Outcome run(bool has_display) {
         return Unexpected{QString("no display; use --screenshot out.png")};
     MainWindow window(std::move(source), input, simulator, request.preferences);
     show_window(window, request, settings);
+    if (parser.isSet("class")) TRY(start_class(window, request.class_port));
     TRY(go_to_start(window, parser, request.start));
     if (parser.isSet("export")) {
         request.wanted.time = window.session().time();

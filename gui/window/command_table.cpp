@@ -1,5 +1,6 @@
 #include "gui/model/faults.hpp"
 #include "gui/model/inspection.hpp"
+#include "gui/window/class_dialogs.hpp"
 #include "gui/window/commands.hpp"
 #include "gui/window/dialogs.hpp"
 #include "gui/window/main_window.hpp"
@@ -36,6 +37,10 @@ std::string needs_question(MainWindow& w) {
 
 std::string needs_branches(MainWindow& w) {
     return w.session().other() ? "" : w.session().tr("there is only one run; inject a fault");
+}
+
+std::string needs_class(MainWindow& w) {
+    return w.classroom().is_open() ? "" : w.session().tr("the class has not been invited");
 }
 
 // --- menus
@@ -172,6 +177,28 @@ Menu lesson_menu() {
            needs_question}},
          {{"twin", tr_later("Play the twin that goes wrong"), "T", open_twin},
           {"next-lesson", tr_later("Next lesson"), "N", open_next_lesson}}}};
+}
+
+Menu class_menu() {
+    const auto is_free = [](MainWindow& w) {
+        return w.classroom().room().mode() == ClassMode::free;
+    };
+    const auto toggle_free = [is_free](MainWindow& w) {
+        w.classroom().room().set_mode(is_free(w) ? ClassMode::follow : ClassMode::free);
+    };
+    const auto needs_hand_in = [](MainWindow& w) {
+        const bool has_none = w.classroom().room().hand_in_count() == 0;
+        return has_none ? w.session().tr("no student has handed in a branch") : "";
+    };
+    return {tr_later("&Class"),
+            {{{"invite", tr_later("Invite the class…"), "Q", show_invitation}},
+             {{"everybody", tr_later("Let everybody play"), "E", toggle_free, needs_class, is_free},
+              {"hand-ins", tr_later("Branches of the class…"), "I", show_hand_ins, needs_hand_in}},
+             {{"end-class",
+               tr_later("End the class"),
+               "Shift+Q",
+               [](MainWindow& w) { w.classroom().close(); },
+               needs_class}}}};
 }
 
 Command fault_command(const Fault& fault) {
@@ -343,6 +370,7 @@ std::vector<Menu> command_menus() {
     return {file_menu(),
             time_menu(),
             lesson_menu(),
+            class_menu(),
             fault_menu(),
             branch_menu(),
             view_menu(),

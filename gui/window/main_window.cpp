@@ -146,6 +146,7 @@ void MainWindow::begin_session(std::unique_ptr<Source> source, const Simulator& 
     session_ = std::make_unique<Session>(std::move(source), simulator);
     session_->has_stops = preferences_.has_stops;
     is_failure_wanted_ = true;
+    classroom_.begin_lesson();
     translate();
 }
 
@@ -190,7 +191,8 @@ void MainWindow::tick() {
     const bool was_quiet = std::exchange(is_quiet_, session_->branch().is_quiet());
     resume_stop();
     show_failure_once();
-    if (has_more || has_moved || is_quiet_ != was_quiet) refresh();
+    const bool has_news = classroom_.poll(*session_);
+    if (has_more || has_moved || has_news || is_quiet_ != was_quiet) refresh();
     docks_.poll();
 }
 
@@ -377,6 +379,7 @@ QString MainWindow::badge_text() const {
     const Branch& branch = session_->branch();
     const std::uint64_t seed = branch.run().header() ? branch.run().header()->seed : 0;
     if (session_->is_branching()) return tr("↻ simulating the branch…");
+    if (classroom_.is_open()) return shown("● " + classroom_.summary(session_->tr));
     if (branch.is_sampled()) return tr("● REAL CLUSTER, sampled every second");
     if (branch.is_live()) return tr("● RUNNING CLUSTER");
     if (branch.run().is_simulation()) return tr("● SIMULATION, seed %1").arg(seed);

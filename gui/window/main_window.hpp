@@ -2,6 +2,7 @@
 
 // The main window: menus, tool bar, docks and status bar around a Session.
 
+#include "gui/classroom/classroom.hpp"
 #include "gui/window/commands.hpp"
 #include "gui/window/docks.hpp"
 #include "gui/window/input.hpp"
@@ -45,7 +46,8 @@ public:
     // Waits for the run to reach `time`, and shows that time. Instant::never(): its end.
     void load_until(Instant time);
 
-    // What the timer does for each frame: receives events, moves the time, and draws.
+    // What the timer does for each frame: receives events, moves the time, serves the class, and
+    // draws.
     void tick();
 
     void refresh() override;
@@ -77,6 +79,8 @@ public:
 
     Docks& docks() { return docks_; }
 
+    Classroom& classroom() { return classroom_; }
+
     const Input& input() const { return input_; }
 
     const Preferences& preferences() const { return preferences_; }
@@ -102,6 +106,7 @@ private:
     std::optional<Input> next_input_;
     Preferences preferences_;
     std::unique_ptr<Session> session_;
+    Classroom classroom_;
     Docks docks_;
     std::vector<std::pair<Command, QAction*>> commands_;
     std::vector<std::pair<const char*, QMenu*>> menus_;

@@ -7,7 +7,7 @@ glasslog_test(gui_test LABEL gui
         scene/replicated_log_layout_test.cpp model/model_test.cpp
         session/attach_test.cpp session/merged_test.cpp session/session_test.cpp
         window/export_test.cpp window/lessons_test.cpp window/window_test.cpp
-        classroom/room_test.cpp
+        classroom/classroom_test.cpp classroom/room_test.cpp
     DEPENDS glasslog_window Qt6::Test)
 target_compile_options(gui_test PRIVATE -O0)  # compiles in half the time
 target_compile_definitions(gui_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glasslog>"

@@ -82,6 +82,7 @@ protected:
     }
 
     void prepare(const std::string& command);
+    void prepare_class(const std::string& command);
 };
 
 // At a question, in a branch of a branch, with the selection that the command needs.
@@ -107,6 +108,20 @@ void WindowTest::prepare(const std::string& command) {
     const bool is_of_link = command == "cut" || command == "clog" || command == "slow-link";
     session().selected = is_of_link ? "link:1:2" : command == "setting" ? "log:orders-0" : "node:1";
     window_->setFocus();
+    settle();
+    prepare_class(command);
+}
+
+// With a hand-in, for the commands that need a class.
+void WindowTest::prepare_class(const std::string& command) {
+    Classroom& classroom = window_->classroom();
+    classroom.close();
+    if (!std::set<std::string>{"invite", "everybody", "hand-ins", "end-class"}.contains(command))
+        return;
+    ASSERT_TRUE(classroom.open("a page", 0));
+    settle();
+    for (const char* text : {"hello 0123456789abcdef", "branch 1\nbranch at 5ms crash b1"})
+        classroom.room().receive({.text = text});
     settle();
 }
 
