@@ -6,16 +6,20 @@
 #include "gui/window/appearance.hpp"
 #include "gui/window/main_window.hpp"
 #include "tests/core/trace/sample.hpp"
+#include "tests/support/web_client.hpp"
 
 #include <QApplication>
 #include <QFile>
 #include <QMouseEvent>
 #include <QProcess>
 #include <QTemporaryDir>
+#include <QUrl>
 
 #include <algorithm>
 #include <cstdio>
 #include <ctime>
+#include <sys/resource.h>
+#include <thread>
 
 namespace glasslog::gui {
 namespace {
@@ -25,6 +29,8 @@ namespace kinds = trace::kinds;
 constexpr int partition_count = 20;  // with three replicas: 60 lanes
 constexpr int client_count = 14;
 constexpr int frame_count = 300;
+constexpr int student_count = 60;
+constexpr double frame_length_ms = 16.7;
 
 // For each millisecond: `changed` partitions get a record on all replicas, and `sent` messages
 // begin a flight of 8 ms.
@@ -219,6 +225,75 @@ void measure_large_trace(const std::string& path) {
                           percentile(slices, 1)));
 }
 
+// Loads a page of 3 MB, and then votes once a second and hands in a branch every other second.
+void be_student(const QUrl& url, int student) {
+    const std::string path = url.path().toStdString();
+    WebClient(std::uint16_t(url.port()), 2 + student).get(path);
+    WebClient phone(std::uint16_t(url.port()), 2 + student);
+    CHECK(phone.upgrade(path));
+    phone.send(fmt::format("hello student{:09}", student));
+    for (int views = student; !phone.receive_until(R"("type":"view")").empty(); ++views) {
+        if (views % 5 == 0) phone.send(fmt::format("vote 1 {}", views % 4));
+        if (views % 10 == 1) phone.send(fmt::format("branch 1\nbranch at {}ms crash b1", views));
+    }
+}
+
+// In a process of its own with the lowest priority, because real phones have their own processors.
+void be_class(const QUrl& url) {
+    ::setpriority(PRIO_PROCESS, 0, 19);
+    std::vector<std::jthread> students;
+    for (int student = 0; student < student_count; ++student)
+        students.emplace_back(be_student, url, student);
+}
+
+// Plays from the first question for five seconds, by the timer of the window, and adds the time
+// of each frame to `lengths`.
+void play_for_class(MainWindow& window, bool has_phones, std::vector<double>& lengths) {
+    Classroom& classroom = window.classroom();
+    QProcess students;
+    if (has_phones) {
+        CHECK(classroom.open(std::string(3'000'000, 'x'), 0).has_value());
+        students.start(QCoreApplication::applicationFilePath(),
+                       {"--students", shown(classroom.url("127.0.0.1"))});
+    }
+    window.session().seek(window.session().run().stops().at(1).time);
+    window.session().set_speed(default_speed);
+    window.session().play(true);
+    for (int frame = 0; frame < frame_count; ++frame) {
+        const double start = now_ms();
+        QApplication::processEvents();
+        QApplication::sendPostedEvents();
+        lengths.push_back(now_ms() - start);
+        const double rest = std::max(0.0, frame_length_ms - lengths.back());
+        os::wait_readable({}, Duration::nanoseconds(std::int64_t(rest * 1e6)));
+    }
+    CHECK(classroom.room().hand_in_count() == (has_phones ? student_count : 0));
+    classroom.close();
+    students.waitForFinished();
+}
+
+// The two cases take turns, so that other load on the machine affects both.
+void measure_class(const std::string& lesson) {
+    MainWindow window(simulator().run_file(lesson), {}, simulator());
+    window.resize(1920, 1080);
+    window.show();
+    window.load_until(Instant::never());
+    std::vector<double> lengths[2];
+    for (int turn = 0; turn < 6; ++turn)
+        play_for_class(window, turn % 2 == 1, lengths[turn % 2]);
+    const auto figures = [](const std::vector<double>& all) {
+        return fmt::format(
+            "{:.1f}, {:.1f} ms, {} of {}",
+            percentile(all, 0.5),
+            percentile(all, 0.99),
+            std::ranges::count_if(all, [](double ms) { return ms > frame_length_ms; }),
+            all.size());
+    };
+    print_row("G17",
+              "sixty phones cost no frame: p50, p99, frames over 16.7 ms",
+              figures(lengths[1]) + "; without phones " + figures(lengths[0]));
+}
+
 void show_first_frame(const std::string& lesson) {
     MainWindow window(simulator().run_file(lesson), {}, simulator());
     window.show();
@@ -243,10 +318,14 @@ void measure_all() {
     measure_frames();
     const QTemporaryDir directory;
     run_program("gui_goals", {"--large", shown(write_trace(directory, {30'500, 2, 10}))}, false);
-    const QString lesson = list_lessons(simulator()).front().path;
+    const std::vector<Lesson> lessons = list_lessons(simulator());
+    const QString lesson = lessons.front().path;
     print_row("G8",
               "start to the first frame of a lesson: ≤ 500 ms",
               fmt::format("{:.0f} ms", run_program("gui_goals", {"--first-frame", lesson}, true)));
+    const QString for_class =
+        std::ranges::find(lessons, QString("leader-crash"), &Lesson::name)->path;
+    run_program("gui_goals", {"--class", for_class}, false);
     qputenv("QT_QPA_PLATFORM", "offscreen");
     constexpr const char* tested[][3] = {
         {"G10", "the same moment gives the same picture", "*SameMoment*:*GoldenPictures"},
@@ -278,6 +357,8 @@ int main(int argc, char** argv) {
     const std::string mode = argc == 3 ? argv[1] : "";
     if (mode == "--large") glasslog::gui::measure_large_trace(argv[2]);
     if (mode == "--first-frame") glasslog::gui::show_first_frame(argv[2]);
+    if (mode == "--class") glasslog::gui::measure_class(argv[2]);
+    if (mode == "--students") glasslog::gui::be_class(QUrl(argv[2]));
     if (mode.empty()) glasslog::gui::measure_all();
     return 0;
 }
