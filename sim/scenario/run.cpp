@@ -179,7 +179,7 @@ bool Run::Parts::run_until(UniqueFunction<bool()> finished, Duration limit) {
 void Run::Parts::run_branch(const Step& step) {
     if (has_ended) return steps.skip(step, "the scenario has ended");
     World& world = cluster.world();
-    world.at(world.now(), [this, &step] { steps.command(step); });
+    world.at(world.now(), [this, step] { steps.command(step); });
 }
 
 // The event is emitted in the middle of the step, so that the trace shows what caused it.
@@ -202,6 +202,11 @@ void Run::plan(std::optional<Instant> when, std::vector<Step> steps) {
                   for (const Step& step : steps)
                       parts_->steps.command(step);
               });
+}
+
+void Run::set_branches(std::vector<Branch> branches) {
+    CHECK(branches.size() >= parts_->next_branch);
+    parts_->scenario.branches = std::move(branches);
 }
 
 std::optional<std::string> Run::refusal_of(const Step& step) {

@@ -83,6 +83,10 @@ public:
     // and the run continues.
     void plan(std::optional<Instant> when, std::vector<Step> steps);
 
+    // Continues as if the scenario had had these branches from the start. Those up to now must be
+    // the same as before.
+    void set_branches(std::vector<Branch> branches);
+
     // The reason why a command is not possible now; empty if it is possible.
     std::optional<std::string> refusal_of(const Step& step);
 

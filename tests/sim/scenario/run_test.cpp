@@ -114,6 +114,20 @@ TEST(RunTest, ABranchChangesNoEventUpToItsTime) {
     }
 }
 
+TEST(RunTest, BranchesThatAreSetDuringARunGiveTheSameRun) {
+    const std::string first = lesson + "branch at 1s cut b1 | b2 as split\n";
+    const Scenario both =
+        scenario_with(first + "branch at 1001ms heal split\nbranch at 1001ms set p1 acks=0\n");
+    for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+        sim::Run run(scenario_with(first), seed, {});
+        run.run_until(Instant() + Duration::seconds(1));
+
+        run.set_branches(both.branches);
+
+        EXPECT_EQ(run.finish().hash, run_scenario(both, seed).hash);
+    }
+}
+
 TEST(RunTest, SkipsStepsThatABranchHasMadeImpossible) {
     const Recorded run = record(
         "at 2s crash b1 as down\nat 2.5s heal down\nat 3s restart b1\n"
