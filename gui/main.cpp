@@ -1,6 +1,7 @@
 // glasslog-gui: plays lessons and scenarios, shows traces, follows running clusters, and exports
 // pictures of all these.
 
+#include "core/base/form_encoding.hpp"
 #include "core/os/network_interfaces.hpp"
 #include "gui/export/files.hpp"
 #include "gui/model/sentences.hpp"
@@ -30,6 +31,7 @@ constexpr const char* description =
     "Examples:\n"
     "  glasslog-gui --lesson leader-crash --lang pt_BR\n"
     "  glasslog-gui my.scenario --seed 4242      opens a failing seed at its violation\n"
+    "  glasslog-gui 'https://example.org/glasslog.html#s=from+acks'\n"
     "  glasslog-gui run.trace\n"
     "  glasslog-gui /tmp/cluster                 after glasslog up --data /tmp/cluster --trace\n"
     "  glasslog-gui --attach 127.0.0.1:9092\n"
@@ -49,7 +51,7 @@ void add_options(QCommandLineParser& parser) {
     parser.setApplicationDescription(description);
     parser.addHelpOption();
     parser.addOptions({
-        {"lesson", "Play this lesson; glasslog sim lessons lists them.", "name"},
+        {"lesson", "Play this lesson or exercise; glasslog sim lessons lists them.", "name"},
         {"attach", "Follow a running cluster; the address of any broker.", "host:port"},
         {"seed", "Run the scenario with this seed.", "number"},
         {"lang", "Language: en or pt_BR (default: the last one, or from LANG).", "language"},
@@ -73,9 +75,10 @@ void add_options(QCommandLineParser& parser) {
         {"to", "Their end.", "time"},
         {"frames", "The number of frames (default: 100).", "count"},
     });
-    parser.addPositionalArgument("input",
-                                 "A .scenario file, traces, or a directory of traces.",
-                                 "[input...]");
+    parser.addPositionalArgument(
+        "input",
+        "A .scenario file, a link from the page, traces, or a directory of traces.",
+        "[input...]");
 }
 
 // Reads the values of options. The first invalid one is kept.
@@ -163,6 +166,8 @@ Expected<Input, QString> input_of(const QCommandLineParser& parser, const Simula
         int(parser.isSet("lesson")) + int(parser.isSet("attach")) + int(!input.paths.isEmpty());
     if (count > 1)
         return Unexpected{QString("only one of --lesson, --attach and files can be used")};
+    if (const auto text = scenario_in_link(input.paths.join(' ').toStdString()))
+        return Input{.text = *text};
     if (count == 1 && !parser.isSet("lesson")) return input;
     QStringList names;
     for (const Lesson& lesson : list_lessons(simulator)) {

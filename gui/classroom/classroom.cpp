@@ -78,7 +78,7 @@ std::string Classroom::show(const HandIn& hand_in, Session& session) {
     session.play(false);
     if (has_base) session.switch_to(std::size_t(base - branches.begin()));
     if (hand_in.is_change || !has_base) {
-        session.add_run(hand_in.name, session.simulator().run_text(scenario_text(hand_in.origin)));
+        session.add_run(hand_in.name, scenario_text(hand_in.origin));
     } else {
         // Not forward, where the answer to a question could be seen.
         session.seek(std::min(session.time(), hand_in.origin.from - Duration::milliseconds(1)));

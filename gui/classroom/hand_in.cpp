@@ -85,7 +85,7 @@ std::optional<HandIn> read_change(const SharedRun& run, std::vector<std::string>
     if (std::ranges::none_of(split(run.origin.scenario, '\n'), is_it)) return std::nullopt;
     const std::string change = join({words.begin() + 1, words.end()}, " ");
     return HandIn{.base = scenario_text(run.origin),
-                  .origin = {.scenario = run.origin.scenario + "change " + change + "\n"},
+                  .origin = {.scenario = with_change(run.origin.scenario, change)},
                   .name = change,
                   .is_change = true};
 }

@@ -1,17 +1,13 @@
 #include "gui/export/painter.hpp"
 
+#include "gui/scene/strokes.hpp"
+
 #include <QPainter>
 
-#include <algorithm>
 #include <map>
 
 namespace glasslog::gui {
 namespace {
-
-constexpr double hatch_step = 7;
-
-// From the middle of a line of DejaVu Sans to its baseline, in font sizes.
-constexpr double baseline_shift = 0.35;
 
 QPointF point_of(Point point) {
     return {point.x, point.y};
@@ -57,15 +53,10 @@ void ScenePainter::paint_shape(const Drawable& drawable) {
     painter_.drawRect(box);
 }
 
-// Lines instead of a pattern, which SVG and PDF files would contain as an image.
 void ScenePainter::paint_hatch(const Drawable& drawable) {
-    const Box box = drawable.box.grown(-drawable.look.corner * 0.3);
     QList<QLineF> lines;
-    for (double along = hatch_step / 2; along < box.width + box.height; along += hatch_step) {
-        const double down = std::min(along, box.height);
-        const double right = std::min(along, box.width);
-        lines << QLineF(box.x + along - down, box.y + down, box.x + right, box.y + along - right);
-    }
+    for (const Line& line : hatch_of(drawable))
+        lines << QLineF(point_of(line.from), point_of(line.to));
     painter_.setPen(QPen(color_of(drawable.look.color, theme_), 1));
     painter_.drawLines(lines);
 }
@@ -74,12 +65,10 @@ void ScenePainter::paint_text(const Drawable& drawable) {
     const Letters& letters = drawable.letters;
     const auto [font, is_new] = fonts_.try_emplace({letters.pixels, letters.is_bold});
     if (is_new) font->second = font_of(letters.pixels, letters.is_bold);
-    const Box& box = drawable.box;
-    const std::string text = letters.elide(drawable.text, box.width);
-    const double x = letters.is_centred ? box.center().x - letters.width(text) / 2 + 1 : box.x;
+    const auto [text, origin] = placed(drawable);
     painter_.setFont(font->second);
     painter_.setPen(color_of(letters.color, theme_));
-    painter_.drawText(QPointF(x, box.center().y + letters.pixels * baseline_shift), shown(text));
+    painter_.drawText(point_of(origin), shown(text));
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ using trace::NodeState;
 constexpr Fault fault_table[] = {
     {"crash", tr_later("Crash"), "crash %1", Needs::running_node, false},
     {"power-loss", tr_later("Power loss"), "power-loss %1", Needs::running_node, false},
-    {"stop", tr_later("Shut down cleanly"), "stop %1", Needs::running_server, false},
+    {"stop", tr_later("Shut down cleanly"), "stop %1", Needs::running_node, false},
     {"restart", tr_later("Restart"), "restart %1", Needs::ended_node, false},
     {"pause", tr_later("Pause the process"), "pause %1", Needs::running_node, false},
     {"resume", tr_later("Resume the process"), "resume %1", Needs::paused_node, false},
@@ -92,6 +92,7 @@ std::vector<std::string> setting_steps(const trace::Snapshot& now, const std::st
                  "min.insync.replicas=2",
                  "min.insync.replicas=3",
                  "unclean.leader.election.enable=true",
+                 "unclean.leader.election.enable=false",
                  "flush.messages=1",
                  "retention.ms=5000"};
     } else if (node != nullptr && node->role == "producer") {

@@ -56,6 +56,13 @@ private:
     Language language_;
 };
 
+// The text in both languages.
+template <typename... Arguments>
+Bilingual tr_both(const char* english, const Arguments&... arguments) {
+    return {Translator(Language::english)(english, arguments...),
+            Translator(Language::portuguese)(english, arguments...)};
+}
+
 // Marks a text that is translated where it is used. A test looks for these texts in the table.
 constexpr const char* tr_later(const char* english) {
     return english;

@@ -22,12 +22,6 @@ bool is_one_of(const trace::Event& event) {
     return ((event.kind.value() == Kinds::kind.number) || ...);
 }
 
-template <typename... Arguments>
-Bilingual tr_both(const char* text, const Arguments&... arguments) {
-    return {Translator(Language::english)(text, arguments...),
-            Translator(Language::portuguese)(text, arguments...)};
-}
-
 std::string quoted_in(const std::string& line) {
     const std::size_t begin = line.find('"');
     return begin == line.npos ? "" : line.substr(begin + 1, line.rfind('"') - begin - 1);
@@ -43,6 +37,12 @@ Head head_of(const std::string& scenario) {
         if (words[0] == "scenario.pt") head.title.pt = quoted_in(line);
         if (words[0] == "about") head.about.en = quoted_in(line);
         if (words[0] == "about.pt") head.about.pt = quoted_in(line);
+        if (words[0] == "task") head.task.en = quoted_in(line);
+        if (words[0] == "task.pt") head.task.pt = quoted_in(line);
+        const std::string rest = join({words.begin() + 1, words.end()}, " ");
+        if (words[0] == "topic" || words[0] == "load") head.setup.push_back(rest);
+        if (words[0] == "offer") head.offers.push_back(rest);
+        if (words[0] == "change") head.change += (head.change.empty() ? "" : ", ") + rest;
         if (words[0] == "focus") head.focus = words[1];
         if (words[0] == "end") head.end = parse_time(words.back()).value_or(Instant::never());
         if (words[0] == "say") head.has_narration = true;
@@ -50,6 +50,11 @@ Head head_of(const std::string& scenario) {
         if (words[0] != "branch" || words.size() < 3) continue;
         head.changed_at = std::min(head.changed_at, parse_time(words[2]).value_or(Instant()));
     }
+    std::erase_if(head.setup, [&head](const std::string& line) {
+        return std::ranges::none_of(head.offers, [&line](const std::string& offer) {
+            return line.starts_with(offer.substr(0, offer.find(' ') + 1));
+        });
+    });
     return head;
 }
 
@@ -91,7 +96,10 @@ bool Run::append(std::vector<trace::Event> events) {
                       kinds::InvariantViolated>(event))
             note_mark(event, trace::decode(event));
     }
-    return timeline_.append(std::move(events));
+    const bool has_verdict = std::ranges::any_of(events, is_one_of<kinds::Verdict>);
+    if (!timeline_.append(std::move(events))) return false;
+    if (has_verdict) loss_reason_ = explain_loss(*this);
+    return true;
 }
 
 Stop& Run::stop_at(Instant time) {
@@ -159,6 +167,8 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
         [&](const kinds::NodeStarted& k) { names_[event.node] = k.name; },
         [&](const kinds::InvariantViolated& k) {
             if (!violation_) violation_ = event.id;
+            if (k.name == "acked-records-kept" && k.text.find("are lost") != k.text.npos)
+                loss_ = event.id;
             mark(MarkKind::fault,
                  {violation_text(k.name, k.text, Language::english),
                   violation_text(k.name, k.text, Language::portuguese)});

@@ -44,10 +44,15 @@ struct Stop {
 };
 
 // What the window reads from the scenario in the header of a trace. focus: a partition
-// ("orders-0"), "quorum", or empty. changed_at: the time of its first `branch` line.
+// ("orders-0"), "quorum", or empty. changed_at: the time of its first `branch` line. task, offers
+// and change are those of an exercise; several changes are joined by commas.
 struct Head {
     Bilingual title;
     Bilingual about;
+    Bilingual task;
+    std::vector<std::string> offers;
+    std::vector<std::string> setup;  // the lines that its offers change
+    std::string change;
     std::string focus;
     Instant end = Instant::never();
     Instant changed_at = Instant::never();
@@ -102,6 +107,12 @@ public:
     // The first violated invariant.
     std::optional<trace::EventId> violation() const { return violation_; }
 
+    // The check that has found that acknowledged records are lost.
+    std::optional<trace::EventId> loss() const { return loss_; }
+
+    // How they were lost, in two sentences; empty if that is unknown.
+    const Bilingual& loss_reason() const { return loss_reason_; }
+
     // Of a running cluster of which only the responses are known, not the events.
     bool is_sampled = false;
 
@@ -117,6 +128,8 @@ private:
     std::vector<Stop> stops_;
     std::map<Instant, std::vector<std::string>> panes_;
     std::optional<trace::EventId> violation_;
+    std::optional<trace::EventId> loss_;
+    Bilingual loss_reason_;
     std::map<NodeId, std::string> names_;    // of nodes that have started
     std::map<std::string, NodeId> leaders_;  // of partitions
 };

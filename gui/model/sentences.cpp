@@ -5,9 +5,10 @@
 #include "core/trace/kinds/lesson.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
+#include "gui/model/verdict.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include <cmath>
 #include <map>
 
 namespace glasslog::gui {
@@ -40,7 +41,7 @@ const std::map<std::string_view, const char*> sentences = {
     {"log_synced", tr_later("{topic}-{partition} synced below {upto}")},
     {"high_watermark_moved", tr_later("{topic}-{partition} high watermark {to}")},
     {"log_start_moved", tr_later("{topic}-{partition} log start {to}")},
-    {"log_truncated", tr_later("{topic}-{partition} truncated to {to}")},
+    {"log_truncated", tr_later("{topic}-{partition} truncated: records from {to} on are removed")},
     {"segment_rolled", tr_later("{topic}-{partition} new segment from {base}")},
     {"segment_deleted", tr_later("{topic}-{partition} segment {base} deleted")},
     {"partition_deleted", tr_later("{topic}-{partition} deleted")},
@@ -85,7 +86,6 @@ const std::map<std::string_view, const char*> sentences = {
     {"panes_shown", tr_later("the lesson shows {panes}")},
     {"suggested", tr_later("suggestion: “{en}”")},
     {"fault_injected", tr_later("fault: {text}")},
-    {"invariant_violated", tr_later("invariant violated: {name}: {text}")},
     {"expectation", tr_later("expectation {is_met}: {text}")},
     {"verdict", tr_later("verdict: {text}")},
     {"time_reached", tr_later("simulated up to here")},
@@ -144,14 +144,16 @@ std::optional<Instant> parse_time(std::string_view text) {
                                                              {"ms", 1e6},
                                                              {"s", 1e9},
                                                              {"min", 6e10}};
-    double number = 0;
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-    for (const auto& [name, nanoseconds] : units) {
-        const bool is_valid = read.ec == std::errc() && number >= 0 && number * nanoseconds < 1e18;
-        if (is_valid && std::string_view(read.ptr, text.data() + text.size()) == name)
-            return Instant::from_nanoseconds(std::int64_t(number * nanoseconds + 0.5));
-    }
-    return std::nullopt;
+    // By its digits, because not every standard library has std::from_chars for a double.
+    std::string digits(text.substr(0, text.find_first_not_of("0123456789.")));
+    const auto* const unit =
+        std::ranges::find(units, text.substr(digits.size()), [](auto one) { return one.first; });
+    const std::size_t dot = std::min(digits.find('.'), digits.size());
+    const auto number = parse_number(digits.erase(dot, 1));
+    if (!number || unit == std::end(units)) return std::nullopt;
+    const double time = double(*number) * unit->second / std::pow(10, double(digits.size() - dot));
+    if (time >= 1e18) return std::nullopt;
+    return Instant::from_nanoseconds(std::int64_t(time + 0.5));
 }
 
 bool is_message(const trace::Event& event) {
@@ -178,6 +180,8 @@ bool is_traffic(const trace::Event& event) {
 std::string sentence(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
     const std::uint16_t number = event.kind.value();
     const std::string kind = trace::kind_name(number);
+    if (const auto violated = trace::decode<trace::kinds::InvariantViolated>(event))
+        return tr("invariant violated: %1", violation_text(violated->name, violated->text, tr));
     const auto found = sentences.find(kind);
     if (found == sentences.end()) return kind + " " + trace::fields_text(number, event.payload);
     std::string text = tr(found->second);

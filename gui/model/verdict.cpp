@@ -1,7 +1,10 @@
 #include "gui/model/verdict.hpp"
 
+#include "core/trace/explanation.hpp"
+
 #include <algorithm>
 #include <charconv>
+#include <ranges>
 
 namespace glasslog::gui {
 namespace {
@@ -37,9 +40,38 @@ std::string violation_text(const std::string& name, const std::string& text, Tra
     const auto read = std::from_chars(text.data(), text.data() + text.size(), lost);
     const bool is_loss = name == "acked-records-kept" && read.ec == std::errc() &&
                          text.find("are lost") != std::string::npos;
+    if (name == "at-least-once") return tr("a consumer group has skipped records");
+    if (name == "at-most-once") return tr("a consumer group has processed records twice");
+    if (text.ends_with("are stored twice")) return tr("records are stored twice");
     if (!is_loss) return name + ": " + text;
     return lost == 1 ? tr("1 acknowledged record was lost")
                      : tr("%1 acknowledged records were lost", lost);
+}
+
+Bilingual explain_loss(const Run& run) {
+    namespace kinds = trace::kinds;
+    const auto loss = run.loss();
+    if (!loss) return {};
+    const std::vector<trace::EventId> causes = trace::main_causes(run.timeline(), *loss);
+    for (const trace::EventId id : causes | std::views::reverse) {
+        const trace::Event& event = run.events()[*run.timeline().find(id)];
+        const trace::AnyKind kind = trace::decode(event);
+        const std::string name = run.all().node_name(event.node);
+        if (kind.is<kinds::LogTruncated>()) {
+            return tr_both(
+                "%1 acknowledged them before the next leader had copied them. When %1 followed "
+                "that "
+                "leader, it had to remove them.",
+                name);
+        }
+        if (kind.is<kinds::LogOpened>() || kind.is<kinds::RecoveryCut>()) {
+            return tr_both(
+                "%1 acknowledged them while they were only in its memory. They were not on its "
+                "disk when it started again.",
+                name);
+        }
+    }
+    return {};
 }
 
 std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr) {
@@ -55,7 +87,9 @@ std::string outcome_text(const Run& run, Translator tr) {
     if (!scenario.violations.empty()) return "✕ " + violation_texts(scenario, tr).front();
     if (!scenario.is_held) return {};
     if (*scenario.is_held) return "✓ " + tr("no promise was broken");
-    if (run.head().changed_at == Instant::never()) return "✕ " + failure_text(scenario.verdict);
+    const bool is_story_changed =
+        run.head().has_narration && run.head().changed_at < Instant::never();
+    if (!is_story_changed) return "✕ " + failure_text(scenario.verdict);
     return tr("no promise was broken, but the story went differently");
 }
 

@@ -16,8 +16,8 @@ constexpr double stroke_length_min = 14;  // a shorter one is a click
 // Pressing it does more than to select it.
 bool is_button(const std::string& id) {
     const std::string_view kind = kind_in(id);
-    return kind == "command" || kind == "choice" || kind == "stop" || kind == "branch" ||
-           kind == "event";
+    return kind == "command" || kind == "choice" || kind == "offer" || kind == "stop" ||
+           kind == "branch" || kind == "event";
 }
 
 }  // namespace
@@ -43,23 +43,8 @@ void Canvas::refresh() {
 }
 
 void Canvas::press(const std::string& id) {
-    Session& session = host_.session();
-    const std::string_view kind = kind_in(id);
-    const auto index = std::size_t(parse_number(name_in(id)).value_or(0));
-    if (kind == "command") return host_.action(name_in(id))->trigger();
-    if (kind == "choice") {
-        if (!session.lesson().is_revealed && session.answers())
-            session.answers()->prediction = index;
-    } else if (kind == "stop") {
-        session.play(false);
-        if (index < session.run().stops().size()) session.seek(session.run().stops()[index].time);
-    } else if (kind == "branch") {
-        session.switch_to(index);
-    } else if (kind == "event") {
-        session.go_to(*event_in(id));
-    } else {
-        session.selected = id;
-    }
+    if (kind_in(id) == "command") return host_.action(name_in(id))->trigger();
+    host_.session().press(id);
     host_.refresh();
 }
 

@@ -4,6 +4,7 @@
 
 #include "gui/export/painter.hpp"
 #include "gui/session/session.hpp"
+#include "gui/sources/simulator.hpp"
 
 #include <QWidget>
 
@@ -19,6 +20,7 @@ public:
     virtual ~Host() = default;
 
     virtual Session& session() = 0;
+    virtual const Simulator& simulator() const = 0;
     virtual Theme theme() const = 0;
 
     // Of all texts and pictures; 1 in a window of 1366x768.

@@ -124,29 +124,24 @@ Pane* make_timeline(Host& host) {
 Pane* make_lesson(Host& host) {
     return new Canvas(host, [&host](Size size) {
         Session& session = host.session();
-        return layout_lesson({.head = session.run().head(),
-                              .state = session.lesson(),
-                              .answers = session.answers() ? *session.answers() : Answers(),
-                              .verdict = session.result(),
-                              .is_playing = session.is_playing(),
-                              .is_changed = session.is_changed(),
-                              .size = size,
-                              .tr = session.tr});
+        return layout_lesson(
+            {.head = session.run().head(),
+             .state = session.lesson(),
+             .answers = session.answers() ? *session.answers() : Answers(),
+             .offers = session.offers(),
+             .verdict = session.result(),
+             .reason = session.is_at_end() ? session.run().loss_reason() : Bilingual(),
+             .is_solved = session.is_solved(),
+             .is_playing = session.is_playing(),
+             .is_changed = session.is_changed(),
+             .size = size,
+             .tr = session.tr});
     });
 }
 
-// The older run is on the left, whichever is the current one.
 Pane* make_comparison(Host& host) {
     return new Canvas(host, [&host](Size size) {
-        const Session& session = host.session();
-        const auto side = [&](std::size_t index) {
-            return Side{session.branches()[index].run(), session.name_of(index)};
-        };
-        const std::size_t other = session.other().value_or(session.current());
-        return layout_comparison(session.view(size),
-                                 {side(std::min(other, session.current())),
-                                  side(std::max(other, session.current())),
-                                  session.difference()});
+        return layout_comparison(host.session().view(size), host.session().comparison());
     });
 }
 
@@ -178,7 +173,7 @@ std::span<const PaneSpec> pane_specs() {
          [](const Session& s) { return shows(s, "quorum"); },
          [](const Session& s) { return double(quorum_height(voters_of(s.run().all()).size())); }},
         {"lesson", tr_later("Lesson"), "Ctrl+5", make_lesson,
-         [](const Session& s) { return s.run().head().has_narration; }},
+         [](const Session& s) { return s.run().head().has_narration || !s.offers().empty(); }},
         {"inspector", tr_later("Inspector"), "Ctrl+6", make_inspector_pane,
          [](const Session& s) { return !s.selected.empty() || !s.run().head().has_narration; }},
         {"events", tr_later("Events"), "Ctrl+7", make_event_pane, is_always_wanted},

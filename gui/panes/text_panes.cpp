@@ -187,7 +187,7 @@ void MessagePane::refresh() {
     scenario_.close();
     widget_->setPlainText(tr("The simulator runs up to this message…"));
     process_.start(
-        shown(session.simulator().program()),
+        shown(host_.simulator().program()),
         {"sim", "message", scenario_.fileName(), shown(std::string(name_in(session.selected)))});
 }
 

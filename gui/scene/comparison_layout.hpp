@@ -24,6 +24,10 @@ struct Comparison {
 };
 
 // The first difference, and for each run what became of its records, and its logs at view.time.
+// In a narrow picture, the left run is above the right one.
 Scene layout_comparison(const View& view, const Comparison& runs);
+
+// The height that it needs if the logs of one run need `details`.
+double comparison_height(double width, double details);
 
 }  // namespace glasslog::gui

@@ -33,6 +33,7 @@ private:
     }
 
     void draw_choice(std::size_t index);
+    void draw_offer(std::size_t index);
     void draw_buttons();
 
     const LessonView& view_;
@@ -47,10 +48,12 @@ bool LessonLayout::build() {
     const Translator tr = view_.tr;
     const LessonState& state = view_.state;
     const Letters plain{.color = Color::secondary, .pixels = smaller_};
+    const bool is_exercise = !view_.head.task.en.empty();
     if (state.stop == nullptr) {
         add(tr(view_.head.title), {.pixels = pixels_, .is_bold = true});
-        if (!view_.head.has_question) add(tr(view_.head.about), plain);  // it has the answer
-    } else {
+        if (!view_.head.has_question && !is_exercise)
+            add(tr(view_.head.about), plain);  // else it has the answer
+    } else if (!is_exercise || view_.verdict.empty()) {
         add(tr("Stop %1 of %2", state.number, state.count), Letters::strong(Color::secondary));
         add(tr(state.stop->text), view_.is_changed ? plain : Letters{.pixels = pixels_});
     }
@@ -67,12 +70,20 @@ bool LessonLayout::build() {
         y_ += 4;
         if (vote_count_ > 0) add(tr("Votes counted: %1", vote_count_), Letters::small(plain.color));
     }
-    if (state.stop != nullptr && !state.stop->suggestion.en.empty())
-        add(tr("Try: %1", tr(state.stop->suggestion)), plain);
-    if (view_.head.has_question && !view_.verdict.empty() && !view_.is_changed)
+    add(tr(view_.head.task), {.color = Color::quorum, .pixels = smaller_, .is_bold = true});
+    if (view_.verdict.empty()) add(join(view_.head.setup, "; "), Letters::small(plain.color));
+    for (std::size_t i = 0; i < view_.offers.size(); ++i)
+        draw_offer(i);
+    if (state.stop != nullptr && !state.stop->suggestion.en.empty()) {
+        add(tr("Try: %1", tr(state.stop->suggestion)) + " " +
+                tr("A right click shows the faults and settings of an object."),
+            plain);
+    }
+    if (view_.is_solved || (view_.head.has_question && !view_.verdict.empty() && !view_.is_changed))
         add(tr(view_.head.about), {.color = Color::quorum, .pixels = smaller_});
     const Color color = view_.verdict.starts_with("✕") ? Color::trouble : Color::ink;
     add(view_.verdict, {.color = color, .pixels = smaller_, .is_bold = true});
+    if (view_.is_changed || is_exercise) add(tr(view_.reason), plain);
     draw_buttons();
     return y_ <= view_.size.height - button_height - 8;
 }
@@ -110,6 +121,20 @@ void LessonLayout::draw_choice(std::size_t index) {
     y_ += 7;
 }
 
+void LessonLayout::draw_offer(std::size_t index) {
+    const std::string& offer = view_.offers[index];
+    const Letters letters{.pixels = smaller_};
+    Scene text;
+    Box box = column();
+    box.height = text.paragraph(box.adjusted(letter_width + 4, 5, -4, 0), offer, letters) + 5 - y_;
+    const Color fill = offer == view_.head.change ? Color::halo : Color::paper;
+    scene_.rectangle(box, Look::framed(Color::outline, 1, fill, 6), fmt::format("offer:{}", index));
+    scene_.add(std::move(text));
+    const Letters bold = Letters{.pixels = smaller_, .is_bold = true}.centred();
+    scene_.text({box.x + 2, box.y, letter_width, box.height}, choice_letter(index), bold);
+    y_ = box.bottom() + 6;
+}
+
 void LessonLayout::draw_buttons() {
     const Translator tr = view_.tr;
     const LessonState& state = view_.state;
@@ -118,6 +143,8 @@ void LessonLayout::draw_buttons() {
         buttons = {{"next-stop", tr("Faster (PgDn)")}};
     } else if (!view_.verdict.empty()) {
         buttons = {{"twin", tr("Twin (T)")}, {"next-lesson", tr("Next lesson (N)")}};
+        if (!view_.head.task.en.empty())
+            buttons = {{"save", tr("Save (Ctrl+S)")}, {"next-lesson", tr("Next (N)")}};
     } else if (state.question != nullptr && !state.is_revealed) {
         buttons = {{"votes", tr("Votes (V)")}, {"reveal", tr("Reveal (R)")}};
     } else {

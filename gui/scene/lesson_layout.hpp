@@ -8,12 +8,15 @@
 
 namespace glasslog::gui {
 
-// The input of layout_lesson(). verdict: empty before the end of the run.
+// The input of layout_lesson(). verdict: empty before the end of the run. offers: of an exercise.
 struct LessonView {
     const Head& head;
     LessonState state;
     Answers answers;
+    std::vector<std::string> offers;
     std::string verdict;
+    Bilingual reason;  // of the verdict
+    bool is_solved = false;
     bool is_playing = false;
     bool is_changed = false;  // by a fault of the user
     Size size;
@@ -21,7 +24,7 @@ struct LessonView {
 };
 
 // The texts are as large as the size permits. Votes are hidden until the answer is revealed. Ids:
-// "choice:INDEX", and "command:NAME" for buttons.
+// "choice:INDEX", "offer:INDEX", and "command:NAME" for buttons.
 Scene layout_lesson(const LessonView& view);
 
 // "A", "B", …

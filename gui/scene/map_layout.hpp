@@ -12,4 +12,7 @@ namespace glasslog::gui {
 // emphasized. Ids: nodes, links, logs, messages and requests.
 Scene layout_map(const View& view);
 
+// In a smaller picture, nodes are too narrow for their names, or cover their links.
+Size map_size_min(const View& view);
+
 }  // namespace glasslog::gui

@@ -195,6 +195,17 @@ Scene layout_details(const View& view, const Run& run) {
     return scene;
 }
 
+double details_height(const View& view, const Run& run) {
+    View last = view;
+    last.now = view.all;
+    double height = 0;
+    if (shows_pane(run, view.time, "quorum")) height += quorum_height(voters_of(view.all).size());
+    if (shows_pane(run, view.time, "groups")) height += groups_height(view.all.groups->size());
+    if (shows_pane(run, view.time, "logs"))
+        height += std::max(lanes_height(view), lanes_height(last));
+    return height;
+}
+
 Scene layout_page(const View& view, const Run& run) {
     Scene page(view.size);
     draw_heading(page, view.tr(run.head().title), "t = " + short_time_text(view.time));

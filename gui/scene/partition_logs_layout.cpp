@@ -8,6 +8,7 @@
 #include "gui/scene/replicated_log_layout.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 namespace glasslog::gui {
@@ -152,7 +153,8 @@ void Lane::choose_cells() {
     const auto is_beyond = [&](const Cell& cell) { return cell.first >= log_.log_end; };
     const auto all = ssize(cells_) + std::count_if(lost_.begin(), lost_.end(), is_beyond);
     const auto spare = std::max(ssize(cells_) - context_cells, std::int64_t(0));
-    cells_.erase(cells_.begin(), cells_.begin() + std::clamp(all - room(), std::int64_t(0), spare));
+    cells_.erase(cells_.begin(),
+                 cells_.begin() + std::ptrdiff_t(std::clamp(all - room(), std::int64_t(0), spare)));
 }
 
 CellState Lane::state_of(const Cell& cell) const {
@@ -321,13 +323,14 @@ void Lane::draw_client(const ClientPicture& client) {
     y_ += 19;
 }
 
-// Returns the y below the lane.
-double draw_log(Scene& scene,
-                const View& view,
-                const ReplicaPicture& log,
-                double top,
-                std::set<CellState>& states) {
-    Lane lane(scene, view, log, top);
+// Returns the y below the lanes of its replicas.
+double draw_partition(Scene& scene,
+                      const View& view,
+                      const Replicas& replicas,
+                      double top,
+                      std::set<CellState>& states) {
+    if (replicas.size() > 1) return draw_replicated_log(scene, view, replicas, top, states);
+    Lane lane(scene, view, *replicas.front(), top);
     const double end = lane.draw();
     states = lane.states();
     return end;
@@ -387,6 +390,16 @@ std::string watermark_text(const ReplicaPicture& log) {
     return log.is_high_watermark_known ? std::to_string(log.high_watermark.value()) : "?";
 }
 
+double lanes_height(const View& view) {
+    Scene scene(view.size);
+    std::set<CellState> states;
+    const std::vector<Replicas> logs = partitions_in_order(view);
+    double y = 4;
+    for (const Replicas& replicas : logs | std::views::take(8))
+        y = draw_partition(scene, view, replicas, y, states);
+    return std::max(y + legend_height, lanes_height_min);
+}
+
 Scene layout_lanes(const View& view) {
     Scene scene(view.size);
     std::set<CellState> states;
@@ -397,8 +410,7 @@ Scene layout_lanes(const View& view) {
     for (; at < logs.size(); ++at) {
         Scene one(view.size);
         std::set<CellState> used;
-        const double end = logs[at].size() > 1 ? draw_replicated_log(one, view, logs[at], y, used)
-                                               : draw_log(one, view, *logs[at].front(), y, used);
+        const double end = draw_partition(one, view, logs[at], y, used);
         if (end > bottom && at > view.skipped) break;  // only complete lanes are drawn
         y = end;
         scene.add(std::move(one));

@@ -20,6 +20,9 @@ inline constexpr double lanes_height_min = 112;  // one log
 // and batches.
 Scene layout_lanes(const View& view);
 
+// The height that the first eight partitions need at the width of the view.
+double lanes_height(const View& view);
+
 // "open", "recovering", "closed"; since a power loss "all synced" or "tail uncertain".
 std::string state_words(const trace::ReplicaPicture& log, Translator tr);
 

@@ -18,6 +18,13 @@ bool contains(const Drawable& drawable, Point point) {
     return drawable.box.contains(point);
 }
 
+double distance(const Drawable& drawable, Point point) {
+    if (drawable.shape == Shape::line) return line_of(drawable).distance_to(point);
+    const Box& box = drawable.box;
+    return std::hypot(std::max({box.left() - point.x, point.x - box.right(), 0.0}),
+                      std::max({box.top() - point.y, point.y - box.bottom(), 0.0}));
+}
+
 }  // namespace
 
 void Scene::rectangle(Box box, const Look& look, const std::string& id) {
@@ -89,6 +96,17 @@ std::string Scene::hit(Point point) const {
         return !d.id.empty() && contains(d, point);
     });
     return found == drawables_.rend() ? std::string() : found->id;
+}
+
+std::string Scene::hit_near(Point point, double radius) const {
+    std::string nearest = hit(point);
+    if (!nearest.empty()) return nearest;
+    for (const Drawable& drawable : drawables_) {
+        if (drawable.id.empty() || distance(drawable, point) > radius) continue;
+        radius = distance(drawable, point);
+        nearest = drawable.id;
+    }
+    return nearest;
 }
 
 std::vector<std::string> Scene::crossed_by(const Line& stroke) const {

@@ -95,6 +95,9 @@ public:
     // pixels.
     std::string hit(Point point) const;
 
+    // For a finger: as hit(), or else the nearest object within `radius`.
+    std::string hit_near(Point point, double radius) const;
+
     // The ids of the lines that `stroke` crosses, each once.
     std::vector<std::string> crossed_by(const Line& stroke) const;
 

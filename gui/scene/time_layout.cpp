@@ -9,7 +9,7 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr double names_width = 150;  // left of the axis, with several rows
+constexpr double narrow_width = 500;
 constexpr double axis_margin = 30;
 constexpr double ticks_height = 18;
 constexpr double branch_height = 33;
@@ -19,12 +19,16 @@ constexpr std::int64_t tick_width = 110;
 
 constexpr Color mark_colors[] = {Color::trouble, Color::cure, Color::quorum};
 
+// Left of the axis.
+double names_width(const TimeView& view) {
+    return view.rows.size() > 1 ? std::min(150.0, view.size.width / 4) : 0;
+}
+
 // X, triangle and diamond, in the order of MarkKind.
 void add_mark_shape(Scene& scene, const Mark& mark, Point at) {
     const Look look = Look::framed(Color::paper, 1, mark_colors[int(mark.kind)]);
     const Box box = Box::around(at, {13, 13});
     const Point top(at.x, box.top());
-    scene.rectangle(box, {}, event_id("event", mark.event));
     switch (mark.kind) {
         case MarkKind::fault:
             return scene.cross(at, 5.5);
@@ -114,7 +118,7 @@ void TimeLayout::draw_branch(std::size_t index) {
     if (is_current && view_.time > row.from)
         scene_.line(begin, {axis_.x_of(view_.time), y}, Look::stroke(Color::ink, 3));
     if (view_.rows.size() > 1) {
-        const Box box{8, y - 11, names_width - 4, 22};
+        const Box box{8, y - 11, names_width(view_) + 12, 22};
         const Look look = is_current ? Look::framed(Color::ink, 1.6, Color::halo, 5)
                                      : Look::framed(Color::outline, 1, Color::paper, 5);
         const Letters letters = Letters::small(Color::ink, is_current);
@@ -133,7 +137,9 @@ double TimeLayout::draw_outcome(const TimeRow& row, double y) {
     if (!row.run->all().scenario->is_held || !is_known) return right;
     const Color color = outcome.starts_with("✕") ? Color::trouble : Color::ink;
     const Letters letters = Letters::small(color, true);
-    const std::string text = letters.elide(outcome, view_.size.width / 3);
+    const bool is_narrow = view_.size.width < narrow_width;  // only its sign
+    const std::string text = is_narrow ? (color == Color::trouble ? "✕" : "✓")
+                                       : letters.elide(outcome, view_.size.width / 3);
     const Point pole(axis_.x_of(row.run->edge()), y);
     scene_.line(pole + Point(0, -7), pole + Point(0, 7), Look::stroke(letters.color, 3));
     draw_label({right - letters.width(text), y}, text, letters);
@@ -142,11 +148,19 @@ double TimeLayout::draw_outcome(const TimeRow& row, double y) {
 
 // Labels do not overlap, and end before `limit`.
 void TimeLayout::draw_marks(const TimeRow& row, double y, double limit) {
+    const Run& current = *view_.rows[view_.current_row].run;
     double free_from = axis_.x_of(view_.begin) - 8;
     for (const Mark& mark : row.run->marks()) {
         if (mark.time < row.from || mark.time > row.known || !is_visible(*row.run, mark.time))
             continue;
         const double x = axis_.x_of(mark.time);
+        // In another run, the same id can be that of another event.
+        const auto position = current.timeline().find(mark.event);
+        const bool is_shared =
+            position &&
+            current.events()[*position] == row.run->events()[*row.run->timeline().find(mark.event)];
+        if (is_shared)
+            scene_.rectangle(Box::around({x, y}, {13, 13}), {}, event_id("event", mark.event));
         add_mark_shape(scene_, mark, {x, y});
         const Letters letters = Letters::small(mark_colors[int(mark.kind)]);
         const std::string text = letters.elide(view_.tr(mark.text), 260);
@@ -181,7 +195,7 @@ void TimeLayout::draw_stops() {
 }  // namespace
 
 TimeAxis::TimeAxis(const TimeView& view)
-    : left_(axis_margin + (view.rows.size() > 1 ? names_width : 0)),
+    : left_(axis_margin + names_width(view)),
       width_(std::max(50.0, view.size.width - left_ - axis_margin)),
       begin_(view.begin),
       length_(std::max(view.end - view.begin, Duration::milliseconds(1))) {}
@@ -199,7 +213,10 @@ Instant TimeAxis::time_at(double x) const {
 
 // 1, 2 or 5 times a power of ten, of seconds or of minutes.
 Duration TimeAxis::tick() const {
-    const Duration wanted = length_ / std::max<std::int64_t>(8, std::int64_t(width_) / tick_width);
+    const auto pixels = std::int64_t(width_);
+    const std::int64_t tick_count =
+        std::max(std::min<std::int64_t>(8, pixels / 45), pixels / tick_width);
+    const Duration wanted = length_ / tick_count;
     Duration step =
         wanted > Duration::seconds(20) ? Duration::seconds(60) : Duration::microseconds(100);
     for (int i = 0; step < wanted; ++i)

@@ -52,7 +52,7 @@ private:
 
 double time_height(std::size_t row_count);
 
-// Ids: "event:EVENT" for marks, "stop:INDEX", "branch:INDEX".
+// Ids: "event:EVENT" for the marks that the current run has, "stop:INDEX", "branch:INDEX".
 Scene layout_time(const TimeView& view);
 
 }  // namespace glasslog::gui

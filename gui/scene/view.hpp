@@ -24,8 +24,9 @@ struct View {
     std::vector<std::string> highlights = {};
     std::vector<trace::MessagePicture> moving = {};  // added to those of `now`, or replace them
     std::size_t skipped = 0;                         // partitions above the visible ones
-    bool has_disks = true;   // false: what is synced is unknown, or not part of the lesson
-    bool is_lesson = false;  // internal topics and details of a single broker are left out
+    bool has_disks = true;    // false: what is synced is unknown, or not part of the lesson
+    bool is_lesson = false;   // internal topics and details of a single broker are left out
+    bool is_compact = false;  // for a phone: the map has no legend, and its nodes are closer
 
     View sized(Size other) const {
         View view = *this;

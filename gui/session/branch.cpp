@@ -21,24 +21,29 @@ std::string scenario_of(const trace::TraceHeader& header) {
     return text.replace(seed, text.find('\n', seed) - seed, fmt::format(" seed {}", header.seed));
 }
 
-// The `branch` lines of a saved scenario become acts again.
+}  // namespace
+
 Origin origin_of(const std::string& scenario) {
     Origin origin;
-    for (const std::string& line : split(scenario, '\n')) {
-        const std::vector<std::string> words = split(line, ' ');
+    for (std::string_view rest = scenario; !rest.empty();) {
+        const std::string line(rest.substr(0, rest.find('\n')));
+        rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+        const std::string code =
+            line.find('"') == line.npos ? line.substr(0, line.find('#')) : line;
+        const std::vector<std::string> words = split(code, ' ');
         const auto time =
             words.size() > 3 && words[0] == "branch" ? parse_time(words[2]) : std::nullopt;
         if (!time || time->nanoseconds() % 1'000'000 != 0) {
             origin.scenario += line + "\n";
             continue;
         }
-        const std::size_t step = line.find(words[2]) + words[2].size() + 1;
-        origin.acts.push_back(act_of(*time, line.substr(step)));
+        const std::size_t step = code.find(words[2]) + words[2].size() + 1;
+        origin.acts.push_back(
+            act_of(*time, code.substr(step, code.find_last_not_of(' ') + 1 - step)));
     }
+    std::ranges::stable_sort(origin.acts, {}, &Act::time);
     return origin;
 }
-
-}  // namespace
 
 Act act_of(Instant time, const std::string& step) {
     const std::vector<std::string> words = split(step, ' ');
@@ -56,13 +61,19 @@ std::string scenario_text(const Origin& origin) {
     return text;
 }
 
+std::string with_change(const std::string& scenario, const std::string& change) {
+    std::vector<std::string> lines = split(scenario, '\n');
+    std::erase_if(lines, [](const std::string& line) { return line.starts_with("change "); });
+    return join(lines, "\n") + "\nchange " + change + "\n";
+}
+
 bool Branch::take_batch() {
     Batch batch = source_->take();
     waiting_ = std::move(batch.events);
     waiting_at_ = 0;
     if (batch.header && !run_.header()) {
         run_.set_header(*batch.header);
-        if (run_.is_simulation() && !origin_.parent)
+        if (run_.is_simulation() && origin_.scenario.empty())
             origin_ = origin_of(scenario_of(*batch.header));
     }
     const bool is_over = is_live_ && !waiting_.empty();  // a cluster can be reached again
@@ -93,6 +104,20 @@ bool Branch::receive(std::chrono::milliseconds budget) {
         if (last_news_ >= deadline) break;
     }
     return has_changed;
+}
+
+void Branch::wait(Duration longest) {
+    if (source_) source_->wait(longest);
+}
+
+void Branch::detach(std::size_t removed, const Origin& its_origin) {
+    if (origin_.parent == removed) {
+        origin_.parent = its_origin.parent;
+        origin_.from = std::min(origin_.from, its_origin.from);
+        origin_.continues = origin_.continues && its_origin.continues;
+    } else if (origin_.parent > removed) {
+        --*origin_.parent;
+    }
 }
 
 bool Branch::is_quiet() const {

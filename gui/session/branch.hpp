@@ -4,7 +4,7 @@
 // the simulator runs from the start (docs/decisions/0015-branches-run-again.md).
 
 #include "gui/model/run.hpp"
-#include "gui/sources/source.hpp"
+#include "gui/session/source.hpp"
 
 #include <chrono>
 #include <memory>
@@ -34,8 +34,14 @@ struct Origin {
     bool continues = false;
 };
 
+// The `branch` lines of a scenario become its acts.
+Origin origin_of(const std::string& scenario);
+
 // The scenario with a `branch` line for each act.
 std::string scenario_text(const Origin& origin);
+
+// The scenario with this `change` line instead of its own. change: "p1 acks=all".
+std::string with_change(const std::string& scenario, const std::string& change);
 
 // Receives the events of one source into a Run.
 class Branch {
@@ -46,9 +52,15 @@ public:
     // Adds new events for about `budget`. True if anything has changed.
     bool receive(std::chrono::milliseconds budget);
 
+    // Waits for new events, at most for this time.
+    void wait(Duration longest);
+
+    // Called before another branch is removed. removed: its index and its origin.
+    void detach(std::size_t removed, const Origin& its_origin);
+
     const Run& run() const { return run_; }
 
-    // The scenario of a simulation is known once its header has arrived.
+    // Without a given scenario, it is that of the header, once this has arrived.
     const Origin& origin() const { return origin_; }
 
     // Why reading has stopped early; empty otherwise.

@@ -43,7 +43,7 @@ void Session::show(std::size_t count) {
 std::int64_t Session::speed() const {
     const std::int64_t chosen = speeds[speed_index()];
     const std::vector<Stop>& stops = run().stops();
-    if (stops.empty() || (speed_ && !is_hurried_)) return chosen;
+    if (!is_hurried_ && (stops.empty() || speed_)) return chosen;
     const std::size_t passed = run().stop_count_at(time_);
     const Instant begin = passed == 0 ? Instant() : stops[passed - 1].time;
     const Instant end = passed < stops.size() ? stops[passed].time : run().story_end();
@@ -119,6 +119,12 @@ void Session::reveal() {
     is_hurried_ = was_revealing;
 }
 
+void Session::hurry_to_end() {
+    play(true);
+    reveal_ = Instant::never();
+    is_hurried_ = true;
+}
+
 void Session::seek(Instant time) {
     time_ = std::clamp(time, Instant(), std::max(run().edge(), Instant()));
     show(run().timeline().count_at(time_));
@@ -181,6 +187,27 @@ bool Session::go_to(const std::string& place) {
 
 void Session::go_to_failure() {
     if (!run().events().empty()) go_to(run().violation().value_or(run().events().back().id));
+}
+
+void Session::press(const std::string& id) {
+    const std::string_view kind = kind_in(id);
+    const auto index = std::size_t(parse_number(name_in(id)).value_or(0));
+    if (kind == "choice") {
+        const LessonState state = lesson();
+        const bool is_open = state.question != nullptr && !state.is_revealed;
+        if (is_open && index < state.question->choices.size()) answers()->prediction = index;
+    } else if (kind == "offer") {
+        try_offer(index);
+    } else if (kind == "stop") {
+        play(false);
+        if (index < run().stops().size()) seek(run().stops()[index].time);
+    } else if (kind == "branch") {
+        switch_to(index);
+    } else if (kind == "event") {
+        go_to(event_in(id).value_or(trace::no_event));
+    } else {
+        selected = id;
+    }
 }
 
 // What follows the end of a scenario is only its check, and can be much longer.

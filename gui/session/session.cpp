@@ -1,6 +1,5 @@
 #include "gui/session/session.hpp"
 
-#include "core/os/process.hpp"
 #include "core/trace/diff.hpp"
 #include "gui/model/faults.hpp"
 #include "gui/model/verdict.hpp"
@@ -12,24 +11,15 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr std::size_t rows_max = 4;  // of the timeline
-
-// The acts up to `time`.
-std::vector<Act> acts_until(const Origin& origin, Instant time) {
-    std::vector<Act> acts = origin.acts;
-    std::erase_if(acts, [time](const Act& act) { return act.time > time; });
-    return acts;
-}
-
 Instant next_millisecond(Instant time) {
     return Instant() + Duration::milliseconds((time - Instant()).milliseconds() + 1);
 }
 
 }  // namespace
 
-Session::Session(std::unique_ptr<Source> source, Simulator simulator)
-    : simulator_(std::move(simulator)) {
-    branches_.emplace_back("", std::move(source));
+Session::Session(std::unique_ptr<Source> source, Simulate simulate, Origin origin)
+    : simulate_(std::move(simulate)) {
+    branches_.emplace_back("", std::move(source), std::move(origin));
     if (!branch().is_live()) return;
     set_speed(real_speed);
     play(true);
@@ -61,17 +51,16 @@ void Session::wait_for(Instant time) {
         const bool has_paused = quiet > quiet_max && !branch().is_live();
         if (!pending_ && branch().may_be_endless() && (is_late || has_paused)) return;
         quiet = receive(100) ? Duration() : quiet + pause;
-        if (quiet > Duration()) os::wait_readable({}, pause);
+        if (quiet > Duration()) branches_[pending_.value_or(current_)].wait(pause);
     }
 }
 
 void Session::act(const std::vector<std::string>& steps, const std::string& name) {
     if (!act_refusal().empty()) return;
     const Origin& parent = branch().origin();
-    Origin origin{.parent = current_,
-                  .from = next_millisecond(time_),
-                  .scenario = parent.scenario,
-                  .acts = acts_until(parent, time_)};
+    Origin origin = past();
+    origin.parent = current_;
+    origin.from = next_millisecond(time_);
     for (const std::string& step : steps) {
         const std::size_t number = origin.scenario.size() + origin.acts.size();  // unique in a file
         Act& act = origin.acts.emplace_back(act_of(origin.from, step));
@@ -91,7 +80,7 @@ void Session::act(const std::vector<std::string>& steps, const std::string& name
 }
 
 void Session::add_branch(std::string name, Origin origin) {
-    std::unique_ptr<Source> source = simulator_.run_text(scenario_text(origin));
+    std::unique_ptr<Source> source = simulate_(scenario_text(origin));
     pending_ = branches_.size();
     problem_ = {};
     branches_.emplace_back(std::move(name), std::move(source), std::move(origin));
@@ -128,6 +117,12 @@ std::size_t Session::event_count() const {
     return count;
 }
 
+Origin Session::past() const {
+    Origin origin{.scenario = branch().origin().scenario, .acts = branch().origin().acts};
+    std::erase_if(origin.acts, [this](const Act& act) { return act.time > time_; });
+    return origin;
+}
+
 std::string Session::act_refusal() const {
     if (!run().is_simulation()) return tr("only a simulation can be changed; open a scenario");
     if (pending_) return tr("the previous fault has not been applied yet");
@@ -141,7 +136,7 @@ std::string Session::act_refusal() const {
 
 std::vector<std::string> Session::heal_steps() const {
     std::vector<std::string> steps;
-    for (const Act& act : acts_until(branch().origin(), time_)) {
+    for (const Act& act : past().acts) {
         if (!act.label.empty()) steps.push_back("heal " + act.label);
         if (act.step.starts_with("heal ")) std::erase(steps, act.step);
     }
@@ -153,6 +148,49 @@ void Session::add_run(std::string name, std::unique_ptr<Source> source) {
     branches_.emplace_back(std::move(name), std::move(source));
     play(false);
     switch_to(branches_.size() - 1);
+}
+
+void Session::add_run(std::string name, const std::string& scenario) {
+    if (pending_ || branches_.size() >= branches_max) return;
+    branches_.emplace_back(std::move(name), simulate_(scenario), origin_of(scenario));
+    play(false);
+    switch_to(branches_.size() - 1);
+}
+
+std::optional<std::size_t> Session::branch_of(const std::string& offer) const {
+    const auto found = std::ranges::find_if(branches_, [&offer](const Branch& one) {
+        const std::string& change = one.run().header() ? one.run().head().change : one.name;
+        return change == offer && one.origin().acts.empty();
+    });
+    if (found == branches_.end()) return std::nullopt;
+    return std::size_t(found - branches_.begin());
+}
+
+void Session::try_offer(std::size_t index) {
+    if (index >= offers().size() || pending_) return;
+    const std::string offer = offers()[index];
+    if (const auto tried = branch_of(offer)) {
+        switch_to(*tried);
+    } else {
+        add_run(offer, with_change(branches_.front().origin().scenario, offer));
+    }
+    selected.clear();
+    seek({});
+    hurry_to_end();
+}
+
+bool Session::discard_oldest() {
+    std::size_t index = 1;
+    while (index == current_ || index == other_)
+        ++index;
+    if (index >= branches_.size() || pending_) return false;
+    const Origin origin = branches_[index].origin();
+    branches_.erase(branches_.begin() + std::ptrdiff_t(index));
+    for (Branch& one : branches_)
+        one.detach(index, origin);
+    if (current_ > index) --current_;
+    if (other_ > index) --*other_;
+    return true;
 }
 
 void Session::switch_to(std::size_t index) {
@@ -234,8 +272,14 @@ std::size_t Session::unsaved_count() const {
 std::string Session::result() const {
     const trace::Snapshot end = run().all();
     if (!is_at_end() || !end.scenario->is_held) return {};
+    if (is_solved()) return tr("✓ Solved: nothing goes wrong with %1", run().head().change);
     if (is_changed() || !*end.scenario->is_held) return outcome_text(run(), tr);
     return verdict_text(*end.scenario, tr);
+}
+
+bool Session::is_solved() const {
+    const bool is_offered = std::ranges::count(run().head().offers, run().head().change) > 0;
+    return is_offered && is_at_end() && !is_changed() && run().all().scenario->is_held == true;
 }
 
 Answers* Session::answers() {
@@ -246,6 +290,9 @@ Answers* Session::answers() {
 View Session::view(Size size) const {
     const Stop* const stop = lesson().stop;
     const bool is_highlighted = stop != nullptr && !is_changed();
+    std::vector<std::string> highlights =
+        is_highlighted ? stop->highlights : std::vector<std::string>();
+    if (!pointed_at.empty()) highlights.push_back(pointed_at);
     return {.now = now_,
             .all = run().all(),
             .time = time_,
@@ -253,7 +300,7 @@ View Session::view(Size size) const {
             .selected = selected,
             .focus = run().head().focus,
             .tr = tr,
-            .highlights = is_highlighted ? stop->highlights : std::vector<std::string>(),
+            .highlights = std::move(highlights),
             .has_disks = !branch().is_sampled() &&
                          (is_detailed || is_changed() || shows_pane(run(), time_, "disk")),
             .is_lesson = !is_detailed && !run().panes_at(time_).empty()};
@@ -269,9 +316,9 @@ Instant Session::known_until(const Branch& one) const {
     return is_hidden ? seen : Instant::never();
 }
 
-TimeView Session::time_view(Size size) const {
+TimeView Session::time_view(Size size, std::size_t rows_max) const {
     std::vector<std::size_t> shown = listed_branches();
-    for (auto at = shown.begin() + 1; shown.size() > rows_max;)  // the oldest branches have no row
+    for (auto at = shown.begin() + (rows_max > 2 ? 1 : 0); shown.size() > rows_max;)
         at = *at == current_ || *at == other_ ? at + 1 : shown.erase(at);
     const auto [begin, end] = axis();
     TimeView view{.time = time_, .begin = begin, .end = end, .bookmark = bookmark};
@@ -291,6 +338,14 @@ TimeView Session::time_view(Size size) const {
         view.rows.push_back(std::move(row));
     }
     return view;
+}
+
+Comparison Session::comparison() const {
+    const auto side = [this](std::size_t index) {
+        return Side{branches_[index].run(), name_of(index)};
+    };
+    const std::size_t second = other_.value_or(current_);
+    return {side(std::min(second, current_)), side(std::max(second, current_)), difference()};
 }
 
 std::string Session::problem() const {

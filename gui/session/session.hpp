@@ -4,10 +4,10 @@
 // of the class. Snapshots are computed for a time; there is no other animation state.
 
 #include "gui/model/lesson.hpp"
+#include "gui/scene/comparison_layout.hpp"
 #include "gui/scene/time_layout.hpp"
 #include "gui/scene/view.hpp"
 #include "gui/session/branch.hpp"
-#include "gui/sources/simulator.hpp"
 
 #include <deque>
 #include <functional>
@@ -29,7 +29,12 @@ enum class Direction : std::uint8_t { back, forward };
 // advance() for each frame.
 class Session {
 public:
-    explicit Session(std::unique_ptr<Source> source, Simulator simulator = Simulator("glasslog"));
+    // simulate: runs the branches; a session that gets no acts does not need it.
+    explicit Session(std::unique_ptr<Source> source, Simulate simulate = {}, Origin origin = {});
+
+    // Simulates the text of a scenario.
+    Session(const std::string& scenario, const Simulate& simulate)
+        : Session(simulate(scenario), simulate, origin_of(scenario)) {}
 
     // Adds new events from the sources, for about `budget_ms`; true if anything has changed.
     bool receive(int budget_ms);
@@ -54,6 +59,9 @@ public:
     // Plays to the stop that answers the question, without pausing before it.
     void reveal();
 
+    // Plays to the end within a few seconds, without pausing.
+    void hurry_to_end();
+
     // Without a chosen speed, a lesson plays faster where its stops are far apart.
     void set_speed(int index) { speed_ = index; }
 
@@ -77,6 +85,10 @@ public:
     // Multiplies the length of the timeline by `factor`, around a time.
     void zoom(double factor, Instant around);
 
+    // What a click on an object does: a choice, offer, stop, branch or event is chosen or shown;
+    // any other object is selected.
+    void press(const std::string& id);
+
     // --- branches
 
     // Runs the steps of the scenario language one millisecond after the time shown, in a new
@@ -87,6 +99,9 @@ public:
     // As act(), for a branch that was made elsewhere. There must be no act_refusal().
     void add_branch(std::string name, Origin origin);
 
+    // The scenario of the current branch, with its acts up to the time shown.
+    Origin past() const;
+
     // Why act() is not possible now; empty if it is.
     std::string act_refusal() const;
 
@@ -95,6 +110,22 @@ public:
 
     // Adds another run, such as the twin of a lesson, and shows it beside the current one.
     void add_run(std::string name, std::unique_ptr<Source> source);
+
+    // The same for the text of a scenario.
+    void add_run(std::string name, const std::string& scenario);
+
+    // The changes that an exercise offers; empty for other scenarios.
+    const std::vector<std::string>& offers() const { return branches_.front().run().head().offers; }
+
+    // The branch that has this offer as its only change; empty if it was not tried.
+    std::optional<std::size_t> branch_of(const std::string& offer) const;
+
+    // Plays the exercise with one of its offers, beside the runs so far.
+    void try_offer(std::size_t index);
+
+    // Removes the oldest branch but the first one and the two that are compared, to free its
+    // memory. Its children get its parent. False if there is no such branch.
+    bool discard_oldest();
 
     void switch_to(std::size_t branch);
 
@@ -124,6 +155,9 @@ public:
 
     const Branch& branch() const { return branches_[current_]; }
 
+    // Of all branches.
+    std::size_t event_count() const;
+
     std::string name_of(std::size_t branch) const;
 
     const Run& run() const { return branch().run(); }
@@ -132,6 +166,8 @@ public:
     bool is_branching() const { return pending_.has_value(); }
 
     bool is_playing() const { return is_playing_; }
+
+    bool has_speed() const { return speed_.has_value(); }
 
     int speed_index() const { return speed_.value_or(default_speed); }
 
@@ -155,11 +191,19 @@ public:
     // end.
     std::string result() const;
 
+    // True at the end of an exercise that holds by its change alone.
+    bool is_solved() const;
+
     // To the question that is shown; null without one.
     Answers* answers();
 
     View view(Size size) const;
-    TimeView time_view(Size size) const;
+
+    // With more branches than rows, the oldest ones have no row. rows_max: at least 2.
+    TimeView time_view(Size size, std::size_t rows_max = 4) const;
+
+    // The older run is on the left, whichever is the current one.
+    Comparison comparison() const;
 
     // The messages at the time shown that are too fast to see at this speed; see flights.hpp.
     std::vector<trace::MessagePicture> moving() const;
@@ -167,9 +211,8 @@ public:
     // Why the last branch or the source has failed; empty otherwise.
     std::string problem() const;
 
-    const Simulator& simulator() const { return simulator_; }
-
-    std::string selected;  // an id of objects.hpp
+    std::string selected;    // an id of objects.hpp
+    std::string pointed_at;  // by the teacher, in a page that follows the window
     Translator tr;
     bool has_stops = true;
     bool is_detailed = false;  // also shows what a lesson leaves out
@@ -178,7 +221,6 @@ public:
 private:
     void finish_branching();
     void show(std::size_t count);
-    std::size_t event_count() const;
     std::size_t root_of(std::size_t branch) const;
     Instant known_until(const Branch& one) const;
     std::vector<std::size_t> listed_branches() const;
@@ -190,7 +232,7 @@ private:
     // past, so that requests are known before they arrive.
     Instant playable_until() const;
 
-    Simulator simulator_;
+    Simulate simulate_;
     std::deque<Branch> branches_;
     std::size_t current_ = 0;
     std::optional<std::size_t> other_;

@@ -60,7 +60,7 @@ bool is_local(const std::string& host) {
 
 // File 0 is the trace of this source, with the answers of the cluster; each connection to a feed is
 // another file.
-class ClusterSource final : public Source {
+class ClusterSource final : public ThreadedSource {
 public:
     explicit ClusterSource(const runtime::Endpoint& endpoint)
         : node_({.reactors = 1, .worker_threads = 1}),
@@ -230,7 +230,7 @@ void ClusterSource::add(const trace::Event& event) {
     writer_->add(event);
 }
 
-Source::Piece ClusterSource::read() {
+ThreadedSource::Piece ClusterSource::read() {
     node_.run_until([] { return false; }, turn_length);
     const Instant now = clock_.now();
     if (!is_asking_ && now >= next_poll_) poll();
@@ -244,7 +244,7 @@ Source::Piece ClusterSource::read() {
 }
 
 // Reads from one feed that has bytes, in turns.
-std::optional<Source::Piece> ClusterSource::read_feed() {
+std::optional<ThreadedSource::Piece> ClusterSource::read_feed() {
     for (std::size_t i = 0; i < feeds_.size(); ++i) {
         next_feed_ = (next_feed_ + 1) % feeds_.size();
         Feed& feed = feeds_[next_feed_];

@@ -24,7 +24,7 @@ std::string shortened(std::string error) {
     return error.substr(0, error.find_last_not_of('\n') + 1);
 }
 
-class ChildSource final : public Source {
+class ChildSource final : public ThreadedSource {
 public:
     ~ChildSource() override {
         finish();

@@ -21,6 +21,9 @@ public:
                                      std::optional<std::uint64_t> seed = {}) const;
     std::unique_ptr<Source> run_text(const std::string& scenario) const;
 
+    // So that it is a Simulate.
+    std::unique_ptr<Source> operator()(const std::string& text) const { return run_text(text); }
+
     const std::string& program() const { return program_; }
 
 private:

@@ -20,7 +20,7 @@ constexpr std::size_t piece_bytes = 256 * 1024;
 constexpr std::size_t pending_events_max = 100'000;
 constexpr auto moment = std::chrono::milliseconds(100);
 
-class FileSource final : public Source {
+class FileSource final : public ThreadedSource {
 public:
     explicit FileSource(const std::string& path) : file_(QString::fromStdString(path)) { begin(); }
 
@@ -57,7 +57,7 @@ bool is_directly_in(const std::string& file, const std::string& directory) {
     return above == QDir(QString::fromStdString(directory));
 }
 
-class MergedSource final : public Source {
+class MergedSource final : public ThreadedSource {
 public:
     explicit MergedSource(std::vector<std::string> paths) : paths_(std::move(paths)) {
         look();
@@ -137,7 +137,7 @@ void MergedSource::add(const std::string& path) {
 
 }  // namespace
 
-Batch Source::take() {
+Batch ThreadedSource::take() {
     const std::lock_guard lock(mutex_);
     Batch out = std::exchange(pending_, {});
     pending_.is_ended = out.is_ended;
@@ -146,11 +146,18 @@ Batch Source::take() {
     return out;
 }
 
-void Source::begin() {
+void ThreadedSource::wait(Duration longest) {
+    std::unique_lock lock(mutex_);
+    changed_.wait_for(lock, std::chrono::nanoseconds(longest.nanoseconds()), [this] {
+        return !pending_.events.empty() || pending_.is_ended;
+    });
+}
+
+void ThreadedSource::begin() {
     thread_ = std::thread([this] { run(); });
 }
 
-void Source::finish() {
+void ThreadedSource::finish() {
     {
         const std::lock_guard lock(mutex_);
         is_stopping_ = true;
@@ -159,12 +166,12 @@ void Source::finish() {
     thread_.join();
 }
 
-void Source::pause() {
+void ThreadedSource::pause() {
     std::unique_lock lock(mutex_);
     changed_.wait_for(lock, moment, [this] { return is_stopping_; });
 }
 
-void Source::run() {
+void ThreadedSource::run() {
     while (true) {
         const Piece piece = read();
         deliver(piece);
@@ -178,7 +185,7 @@ void Source::run() {
     }
 }
 
-void Source::deliver(const Piece& piece) {
+void ThreadedSource::deliver(const Piece& piece) {
     if (piece.file >= readings_.size()) readings_.resize(piece.file + 1);
     Reading& reading = readings_[piece.file];
     reading.reader.feed(piece.bytes.view());
@@ -196,10 +203,11 @@ void Source::deliver(const Piece& piece) {
     if (const auto& header = readings_.front().reader.header()) pending_.header = header;
     if (!problem.empty()) pending_.problem = problem;
     pending_.is_ended = piece.is_end || is_over();
+    changed_.notify_all();
 }
 
 // True when all files have ended.
-bool Source::is_over() const {
+bool ThreadedSource::is_over() const {
     return std::all_of(readings_.begin(), readings_.end(), [](const Reading& reading) {
         return reading.is_over;
     });

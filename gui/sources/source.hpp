@@ -5,6 +5,7 @@
 // each frame.
 
 #include "core/trace/reader.hpp"
+#include "gui/session/source.hpp"
 
 #include <condition_variable>
 #include <memory>
@@ -17,27 +18,11 @@
 
 namespace glasslog::gui {
 
-// problem: why reading stopped early. is_ended: there will be no further events.
-// is_sampled: a running broker sends no trace events, so its state comes from polling.
-struct Batch {
-    std::vector<trace::Event> events;
-    std::optional<trace::TraceHeader> header;
-    std::string problem;
-    bool is_ended = false;
-    bool is_sampled = false;
-};
-
-class Source {
+// A Source whose subclass provides the bytes of one or several trace files.
+class ThreadedSource : public Source {
 public:
-    virtual ~Source() = default;
-
-    Batch take();
-
-    // False for a simulator, whose trace always gets an end.
-    virtual bool may_be_endless() const { return true; }
-
-    // True for a running cluster: the window follows it.
-    virtual bool is_live() const { return false; }
+    Batch take() final;
+    void wait(Duration longest) final;
 
 protected:
     // The result of read(): some bytes, no bytes yet, or the end of the file with or without a

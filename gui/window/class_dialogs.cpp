@@ -78,7 +78,7 @@ Expected<void, QString> open_class(MainWindow& window, std::optional<std::uint16
     const auto failure = [](const QString& reason) {
         return Unexpected{QObject::tr("The class cannot be invited: %1").arg(reason)};
     };
-    const auto page = read_page(window.session().simulator());
+    const auto page = read_page(window.simulator());
     if (!page) return failure(page.error());
     const auto opened = window.classroom().open(*page, port);
     if (!opened) return failure(shown(opened.error().text()));

@@ -50,6 +50,7 @@ Menu file_menu() {
         tr_later("&File"),
         {{{"lessons", tr_later("Lessons…"), "Ctrl+L", show_course},
           {"open", tr_later("Open…"), "Ctrl+O", ask_for_input},
+          {"paste", tr_later("Open a copied link or text"), "Ctrl+V", open_pasted},
           {"seed",
            tr_later("Run with another seed…"),
            "Ctrl+G",
@@ -143,14 +144,15 @@ Menu lesson_menu() {
     Section choices;
     for (std::size_t i = 0; i < std::size(texts); ++i) {
         const auto predict = [i](MainWindow& w) {
-            if (i < w.session().lesson().question->choices.size())
-                w.session().answers()->prediction = i;
+            w.session().press(
+                fmt::format("{}:{}", w.session().offers().empty() ? "choice" : "offer", i));
         };
-        choices.push_back({fmt::format("predict-{}", i),
-                           texts[i],
-                           fmt::format("Shift+{}", char('A' + i)),
-                           predict,
-                           needs_question});
+        choices.push_back(
+            {fmt::format("predict-{}", i),
+             texts[i],
+             fmt::format("Shift+{}", char('A' + i)),
+             predict,
+             [](MainWindow& w) { return w.session().offers().empty() ? needs_question(w) : ""; }});
     }
     return {
         tr_later("&Lesson"),

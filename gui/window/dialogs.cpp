@@ -7,8 +7,11 @@
 #include "gui/window/main_window.hpp"
 
 #include <QAction>
+#include <QClipboard>
+#include <QDialogButtonBox>
 #include <QFileDialog>
 #include <QFormLayout>
+#include <QGuiApplication>
 #include <QHeaderView>
 #include <QInputDialog>
 #include <QLabel>
@@ -67,7 +70,7 @@ void ask_for_run(MainWindow& window, std::function<void(const Input&)> then) {
 }
 
 void add_other_run(MainWindow& window, const std::string& name, const Input& input) {
-    auto source = open_input(input, window.session().simulator());
+    auto source = open_input(input, window.simulator());
     if (!source) return window.report(source.error());
     window.session().add_run(name, std::move(*source));
 }
@@ -132,7 +135,7 @@ QDialog* dialog_of(MainWindow& window,
 }
 
 void show_course(MainWindow& window) {
-    const std::vector<Lesson> lessons = list_lessons(window.session().simulator());
+    const std::vector<Lesson> lessons = list_lessons(window.simulator());
     if (lessons.empty()) return window.report(tr("The lessons are not installed."));
     const Translator words = window.session().tr;
     auto* const tree = new QTreeWidget;
@@ -150,7 +153,8 @@ void show_course(MainWindow& window) {
     });
     QTreeWidgetItem* session = nullptr;
     for (const Lesson& lesson : lessons) {
-        const QString heading = tr("Session %1").arg(lesson.session);
+        const QString heading =
+            lesson.is_exercise ? tr("Exercises") : tr("Session %1").arg(lesson.session);
         if (session == nullptr || session->text(0) != heading) {
             session = new QTreeWidgetItem(tree, {heading});
             session->setFlags(Qt::ItemIsEnabled);
@@ -160,7 +164,8 @@ void show_course(MainWindow& window) {
                                                {shown(words(lesson.title)),
                                                 shown(words(lesson.level.toStdString())),
                                                 QString::number(lesson.minutes)});
-        item->setToolTip(0, shown(words(lesson.about)));
+        if (!lesson.is_exercise)
+            item->setToolTip(0, shown(words(lesson.about)));  // it has the answer
         item->setData(0, Qt::UserRole, lesson.path);
         if (&lesson == &lessons.front() || lesson.name == base_name(window))
             tree->setCurrentItem(item);
@@ -206,7 +211,7 @@ void show_keys(MainWindow& window) {
 }
 
 void open_next_lesson(MainWindow& window) {
-    const std::vector<Lesson> lessons = list_lessons(window.session().simulator());
+    const std::vector<Lesson> lessons = list_lessons(window.simulator());
     const auto at = std::ranges::find(lessons, base_name(window), &Lesson::name);
     if (lessons.end() - at < 2) return show_course(window);
     window.open({.paths = {(at + 1)->path}});
@@ -235,6 +240,13 @@ void ask_to_discard(MainWindow& window, std::function<void()> then) {
 
 void ask_for_input(MainWindow& window) {
     ask_for_run(window, [&window](const Input& input) { window.open(input); });
+}
+
+void open_pasted(MainWindow& window) {
+    const QString text = QGuiApplication::clipboard()->text();
+    if (text.trimmed().isEmpty())
+        return window.report(tr("Copy a link, or the text of a scenario, first."));
+    window.open({.text = text.toStdString()});
 }
 
 void ask_for_other_run(MainWindow& window) {

@@ -28,6 +28,7 @@ void show_course(MainWindow& window);
 void show_keys(MainWindow& window);
 void open_next_lesson(MainWindow& window);
 void open_twin(MainWindow& window);
+void open_pasted(MainWindow& window);
 
 // Calls `then` at once if all branches are saved, or else when the user agrees to discard them.
 void ask_to_discard(MainWindow& window, std::function<void()> then);

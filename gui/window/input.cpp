@@ -28,14 +28,35 @@ Expected<void, QString> check_path(const QString& path, qsizetype path_count) {
         QObject::tr("%1: the directory has no traces; glasslog up --trace writes them").arg(path)};
 }
 
+void add_listed(std::vector<Lesson>& lessons,
+                const Simulator& simulator,
+                const QStringList& arguments) {
+    QProcess process;
+    process.start(shown(simulator.program()), arguments);
+    process.waitForFinished();
+    for (const QJsonValue& entry : QJsonDocument::fromJson(process.readAll()).array()) {
+        const auto text = [&](const char* key) { return entry[key].toString().toStdString(); };
+        lessons.push_back({.name = entry["name"].toString(),
+                           .path = entry["path"].toString(),
+                           .session = entry["session"].toInt(),
+                           .title = {text("title"), text("title_pt")},
+                           .about = {text("about"), text("about_pt")},
+                           .level = entry["level"].toString(),
+                           .minutes = entry["minutes"].toInt(),
+                           .is_exercise = arguments.contains("--exercises")});
+    }
+}
+
 }  // namespace
 
 QString Input::name() const {
+    if (!text.empty()) return QObject::tr("shared run");
     return paths.isEmpty() ? shown(address) : QDir(paths.front()).dirName();
 }
 
 Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
                                                       const Simulator& simulator) {
+    if (!input.text.empty()) return simulator.run_text(input.text);
     if (input.paths.isEmpty()) {
         auto source = attach(input.address);
         if (!source) return Unexpected{shown(source.error().text())};
@@ -53,20 +74,9 @@ Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
 }
 
 std::vector<Lesson> list_lessons(const Simulator& simulator) {
-    QProcess process;
-    process.start(shown(simulator.program()), {"sim", "lessons", "--json"});
-    process.waitForFinished();
     std::vector<Lesson> lessons;
-    for (const QJsonValue& entry : QJsonDocument::fromJson(process.readAll()).array()) {
-        const auto text = [&](const char* key) { return entry[key].toString().toStdString(); };
-        lessons.push_back({.name = entry["name"].toString(),
-                           .path = entry["path"].toString(),
-                           .session = entry["session"].toInt(),
-                           .title = {text("title"), text("title_pt")},
-                           .about = {text("about"), text("about_pt")},
-                           .level = entry["level"].toString(),
-                           .minutes = entry["minutes"].toInt()});
-    }
+    add_listed(lessons, simulator, {"sim", "lessons", "--json"});
+    add_listed(lessons, simulator, {"sim", "lessons", "--json", "--exercises"});
     return lessons;
 }
 

@@ -12,11 +12,13 @@
 
 namespace glasslog::gui {
 
-// One scenario, or trace files and directories, or the address of a running cluster.
+// One scenario as a file or a text, or trace files and directories, or the address of a running
+// cluster.
 struct Input {
     QStringList paths;
     std::optional<std::uint64_t> seed;  // of a scenario, instead of its own
     std::string address;
+    std::string text;  // of a scenario, or a link to the page
 
     bool is_scenario() const { return !paths.isEmpty() && paths.front().endsWith(".scenario"); }
 
@@ -37,9 +39,10 @@ struct Lesson {
     Bilingual about;
     QString level;
     int minutes = 0;
+    bool is_exercise = false;
 };
 
-// In the order of the course; empty if the lessons are not installed.
+// In the order of the course, then the exercises; empty if the lessons are not installed.
 std::vector<Lesson> list_lessons(const Simulator& simulator);
 
 // The file with the same name in the folder `twins`; empty if it does not exist.

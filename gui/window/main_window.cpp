@@ -60,7 +60,7 @@ MainWindow::MainWindow(std::unique_ptr<Source> source,
                        const Input& input,
                        const Simulator& simulator,
                        const Preferences& preferences)
-    : input_(input), preferences_(preferences), docks_(*this, *this) {
+    : simulator_(simulator), input_(input), preferences_(preferences), docks_(*this, *this) {
     install_canvas_access();
     use_language(preferences.language);
     make_menus();
@@ -74,7 +74,7 @@ MainWindow::MainWindow(std::unique_ptr<Source> source,
     blank_->setAutoFillBackground(true);
     blank_->hide();
     set_color(blank_, QPalette::Window, Qt::black);
-    begin_session(std::move(source), simulator);
+    begin_session(std::move(source));
     resize(1366, 768);
     set_layout(preferences.layout);
     connect(&timer_, &QTimer::timeout, this, &MainWindow::tick);
@@ -141,9 +141,9 @@ void MainWindow::make_tool_bar() {
     tool_bar_->addWidget(badge_);
 }
 
-void MainWindow::begin_session(std::unique_ptr<Source> source, const Simulator& simulator) {
+void MainWindow::begin_session(std::unique_ptr<Source> source) {
     docks_.delete_panes();
-    session_ = std::make_unique<Session>(std::move(source), simulator);
+    session_ = std::make_unique<Session>(std::move(source), simulator_);
     session_->has_stops = preferences_.has_stops;
     is_failure_wanted_ = true;
     classroom_.begin_lesson();
@@ -174,15 +174,14 @@ void MainWindow::keyPressEvent(QKeyEvent* event) {
 
 void MainWindow::tick() {
     if (const std::optional<Input> input = std::exchange(next_input_, std::nullopt)) {
-        const Simulator simulator = session_->simulator();
-        auto source = open_input(*input, simulator);
+        auto source = open_input(*input, simulator_);
         if (!source) return report(source.error());
         if (session_->run().header()) resumed_stop_ = session_->lesson().number;
-        if (input->paths != input_.paths) resumed_stop_ = 0;
+        if (input->paths != input_.paths || input->text != input_.text) resumed_stop_ = 0;
         for (QDialog* dialog : findChildren<QDialog*>())
             dialog->reject();  // it refers to the old session
         input_ = *input;
-        begin_session(std::move(*source), simulator);
+        begin_session(std::move(*source));
         set_layout(preferences_.layout);
     }
     const auto elapsed = Duration::milliseconds(elapsed_.restart());

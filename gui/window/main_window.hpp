@@ -69,6 +69,8 @@ public:
 
     Session& session() override { return *session_; }
 
+    const Simulator& simulator() const override { return simulator_; }
+
     Theme theme() const override;
 
     double scale() const override { return scale_; }
@@ -93,7 +95,7 @@ protected:
 private:
     void make_menus();
     void make_tool_bar();
-    void begin_session(std::unique_ptr<Source> source, const Simulator& simulator);
+    void begin_session(std::unique_ptr<Source> source);
     void show_failure_once();
     void resume_stop();
     void apply_appearance();
@@ -102,6 +104,7 @@ private:
     void refresh_texts();
     QString badge_text() const;
 
+    Simulator simulator_;
     Input input_;
     std::optional<Input> next_input_;
     Preferences preferences_;

@@ -3,13 +3,14 @@
 // Sources for tests of sessions and of the window.
 
 #include "gui/session/session.hpp"
+#include "gui/sources/simulator.hpp"
 #include "tests/core/trace/sample.hpp"
 #include "tests/gui/describe.hpp"
 
 namespace glasslog::gui {
 
 // Returns the bytes of a trace once.
-class ScriptedSource final : public Source {
+class ScriptedSource final : public ThreadedSource {
 public:
     explicit ScriptedSource(const std::vector<trace::Event>& events)
         : bytes_(Bytes::from(trace::trace_file(events))) {

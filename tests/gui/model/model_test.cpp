@@ -21,14 +21,14 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-// Every text of the window, but not those of the command line in main.cpp.
-QStringList texts_of_sources() {
+// Every text of the folder, but not those of the command line in main.cpp.
+QStringList texts_of_sources(const char* folder) {
     const QRegularExpression call(
         QStringLiteral(R"re(\btr(?:_|_later|_both)?\(\s*((?:"(?:[^"\\]|\\.)*"\s*)+))re"));
     const QRegularExpression part(QStringLiteral(R"re("((?:[^"\\]|\\.)*)")re"));
     QStringList out;
-    QDirIterator files(QStringLiteral(GLASSLOG_SOURCE_DIR "/gui"),
-                       {"*.cpp", "*.hpp"},
+    QDirIterator files(QStringLiteral(GLASSLOG_SOURCE_DIR) + folder,
+                       {"*.cpp", "*.hpp", "*.js"},
                        QDir::Files,
                        QDirIterator::Subdirectories);
     while (files.hasNext()) {
@@ -46,8 +46,8 @@ QStringList texts_of_sources() {
     return out;
 }
 
-TEST(LanguageTest, EveryTextOfTheWindowIsInTheTable) {
-    const QStringList texts = texts_of_sources();
+TEST(LanguageTest, EveryTextOfTheWindowAndThePageIsInTheTable) {
+    const QStringList texts = texts_of_sources("/gui") + texts_of_sources("/page");
 
     EXPECT_GT(texts.size(), 500);
     for (const QString& text : texts) {
@@ -105,7 +105,7 @@ std::string offered(const std::string& selected, std::int64_t ms) {
 TEST(FaultsTest, OnlyFaultsThatFitTheStateApply) {
     EXPECT_EQ(offered("node:1", 650), "restart b1");
     EXPECT_EQ(offered("node:1001", 100),
-              "crash p1; power-loss p1; pause p1; cut p1 | others; clock-skew p1 by 5s");
+              "crash p1; power-loss p1; stop p1; pause p1; cut p1 | others; clock-skew p1 by 5s");
     EXPECT_EQ(offered("link:1:1001", 100), "cut b1 | p1; clog b1 | p1; slow-link b1 | p1 by 500ms");
     for (const char* other : {"", "node:77", "node:x", "link:1:77", "log:orders-0"})
         EXPECT_EQ(offered(other, 100), "") << other;

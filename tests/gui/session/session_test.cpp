@@ -204,6 +204,20 @@ TEST_F(BranchTest, ItsScenarioGivesTheSameRun) {
     EXPECT_EQ(again.run().events(), session_.run().events());
 }
 
+TEST_F(BranchTest, OnlyMarksOfTheCurrentRunLeadToEvents) {
+    act_at(3'000, {"crash b1"});
+    const auto mark_count = [this] {
+        return std::ranges::count(layout_time(session_.time_view({900, 200})).ids(),
+                                  "event",
+                                  kind_in);
+    };
+    EXPECT_GT(mark_count(), 0);
+
+    session_.undo();
+
+    EXPECT_EQ(mark_count(), 0);
+}
+
 TEST_F(BranchTest, AnInvalidStepLeavesTheRunAsItIs) {
     act_at(3'000, {"crsh b1"});
 

@@ -279,7 +279,7 @@ TEST_F(WindowTest, ASavedBranchThatFailsOpensAtItsViolation) {
     EXPECT_EQ(session().run().hash_before(Instant::never()), hash);
     EXPECT_EQ(window_->docks().layout(), Layout::debug);
     const std::string why = part_of<QTextBrowser>("inspector").toPlainText().toStdString();
-    EXPECT_THAT(why, HasSubstr("invariant violated: acked-records-kept"));
+    EXPECT_THAT(why, HasSubstr("acknowledged records were lost"));
     EXPECT_THAT(why, HasSubstr("goes down: power loss"));
 }
 
@@ -363,7 +363,7 @@ TEST_F(WindowTest, TheCourseOpensALesson) {
     open_recorded();
     press("Ctrl+L");
     auto* const tree = dialog()->findChild<QTreeWidget*>();
-    EXPECT_EQ(tree->topLevelItemCount(), 8);
+    EXPECT_EQ(tree->topLevelItemCount(), 9);
 
     dialog()->accept();
     settle();

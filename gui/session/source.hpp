@@ -1,0 +1,48 @@
+#pragma once
+
+// Where the events of a run come from. gui/sources implements it for the window, page/ for the
+// browser.
+
+#include "core/trace/event.hpp"
+#include "core/trace/writer.hpp"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::gui {
+
+// problem: why reading stopped early. is_ended: there will be no further events.
+// is_sampled: a running broker sends no trace events, so its state comes from polling.
+struct Batch {
+    std::vector<trace::Event> events;
+    std::optional<trace::TraceHeader> header;
+    std::string problem;
+    bool is_ended = false;
+    bool is_sampled = false;
+};
+
+// A trace that may still grow.
+class Source {
+public:
+    virtual ~Source() = default;
+
+    // The events since the last call. Does not wait.
+    virtual Batch take() = 0;
+
+    // Waits for new events, at most for this time.
+    virtual void wait(Duration) {}
+
+    // False for a simulator, whose trace always gets an end.
+    virtual bool may_be_endless() const { return true; }
+
+    // True for a running cluster: the window follows it.
+    virtual bool is_live() const { return false; }
+};
+
+// Starts to simulate the text of a scenario.
+using Simulate = std::function<std::unique_ptr<Source>(const std::string& scenario)>;
+
+}  // namespace glasslog::gui
