@@ -2,6 +2,7 @@
 include(GNUInstallDirs)
 install(TARGETS glasslog glasslog-gui)
 install(DIRECTORY scenarios/lessons DESTINATION ${CMAKE_INSTALL_DATADIR}/glasslog)
+install(FILES build/wasm/bin/page.html DESTINATION ${CMAKE_INSTALL_DATADIR}/glasslog OPTIONAL)
 install(FILES gui/desktop/glasslog.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications)
 install(FILES gui/desktop/glasslog.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps)
 install(DIRECTORY docs/ TYPE DOC)

@@ -2,7 +2,7 @@
 # Usage: tests/determinism.sh [--self-test] PROGRAM [SEEDS [BUILD]]
 # Compares the trace hash of every lesson, regression and seed between two environments (working
 # directory, HOME, TZ, LANG, what malloc leaves in memory), and between PROGRAM and the same program
-# of the other builds that exist (release, clang; with GLASSLOG_FULL also dev and headless).
+# of the other builds that exist (release, wasm; with GLASSLOG_FULL also clang, dev and headless).
 # BUILD: only with this build. Exit 3: a run differs; its first differing event is named and both
 # traces are kept.
 # --self-test compares other seeds instead, and demands that an event is named.
@@ -73,7 +73,7 @@ if [ -n "$mode" ]; then self_test; exit; fi
 if [ -n "$build" ]; then compare "$build" "$root/build/$build/bin/determinism_test"; exit; fi
 compare elsewhere "$program"
 # The sanitizers are slow: two builds per change, all of them in --full.
-for build in release clang ${GLASSLOG_FULL:+dev headless}; do
+for build in release wasm ${GLASSLOG_FULL:+clang dev headless}; do
     other=$root/build/$build/bin/determinism_test
     [ -x "$other" ] && [ "$(realpath "$other")" != "$program" ] || continue
     compare "$build" "$other"

@@ -44,8 +44,8 @@ std::vector<std::string> findings(const std::string& path, const std::string& li
 }
 
 bool is_text(const fs::path& path) {
-    static const std::array<std::string, 8>
-        endings{".cpp", ".hpp", ".md", ".txt", ".py", ".sh", ".scenario", ".direct"};
+    static const std::array<std::string, 9>
+        endings{".cpp", ".hpp", ".md", ".txt", ".py", ".js", ".sh", ".scenario", ".direct"};
     return std::ranges::find(endings, path.extension().string()) != endings.end();
 }
 
@@ -56,7 +56,8 @@ TEST(LanguageTest, FindsAnExpression) {
 
 TEST(LanguageTest, AvoidsExpressionsThatWereMisread) {
     const fs::path root(GLASSLOG_SOURCE_DIR);
-    for (const char* top : {"README.md", "core", "docs", "gui", "scenarios", "sim", "tests"}) {
+    for (const char* top :
+         {"README.md", "core", "docs", "gui", "page", "scenarios", "sim", "tests"}) {
         std::vector<fs::path> files{root / top};
         if (fs::is_directory(files.front())) {
             files.clear();

@@ -298,6 +298,8 @@ bool may_include(const std::string& from, const std::string& to) {
     const std::string folder = folder_of(from);
     const std::string other = folder_of(to);
     if (starts_with(from, "tests/")) return true;
+    if (folder == "page") return other != "os" && other != "cli";
+    if (other == "page") return false;
     if (folder == "cli") return other != "gui";
     if (folder == "sim") return other != "os" && other != "cli" && other != "gui";
     if (folder == "gui") {
@@ -347,7 +349,7 @@ const std::string simulation = std::string("SIMU") + "LATION";
 
 const std::vector<Ban>& word_bans() {
     static const std::vector<std::string> core_and_sim{"core/", "sim/"};
-    static const std::vector<std::string> everything{"core/", "sim/", "gui/", "tests/"};
+    static const std::vector<std::string> everything{"core/", "sim/", "gui/", "page/", "tests/"};
     static const std::vector<std::string> real_world{"core/os/", "core/cli/"};
     static const std::vector<Ban> list{
         {R"(\bunordered_\w+)",
@@ -430,7 +432,7 @@ const std::vector<Ban>& include_bans() {
         {R"(#include <Q)", "gui/", core_and_sim, {}, {"#include <Q"}},
         {R"(#include <Q)",
          "gui/panes",
-         {"gui/model/", "gui/scene/", "gui/session/", "gui/classroom/"},
+         {"gui/model/", "gui/scene/", "gui/session/", "page/", "gui/classroom/"},
          {},
          {"#include <Q"}},
     };
@@ -531,7 +533,7 @@ SourceFile source(std::string path, const std::string& text) {
 std::vector<SourceFile> tree() {
     const fs::path root(GLASSLOG_SOURCE_DIR);
     std::vector<SourceFile> files;
-    for (const char* top : {"core", "sim", "gui", "tests"}) {
+    for (const char* top : {"core", "sim", "gui", "page", "tests"}) {
         if (!fs::exists(root / top)) continue;
         for (const auto& entry : fs::recursive_directory_iterator(root / top)) {
             const std::string path = fs::relative(entry.path(), root).string();
@@ -572,7 +574,7 @@ TEST(TidyTest, TheTreeFollowsTheGuide) {
 // file:function references of the documents must exist: `core/log/epoch_cache.hpp:end_offset_for`.
 TEST(TidyTest, DocumentsNameFunctionsThatExist) {
     static const std::regex reference(
-        R"re(`((?:core|sim|gui|tests)/[\w/]+\.(?:hpp|cpp))(?::(\w+))?`)re");
+        R"re(`((?:core|sim|gui|page|tests)/[\w/]+\.(?:hpp|cpp))(?::(\w+))?`)re");
     const fs::path root(GLASSLOG_SOURCE_DIR);
     if (!fs::exists(root / "docs")) GTEST_SKIP() << "no docs";
     for (const auto& entry : fs::recursive_directory_iterator(root / "docs")) {

@@ -1,0 +1,37 @@
+#pragma once
+
+// What the page shows as text and buttons, in the language of the user.
+
+#include "gui/session/session.hpp"
+
+#include <string>
+
+namespace glasslog::page {
+
+// is_loading: the run has not yet reached the time to show. is_moving: time passes, by playing or
+// by following the teacher.
+struct Activity {
+    bool is_loading = false;
+    bool is_moving = false;
+    bool is_following = false;
+};
+
+// An object with these members, of which `clock` is the first; those that do not apply are null or
+// empty.
+//
+//   clock      time, end of the axis and last time (ns); text
+//   speed      an index of gui::speeds
+//   title, about, task, setup, change, problem, text (the scenario with its acts), acts (only their
+//   lines) stop       number, count, text, suggestion, is_about_details question   text, choices,
+//   prediction; after the reveal also right offers     of an exercise: text, and outcome once it
+//   was tried verdict    at the end: text, is_bad, reason, and the id of the event to explain
+//   selection  title, facts, causes, actions (label and step), refusal
+//   heal       the steps that end the lasting faults of the user
+//   branches   their number; can_undo, is_changed, is_branching, has_map, has_details, and the
+//              flags of Activity
+std::string state_json(gui::Session& session, Activity activity);
+
+// The table of translations: {"English": "Portuguese", …}.
+std::string portuguese_json();
+
+}  // namespace glasslog::page

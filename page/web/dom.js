@@ -1,0 +1,48 @@
+// Elements and translations.
+
+// A tablet or a computer, not a phone. style.css has the same query.
+export const roomyScreen = matchMedia("(min-width: 700px) and (min-height: 560px)");
+
+export const language = { code: "en", portuguese: {} };
+
+// As gui::Translator: %1 to %9 are replaced by the arguments. The table is that of the window.
+export function tr(english, ...args) {
+    const text = language.code === "pt" ? language.portuguese[english] ?? english : english;
+    return text.replace(/%([1-9])/g, (_, number) => args[number - 1]);
+}
+
+// el("p", {class: "note", onclick}, "text", child). Attributes that are false or null, and such
+// children, are left out. Texts are never parsed as HTML.
+export function el(tag, attributes = {}, ...children) {
+    const element = document.createElement(tag);
+    for (const [name, value] of Object.entries(attributes)) {
+        if (name.startsWith("on")) element.addEventListener(name.slice(2), value);
+        else if (value !== false && value != null) element.setAttribute(name, value === true ? "" : value);
+    }
+    element.append(...children.flat().filter(Boolean));
+    return element;
+}
+
+// key: identifies it for fill(), and for tests.
+export function button(key, label, onclick, attributes = {}) {
+    return el("button", { type: "button", "data-key": key, onclick, ...attributes }, label);
+}
+
+const filledWith = new WeakMap();
+
+// Replaces the children by those of build(), if `inputs` or the language have changed. So a button
+// stays while a finger is on it. The focus moves to the new element with the same key.
+export function fill(container, inputs, build) {
+    const signature = language.code + JSON.stringify(inputs);
+    if (filledWith.get(container) === signature) return false;
+    filledWith.set(container, signature);
+    const key = container.contains(document.activeElement) && document.activeElement.dataset.key;
+    container.replaceChildren(...[build()].flat(2).filter(Boolean));
+    if (key) container.querySelector(`[data-key="${CSS.escape(key)}"]`)?.focus({ preventScroll: true });
+    return true;
+}
+
+// Assigns only a new value, because each assignment makes the browser lay out the page again.
+export function set(element, property, value) {
+    if (element[property] !== value) element[property] = value;
+}

@@ -1,0 +1,126 @@
+// The text of the scenario, and beside it the settings of the sandbox.
+
+import { button, el, fill, set, tr } from "./dom.js";
+import { expand, shorten } from "./library.js";
+import { isSandbox, settings, withChaos } from "./sandbox.js";
+import { SeedSearch, seedCount, withSeed } from "./seeds.js";
+
+export const textLengthMax = 100_000;
+
+const faultLines = /^branch .*\n?/gm;
+
+// app: see main.js.
+export class Editor {
+    #shown = null;  // the text of the run; the user may have changed it since
+    #search = null;
+    #found = "";
+
+    constructor(app) {
+        this.app = app;
+        this.settings = el("div", { id: "settings" });
+        this.numbers = el("div", { id: "numbers", "aria-hidden": "true" });
+        this.input = el("textarea", {
+            id: "source", wrap: "off", spellcheck: "false", autocapitalize: "off", autocorrect: "off", maxlength: textLengthMax,
+            "aria-describedby": "error",
+            oninput: () => this.#refresh(),
+            onscroll: () => { this.numbers.scrollTop = this.input.scrollTop; },
+        });
+        this.error = el("div", { id: "error", role: "status" });
+        this.buttons = el("div", { class: "chips" });
+        this.element = el("div", { id: "editor", hidden: true },
+            el("div", { id: "form" }, this.settings, el("div", { id: "code" }, this.numbers, this.input)), this.error, this.buttons);
+    }
+
+    update(state) {
+        if (this.element.hidden) return;
+        if (state.text !== this.#shown) {
+            this.#shown = state.text;
+            this.input.value = expand(state.text);
+        }
+        this.#refresh();
+    }
+
+    #write(text) {
+        this.input.value = text;
+        this.#found = "";
+        this.#refresh();
+    }
+
+    #refresh() {
+        const text = this.input.value;
+        const error = this.app.page.check(text);
+        const [, line, details] = /^scenario:(\d+):\d+: (.*)/s.exec(error) ?? [null, 0, error];
+        const message = details.replace(/; expected .*(?=; did you mean)/, "");  // a long list of words
+        const count = text.split("\n").length;
+        set(this.input, "ariaLabel", tr("Text of the scenario"));
+        set(this.input, "ariaInvalid", `${error !== ""}`);
+        fill(this.numbers, [count, line], () => Array.from({ length: count + 2 }, (_, i) =>
+            el("div", { class: i + 1 === Number(line) && "bad" }, i < count ? `${i + 1}` : "\u00a0")));
+        const progress = this.#search ? tr("%1 of %2 seeds tried, %3 fail", this.#search.tried, seedCount, this.#search.failures.length) : this.#found;
+        fill(this.error, [error, progress], () => error
+            ? button("error", tr("Line %1: %2", line, message), () => this.#goTo(Number(line)), { class: "bad" })
+            : progress && el("p", {}, progress));
+        this.#showSettings(text);
+        this.#showButtons(text, error === "");
+    }
+
+    #goTo(line) {
+        const lines = this.input.value.split("\n");
+        const begin = lines.slice(0, line - 1).reduce((sum, one) => sum + one.length + 1, 0);
+        this.input.focus();
+        this.input.setSelectionRange(begin, begin + (lines[line - 1]?.length ?? 0));
+        this.input.scrollTop = this.numbers.children[line - 1]?.offsetTop - this.numbers.offsetTop - 40;
+    }
+
+    #showSettings(text) {
+        const all = isSandbox(text) ? settings() : [];
+        const current = all.map((setting) => setting.read(text));
+        set(this.settings, "hidden", all.length === 0);
+        fill(this.settings, current, () => all.map(({ label, values, names = values, write }, row) =>
+            el("div", { role: "group", "aria-label": label }, el("span", {}, label), values.map((value, i) =>
+                button(`setting:${row}:${value}`, names[i], () => this.#write(write(this.input.value, value)),
+                    { "aria-pressed": `${value === current[row]}` })))));
+    }
+
+    #showButtons(text, isValid) {
+        const hasFaults = text.search(faultLines) >= 0;
+        const isSearching = this.#search !== null;
+        fill(this.buttons, [isValid, hasFaults, isSearching], () => [
+            button("run", "▶ " + (hasFaults ? tr("Run with the same faults") : tr("Run")), () => this.#run(), { class: "main", disabled: !isValid || isSearching }),
+            isSearching
+                ? button("seeds", tr("Stop, and open the shortest"), () => this.#search.stop())
+                : button("seeds", tr("Find a seed that fails"), () => this.#findSeed(), { disabled: !isValid }),
+            hasFaults && button("calm", tr("Remove my faults"), () => this.#write(this.input.value.replace(faultLines, ""))),
+        ]);
+    }
+
+    // The new run is named after its first word that the old one does not have.
+    #run(name = null) {
+        const text = this.input.value;
+        const old = expand(this.#shown).split("\n");
+        const line = text.split("\n").find((one) => !old.includes(one))?.split(/ +/) ?? [];
+        const before = old.find((one) => one.split(/ +/, 2).join() === line.slice(0, 2).join())?.split(/ +/) ?? [];
+        const at = line.findIndex((word, i) => word !== before[i]);
+        const change = line.slice(Math.max(line[at]?.includes("=") ? at : at - 1, 0), at + 1).join(" ");
+        this.#shown = null;
+        this.app.addRun(name ?? (change || tr("edited")), shorten(text), { plays: true });
+    }
+
+    // Without faults, all seeds of the sandbox would hold.
+    async #findSeed() {
+        const given = this.input.value;
+        if (isSandbox(given) && !/^(chaos|branch) /m.test(given)) this.#write(withChaos(given, true));
+        const text = this.input.value;
+        const search = this.#search = new SeedSearch(this.app.workers, text, () => this.#refresh());
+        this.#refresh();
+        await search.done;
+        this.#search = null;
+        const [shortest] = search.failures;
+        this.#found = search.problem || tr("%1 seeds tried, %2 fail.", search.tried, search.failures.length);
+        this.#refresh();
+        if (!shortest || this.input.value !== text || this.element.hidden) return;
+        this.input.value = withSeed(text, shortest.seed);
+        this.#run(`seed ${shortest.seed}`);
+        this.app.announce(`${this.#found} ${tr("This is the shortest: seed %1.", shortest.seed)}`);
+    }
+}
