@@ -162,8 +162,9 @@ struct Lifecycle::Stepper {
                 fx.ask = Heartbeat{state.epoch, !state.are_logs_ready, is_leaving};
             }
         }
-        const Instant due = is_over() ? Instant::never() : std::min(state.deadline, state.next_ask);
-        fx.wake_at = due;
+        // The next request waits for the response to this one, not for a timer.
+        const Instant next_ask = state.is_asking ? Instant::never() : state.next_ask;
+        fx.wake_at = is_over() ? Instant::never() : std::min(state.deadline, next_ask);
     }
 };
 

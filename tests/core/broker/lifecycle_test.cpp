@@ -135,6 +135,14 @@ TEST_F(LifecycleTest, StopsWhenTheControllerPermitsIt) {
     EXPECT_EQ(tell(answer(true, true, true)).entered, LifeStage::gone);
 }
 
+TEST_F(LifecycleTest, SleepsIfItIsAskedToStopWhileAHeartbeatIsPending) {
+    run_up();
+    now_ = now_ + timing_.heartbeat_interval;
+    ASSERT_TRUE(std::holds_alternative<Heartbeat>(tell(LifeTick{}).ask));
+
+    EXPECT_EQ(tell(LeaveAsked{}).wake_at, now_ + timing_.leave_timeout);
+}
+
 TEST_F(LifecycleTest, StopsSoonWhenNoControllerIsLeft) {
     run_up();
     tell(LeaveAsked{});
