@@ -122,6 +122,7 @@ void Consumer::Fetcher::pump() {
             continue;
         }
         const std::optional<NodeId> leader = cluster_.view().leader_of(entry->first);
+        position.asked_leader = leader;
         if (!leader.has_value()) {
             again_later(position);
             want_metadata();
@@ -159,8 +160,10 @@ void Consumer::Fetcher::want_metadata() {
         is_metadata_asked_ = false;
         // After a failure, the backoff of the partitions triggers the next refresh.
         if (!result) return;
+        // Only a new leader ends a backoff: the old one would return its error again at once.
         for (auto& [partition, position] : positions_) {
-            if (cluster_.view().leader_of(partition).has_value() && !position.is_asked)
+            const std::optional<NodeId> leader = cluster_.view().leader_of(partition);
+            if (leader.has_value() && leader != position.asked_leader && !position.is_asked)
                 position.not_before = std::min(position.not_before, runtime_.clock.now());
         }
         pump_soon();

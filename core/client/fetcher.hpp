@@ -80,6 +80,7 @@ private:
         std::deque<ConsumedRecord> records;
         std::deque<FetchedBatches> chunks;
         Instant not_before;
+        std::optional<NodeId> asked_leader;  // of the last request
     };
 
     struct Asked {

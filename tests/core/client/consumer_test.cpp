@@ -167,6 +167,16 @@ TEST_F(ConsumerTest, RetriesRetriableErrors) {
     EXPECT_GE(broker_.metadata_count, 3);
 }
 
+TEST_F(ConsumerTest, BacksOffWhileTheSameLeaderReturnsAnError) {
+    broker_.fetch_errors.assign(1'000, WireError::kafka_storage_error);
+    make({});
+    consumer_->assign({{partition_, Offset{0}}});
+
+    ignore(poll(1, Duration::milliseconds(300)), "it has no records");
+
+    EXPECT_LE(broker_.fetched.size(), 20U);
+}
+
 TEST_F(ConsumerTest, ReturnsOtherErrors) {
     broker_.fetch_errors = {WireError::topic_authorization_failed};
     make({});
