@@ -18,6 +18,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr std::size_t links_max = 30;  // in one file
+
 struct GradeFlags {
     std::string directory;
     std::string out = "-";
@@ -26,20 +28,42 @@ struct GradeFlags {
 };
 
 // By the path of the file, relative to the directory of the answers.
-using Grades = std::map<std::string, Grade>;
+using Grades = std::multimap<std::string, Grade>;
 
 const char* result_word(GradeResult result) {
     if (result == GradeResult::invalid) return "invalid";
     return result == GradeResult::passed ? "passed" : "failed";
 }
 
-// Opens only regular files: a FIFO would block, and a link could lead to another student's answer.
-Grade grade_file(Grader& grader, const fs::path& path, fs::file_status status) {
-    if (fs::is_symlink(status)) return {.reason = "symbolic links are not followed"};
-    if (!fs::is_regular_file(status)) return {.reason = "not a regular file"};
+// The links to the page in a text or in HTML, from their '#' on; each once.
+std::vector<std::string_view> links_in(std::string_view text) {
+    std::vector<std::string_view> links;
+    for (std::size_t at = 0; links.size() < links_max && (at = text.find("#s=")) != text.npos;) {
+        text.remove_prefix(at);
+        const std::string_view link = text.substr(0, text.find_first_of(" \t\r\n\"'<>"));
+        if (std::ranges::count(links, link) == 0) links.push_back(link);
+        text.remove_prefix(link.size());
+    }
+    return links;
+}
+
+// A grade for each link of the file, or else one for its text. Opens only regular files: a FIFO
+// would block, and a symbolic link could lead to another student's answer.
+std::vector<Grade> grade_file(Grader& grader, const fs::path& path, fs::file_status status) {
+    if (fs::is_symlink(status)) return {Grade{.reason = "symbolic links are not followed"}};
+    if (!fs::is_regular_file(status)) return {Grade{.reason = "not a regular file"}};
     const auto content = os::read_file(path, scenario_bytes_max);
-    if (!content) return {.reason = unreadable(content.error(), {}).what};
-    return grader.grade(as_text(content->view()));
+    if (!content) return {Grade{.reason = unreadable(content.error(), {}).what}};
+    std::vector<Grade> grades;
+    for (const std::string_view link : links_in(as_text(content->view())))
+        grades.push_back(grader.grade(link));
+    if (grades.empty()) grades.push_back(grader.grade(as_text(content->view())));
+    return grades;
+}
+
+// What file managers add to a folder or an archive.
+bool is_hidden(const fs::path& name) {
+    return name.string().starts_with('.') || name == "__MACOSX";
 }
 
 // Skips the table of an earlier call. A directory that cannot be read gets a row of its own.
@@ -56,13 +80,18 @@ Grades grade_directory(Grader& grader, const GradeFlags& flags) {
             const fs::path name = folder / entry->path().filename();
             std::error_code ignored;
             const fs::file_status status = entry->symlink_status(ignored);
+            if (is_hidden(name.filename())) continue;
             if (fs::is_directory(status)) {
                 pending.push_back(name);
-            } else if (flags.out == "-" || !fs::equivalent(entry->path(), flags.out, ignored)) {
-                grades[name] = grade_file(grader, entry->path(), status);
+                continue;
             }
+            if (flags.out != "-" && fs::equivalent(entry->path(), flags.out, ignored)) continue;
+            for (const Grade& grade : grade_file(grader, entry->path(), status))
+                grades.emplace(name, grade);
         }
-        if (error) grades[folder.empty() ? fs::path(".") : folder] = {.reason = error.message()};
+        if (error)
+            grades.emplace(folder.empty() ? fs::path(".") : folder,
+                           Grade{.reason = error.message()});
     }
     return grades;
 }
@@ -122,14 +151,16 @@ ExitCode grade_answers(const GradeFlags& flags) {
                                                        : flags.exercises);
     if (!grader) return complain("sim grade", grader.error());
     const Grades grades = grade_directory(*grader, flags);
-    const std::string table = flags.is_json ? grades_json(grades) : grades_csv(grades);
+    // Without a byte order mark, Excel does not read a file as UTF-8.
+    const std::string mark = flags.out == "-" ? "" : "\xEF\xBB\xBF";
+    const std::string table = flags.is_json ? grades_json(grades) : mark + grades_csv(grades);
     if (const auto written = write_output(flags.out, table); !written)
         return complain("sim grade", fmt::format("--out: {}", written.error().text()));
     std::map<GradeResult, std::size_t> counts;
     for (const auto& [file, grade] : grades)
         ++counts[grade.result];
     fmt::print(stderr,
-               "{} file{}: {} passed, {} failed, {} invalid\n",
+               "{} answer{}: {} passed, {} failed, {} invalid\n",
                grades.size(),
                grades.size() == 1 ? "" : "s",
                counts[GradeResult::passed],
@@ -154,7 +185,7 @@ void add_grade_verb(CLI::App& sim, Action& action) {
                      flags->exercises,
                      "Directory of the exercises (default: those of this program)");
     verb->footer(
-        "An answer is a link from the page, a scenario saved by the window, or two lines:\n"
+        "An answer is a file with links from the page, a scenario saved by the window, or:\n"
         "  from exercises/one-copy\n"
         "  change orders partitions 3\n"
         "Examples:\n"

@@ -151,10 +151,10 @@ class GradeTest(Case):
         done = self.sim("grade", "answers", "--out", "answers/grades.csv")
 
         lines = (self.place / "answers/grades.csv").read_text("utf-8").splitlines()
-        self.assertEqual(lines[:2], ["file,exercise,change,result,reason",
+        self.assertEqual(lines[:2], ["\ufefffile,exercise,change,result,reason",
                                      "Ana_2/a,one-copy,orders replicas 3,passed,all checks hold"])
         self.assertRegex(lines[2], "^João_1/a.txt,one-copy,orders partitions 3,failed,.*are lost")
-        self.assertEqual(done.stderr, "2 files: 1 passed, 1 failed, 0 invalid\n")
+        self.assertEqual(done.stderr, "2 answers: 1 passed, 1 failed, 0 invalid\n")
 
     def test_json_has_the_same_rows(self):
         rows = self.rows({"a": self.FROM + self.WRONG, "b": ""})
@@ -167,6 +167,14 @@ class GradeTest(Case):
             "\ufeff" + link(self.FROM + self.RIGHT) + "&lang=pt\r\n",
             self.FROM + "  change  orders\treplicas 3  # three copies",
             self.WHOLE + self.RIGHT), ["passed"] * 4)
+
+    def test_judges_each_link_of_a_text_and_skips_hidden_files(self):
+        right, wrong = link(self.FROM + self.RIGHT), link(self.FROM + self.WRONG)
+
+        rows = self.rows({"a.html": f'<p>Ana: <a href="{right}">{right}</a> {wrong}</p>',
+                          ".DS_Store": ""})
+
+        self.assertEqual([row["result"] for row in rows], ["passed", "failed"])
 
     def test_ignores_everything_but_the_change(self):
         self.assertEqual(self.results(
