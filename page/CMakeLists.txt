@@ -23,7 +23,7 @@ target_link_options(unpack PRIVATE ${reactor} -Wl,--export=ZSTD_decompress)
 set_target_properties(page unpack PROPERTIES SUFFIX .wasm)
 
 set(web card.js classroom.js dialogs.js dom.js editor.js index.html library.js main.js module.js page.js painter.js
-    sandbox.js sandbox.scenario seeds.js share.js stage.js style.css worker.js workers.js)
+    sandbox.js sandbox.scenario search.js share.js stage.js style.css worker.js workers.js)
 list(TRANSFORM web PREPEND web/)
 set(bin ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_custom_command(OUTPUT page.wasm.zst COMMAND zstd -19 --long=23 -q -f $<TARGET_FILE:page> -o page.wasm.zst DEPENDS page)

@@ -60,8 +60,9 @@ def main(unpack, packed, module, out):
         "SCRIPT": script,
         "SCRIPT_HASH": encoded(hashlib.sha256(script.encode()).digest()),
     }
+    # The byte order mark overrides a wrong charset of a web server, which would change the hash of the script.
     page = (PAGE / "web/index.html").read_text(encoding="utf-8")
-    out.write_text(re.sub(r"@([A-Z_]+)@", lambda found: parts.get(found[1], found[0]), page), encoding="utf-8")
+    out.write_text(re.sub(r"@([A-Z_]+)@", lambda found: parts.get(found[1], found[0]), page), encoding="utf-8-sig")
 
 
 if __name__ == "__main__":

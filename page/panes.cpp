@@ -40,19 +40,17 @@ Scene layout_map(const gui::Session& session, Size room) {
     return gui::layout_map(view);
 }
 
-// Measured while the run is paused, because that takes as long as the layout.
-double needed_height(const gui::Session& session, double width, PaneHeights& heights) {
-    if (heights.width != width) heights = {width, 0};
-    if (heights.details == 0 || !session.is_playing()) {
-        const double needed = details_height(view_in(session, {width, 0}), session.run());
-        heights.details = std::clamp(needed, heights.details, details_height_max);
-    }
+double needed_height(const gui::View& view, const gui::Run& run, PaneHeights& heights) {
+    if (heights.width != view.size.width) heights = {view.size.width, 0};
+    const double needed = details_height(view, run);
+    heights.details = std::clamp(needed, heights.details, details_height_max);
     return heights.details;
 }
 
 Scene layout_details(const gui::Session& session, Size room, PaneHeights& heights) {
     Size size = fitted(room, {details_width_min, 0});
-    size.height = std::max(size.height, needed_height(session, size.width, heights));
+    size.height =
+        std::max(size.height, needed_height(view_in(session, size), session.run(), heights));
     return layout_details(view_in(session, size), session.run());
 }
 
@@ -60,9 +58,15 @@ Scene layout_comparison(const gui::Session& session, Size room, PaneHeights& hei
     const bool is_stacked = room.width < phone_width_max;
     Size size = fitted(room, {is_stacked ? compared_width : 2 * details_width_min, 0});
     const double side_width = is_stacked ? size.width : size.width / 2;
-    const double details = needed_height(session, side_width, heights);
+    const gui::Comparison runs = session.comparison();
+    double details = 0;
+    for (const gui::Run* run : {&runs.left.run, &runs.right.run}) {
+        gui::View view = view_in(session, {side_width, 0});
+        view.now = run->at(view.time);
+        details = needed_height(view, *run, heights);
+    }
     size.height = std::max(size.height, gui::comparison_height(size.width, details));
-    return layout_comparison(view_in(session, size), session.comparison());
+    return layout_comparison(view_in(session, size), runs);
 }
 
 Scene layout_timeline(const gui::Session& session, Size room) {

@@ -110,8 +110,8 @@ void Player::make_room() {
         return session_->event_count() + session_->run().events().size() > kept_events_max ||
                session_->branches().size() >= gui::branches_max;
     };
-    while (is_full() && session_->discard_oldest()) {
-    }
+    while (is_full() && session_->discard_oldest())
+        ++discarded_count_;
 }
 
 void Player::press(Text id) {
@@ -150,7 +150,7 @@ bool Player::arrive() {
     if (!time || (!branch.is_ended() && branch.run().edge() <= *time)) return false;
     wanted_.reset();
     session_->play(false);
-    session_->seek(*time);
+    session_->seek(std::min(*time, branch.run().story_end()));
     if (!branch.run().head().has_narration && !session_->has_speed())
         session_->set_speed(free_speed);
     return true;
@@ -192,7 +192,8 @@ std::string Player::state() {
     return state_json(*session_,
                       {.is_loading = wanted_.has_value() || is_behind,
                        .is_moving = session_->is_playing() || (lead_ && lead_->speed > 0),
-                       .is_following = lead_.has_value()});
+                       .is_following = lead_.has_value(),
+                       .discarded_count = discarded_count_});
 }
 
 const Drawing* Player::draw(Pane pane, gui::Size room, gui::Theme theme, Canvas canvas) {

@@ -82,6 +82,7 @@ private:
     PaneHeights heights_;
     std::optional<Instant> wanted_;  // shown as soon as the run gets there
     std::optional<Lead> lead_;
+    int discarded_count_ = 0;  // of branches
     bool plays_after_act_ = false;
     bool has_changed_ = false;
 };

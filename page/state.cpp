@@ -3,6 +3,8 @@
 #include "core/trace/explanation.hpp"
 #include "gui/model/faults.hpp"
 #include "gui/model/inspection.hpp"
+#include "gui/model/offers.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/model/sentences.hpp"
 #include "gui/model/verdict.hpp"
 #include "gui/scene/page_layout.hpp"
@@ -21,7 +23,6 @@ std::string clock_json(const Session& session) {
     return JsonObject()
         .value("time", session.time().nanoseconds())
         .value("end", end.nanoseconds())
-        .value("last", run.story_end().nanoseconds())
         .text("text", gui::short_time_text(session.time()))
         .done();
 }
@@ -30,13 +31,15 @@ std::string stop_json(const Session& session) {
     const gui::LessonState lesson = session.lesson();
     if (lesson.stop == nullptr) return "null";
     const std::vector<std::string>& highlights = lesson.stop->highlights;
-    const auto is_node = [](const std::string& id) { return gui::node_in(id).has_value(); };
+    const auto detail =
+        std::ranges::find_if(highlights, [](const std::string& id) { return !gui::node_in(id); });
+    const std::string id = detail == highlights.end() ? "" : *detail;
     return JsonObject()
         .value("number", lesson.number)
         .value("count", lesson.count)
         .text("text", session.tr(lesson.stop->text))
         .text("suggestion", session.tr(lesson.stop->suggestion))
-        .value("is_about_details", !std::ranges::all_of(highlights, is_node))
+        .text("detail", gui::kind_in(id) == "hw" ? "log" + id.substr(2) : id)
         .done();
 }
 
@@ -62,7 +65,8 @@ std::string offer_json(const Session& session, const std::string& offer) {
     const bool is_known =
         tried != nullptr && tried->is_ended() && tried->seen >= tried->run().story_end();
     JsonObject out;
-    out.text("text", offer).value("is_current", offer == session.run().head().change);
+    out.text("text", offer_text(offer, session.run().head(), session.tr))
+        .value("is_current", offer == session.run().head().change);
     if (is_known) out.value("holds", tried->run().all().scenario->is_held == true);
     return out.done();
 }
@@ -99,6 +103,12 @@ std::string actions_json(const Session& session) {
     const auto add = [&](const std::string& label, const std::string& step) {
         actions.push_back(JsonObject().text("label", label).text("step", step).done());
     };
+    // A finger that aims at the star of a leader hits its partition.
+    if (const auto partition = gui::partition_in(session.selected)) {
+        const auto* const leader = trace::leader_of(gui::replicas_of(session.now(), *partition));
+        const std::string name = leader == nullptr ? "" : session.now().node_name(leader->node);
+        if (!name.empty()) add(session.tr("Crash the leader, %1", name), "crash " + name);
+    }
     for (const gui::Fault& fault : gui::faults()) {
         if (const auto step = step_of(fault, session.now(), session.selected, session.tr))
             add(session.tr(fault.label), *step);
@@ -145,7 +155,6 @@ std::string state_json(Session& session, Activity activity) {
         .text("title", session.tr(run.head().title))
         .text("about", shows_about(session) ? session.tr(run.head().about) : "")
         .text("task", session.tr(run.head().task))
-        .text("setup", gui::join(run.head().setup, "\n"))
         .text("change", run.head().change)
         .text("problem", session.problem())
         .text("text", scenario_text(origin))
@@ -157,6 +166,7 @@ std::string state_json(Session& session, Activity activity) {
         .json("selection", selection_json(session, activity))
         .text("heal", gui::join(session.heal_steps(), "\n"))
         .value("branches", session.branches().size())
+        .value("discarded_count", activity.discarded_count)
         .value("can_undo", origin.parent.has_value())
         .value("is_changed", session.is_changed())
         .value("is_branching", session.is_branching())

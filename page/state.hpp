@@ -14,21 +14,22 @@ struct Activity {
     bool is_loading = false;
     bool is_moving = false;
     bool is_following = false;
+    int discarded_count = 0;  // of branches
 };
 
 // An object with these members, of which `clock` is the first; those that do not apply are null or
 // empty.
 //
-//   clock      time, end of the axis and last time (ns); text
+//   clock      time and end of the axis (ns); text
 //   speed      an index of gui::speeds
-//   title, about, task, setup, change, problem, text (the scenario with its acts), acts (only their
-//   lines) stop       number, count, text, suggestion, is_about_details question   text, choices,
-//   prediction; after the reveal also right offers     of an exercise: text, and outcome once it
-//   was tried verdict    at the end: text, is_bad, reason, and the id of the event to explain
-//   selection  title, facts, causes, actions (label and step), refusal
-//   heal       the steps that end the lasting faults of the user
-//   branches   their number; can_undo, is_changed, is_branching, has_map, has_details, and the
-//              flags of Activity
+//   title, about, task, change, problem, text (the scenario with its acts), acts (only their
+//   lines) stop       number, count, text, suggestion, detail (the id of the log or group that it
+//   is about) question   text, choices, prediction; after the reveal also right offers     of an
+//   exercise: text, and outcome once it was tried verdict    at the end: text, is_bad, reason, and
+//   the id of the event to explain selection  title, facts, causes, actions (label and step),
+//   refusal heal       the steps that end the lasting faults of the user branches   their number;
+//   can_undo, is_changed, is_branching, has_map, has_details, and the
+//              members of Activity
 std::string state_json(gui::Session& session, Activity activity);
 
 // The table of translations: {"English": "Portuguese", …}.

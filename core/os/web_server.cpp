@@ -10,6 +10,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core/basic_stream.hpp>
 #include <boost/beast/core/buffers_to_string.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/empty_body.hpp>
@@ -31,6 +32,9 @@ namespace http = boost::beast::http;
 namespace websocket = boost::beast::websocket;
 
 using Error = boost::system::error_code;
+// Empty frames complete no message, so only the rate of bytes limits them.
+using Socket = boost::beast::
+    basic_stream<asio::ip::tcp, asio::any_io_executor, boost::beast::simple_rate_policy>;
 using Steady = std::chrono::steady_clock;
 using Tcp = asio::ip::tcp;
 
@@ -141,7 +145,7 @@ private:
         };
     }
 
-    bool is_open() const { return stream_.next_layer().is_open(); }
+    bool is_open() const { return stream_.next_layer().socket().is_open(); }
 
     void expire_after(Duration length) { deadline_ = Steady::now() + chrono_of(length); }
 
@@ -157,7 +161,7 @@ private:
     WebSite& site_;
     const WebConnection id_;
     const std::string address_;
-    websocket::stream<Tcp::socket, false> stream_;
+    websocket::stream<Socket, false> stream_;
     boost::beast::flat_buffer buffer_;
     http::request_parser<http::empty_body> request_;
     http::response<http::span_body<const char>> response_;
@@ -171,6 +175,7 @@ private:
 
 void WebSite::Client::read_request() {
     expire_after(site_.limits_.request_timeout);
+    stream_.next_layer().rate_policy().read_limit(site_.limits_.read_rate_bytes_max);
     request_.header_limit(site_.limits_.header_bytes_max);
     http::async_read(stream_.next_layer(), buffer_, request_, then(&Client::on_request));
 }
@@ -245,8 +250,7 @@ void WebSite::Client::sweep() {
 }
 
 void WebSite::Client::close() {
-    Error ignored;
-    stream_.next_layer().close(ignored);
+    stream_.next_layer().close();
     if (site_.clients_.erase(id_) > 0 && is_reported_) site_.report({id_, address_, {}});
 }
 

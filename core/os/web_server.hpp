@@ -22,9 +22,10 @@ struct WebLimits {
     std::size_t address_connections_max = 16;
     std::uint32_t header_bytes_max = 8'192;
     std::size_t message_bytes_max = 4'096;
-    std::size_t rate_max = 20;           // messages and pings of a connection, in one second
-    std::size_t address_rate_max = 100;  // those of an address, and its new connections
-    std::size_t events_max = 2'000;      // messages that wait for take()
+    std::size_t rate_max = 20;  // messages and pings of a connection, in one second
+    std::size_t read_rate_bytes_max = 128 * 1024;  // more is read in the next second
+    std::size_t address_rate_max = 100;            // those of an address, and its new connections
+    std::size_t events_max = 2'000;                // messages that wait for take()
     Duration request_timeout = Duration::seconds(10);  // for the header, and for the first message
     Duration page_timeout = Duration::seconds(180);
     Duration write_timeout = Duration::seconds(20);

@@ -78,16 +78,24 @@ std::optional<HandIn> read_branch(const SharedRun& run, const std::vector<std::s
                   .name = join(steps, ", ")};
 }
 
-// words: "change", "p1", "acks=all"
-std::optional<HandIn> read_change(const SharedRun& run, std::vector<std::string> words) {
+// The first line is "change p1 acks=all". The acts of the teacher are not kept.
+std::optional<HandIn> read_change(SharedRun run, const std::vector<std::string>& lines) {
+    std::vector<std::string> words = split(lines.front(), ' ');
     words.front() = "offer";
     const auto is_it = [&](const std::string& line) { return split(line, ' ') == words; };
     if (std::ranges::none_of(split(run.origin.scenario, '\n'), is_it)) return std::nullopt;
     const std::string change = join({words.begin() + 1, words.end()}, " ");
-    return HandIn{.base = scenario_text(run.origin),
-                  .origin = {.scenario = with_change(run.origin.scenario, change)},
-                  .name = change,
-                  .is_change = true};
+    HandIn hand_in{.base = scenario_text(run.origin),
+                   .origin = {.scenario = with_change(run.origin.scenario, change)},
+                   .name = change,
+                   .is_change = true};
+    if (lines.size() == 1) return hand_in;
+    run.origin.acts.clear();
+    const auto branch = read_branch(run, {lines.begin() + 1, lines.end()});
+    if (!branch) return std::nullopt;
+    hand_in.origin.acts = branch->origin.acts;
+    hand_in.name += ", " + branch->name;
+    return hand_in;
 }
 
 }  // namespace
@@ -111,9 +119,7 @@ SharedRun shared_run_of(const Branch& branch) {
 
 std::optional<HandIn> read_hand_in(const SharedRun& run, const std::vector<std::string>& lines) {
     if (lines.empty() || lines.size() > hand_in_lines_max) return std::nullopt;
-    if (lines.size() == 1 && lines.front().starts_with("change "))
-        return read_change(run, split(lines.front(), ' '));
-    return read_branch(run, lines);
+    return lines.front().starts_with("change ") ? read_change(run, lines) : read_branch(run, lines);
 }
 
 }  // namespace glasslog::gui

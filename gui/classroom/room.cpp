@@ -62,7 +62,7 @@ void Room::follow_teacher() {
     write_view();
     for (auto& [id, student] : students_) {
         if (is_new_run) student.reply = "none";
-        if (is_new_lesson) student.hand_in.reset();
+        if (is_new_lesson) student = {.address = student.address};
     }
     for (auto& [connection, phone] : phones_)
         phone.is_reply_due |= is_new_run || shown_.question != before.question;
@@ -94,17 +94,32 @@ void Room::receive(const os::WebEvent& event) {
     }
     Student& student = *phone->second.student;
     phone->second.is_reply_due = true;
+    if (is("status", 1)) return;
     if (is("vote", 3)) return vote(student, number(1), number(2));
     if (is("branch", 2)) return hand_in(student, number(1), {lines.begin() + 1, lines.end()});
     close(event.connection);
 }
 
+// A phone without storage gets a new id with each reload, so at the limit of an address, one of its
+// students who has left is removed.
+bool Room::has_room_for(const std::string& address) {
+    const auto is_neighbour = [&](const auto& entry) { return entry.second.address == address; };
+    if (std::size_t(std::ranges::count_if(students_, is_neighbour)) < address_students_max)
+        return students_.size() < students_max;
+    const auto gone = std::ranges::find_if(students_, [&](const auto& entry) {
+        const auto is_its = [&](const auto& phone) {
+            return phone.second.student == &entry.second;
+        };
+        return is_neighbour(entry) && std::ranges::none_of(phones_, is_its);
+    });
+    if (gone == students_.end()) return false;
+    students_.erase(gone);
+    return true;
+}
+
 void Room::greet(const os::WebEvent& event, const std::string& id) {
-    const auto neighbours = std::size_t(std::ranges::count_if(students_, [&](const auto& entry) {
-        return entry.second.address == event.address;
-    }));
-    const bool is_full = students_.size() >= students_max || neighbours >= address_students_max;
-    if (is_full && !students_.contains(id)) return close(event.connection, "full");
+    if (!students_.contains(id) && !has_room_for(event.address))
+        return close(event.connection, "full");
     const auto student = students_.try_emplace(id, Student{.address = event.address}).first;
     phones_[event.connection] = {.student = &student->second};
 }

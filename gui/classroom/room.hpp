@@ -87,6 +87,7 @@ private:
         bool is_reply_due = true;
     };
 
+    bool has_room_for(const std::string& address);
     void greet(const os::WebEvent& event, const std::string& id);
     void vote(Student& student, std::int64_t question, std::int64_t choice) const;
     void hand_in(Student& student, std::int64_t run, const std::vector<std::string>& lines) const;

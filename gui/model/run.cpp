@@ -50,11 +50,6 @@ Head head_of(const std::string& scenario) {
         if (words[0] != "branch" || words.size() < 3) continue;
         head.changed_at = std::min(head.changed_at, parse_time(words[2]).value_or(Instant()));
     }
-    std::erase_if(head.setup, [&head](const std::string& line) {
-        return std::ranges::none_of(head.offers, [&line](const std::string& offer) {
-            return line.starts_with(offer.substr(0, offer.find(' ') + 1));
-        });
-    });
     return head;
 }
 

@@ -51,7 +51,7 @@ struct Head {
     Bilingual about;
     Bilingual task;
     std::vector<std::string> offers;
-    std::vector<std::string> setup;  // the lines that its offers change
+    std::vector<std::string> setup;  // its topics and loads, before the change
     std::string change;
     std::string focus;
     Instant end = Instant::never();

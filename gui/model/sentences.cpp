@@ -181,7 +181,7 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
     const std::uint16_t number = event.kind.value();
     const std::string kind = trace::kind_name(number);
     if (const auto violated = trace::decode<trace::kinds::InvariantViolated>(event))
-        return tr("invariant violated: %1", violation_text(violated->name, violated->text, tr));
+        return "✕ " + violation_text(violated->name, violated->text, tr);
     const auto found = sentences.find(kind);
     if (found == sentences.end()) return kind + " " + trace::fields_text(number, event.payload);
     std::string text = tr(found->second);

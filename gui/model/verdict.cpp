@@ -23,6 +23,17 @@ std::vector<std::string> violation_texts(const trace::ScenarioPicture& scenario,
     return texts;
 }
 
+// For "expected lost(p1) == 0, but the left side was 9 …" and its like; empty for other verdicts.
+std::string count_text(const std::string& verdict, Translator tr) {
+    constexpr std::string_view before_count = " == 0, but the left side was ";
+    const std::size_t at = verdict.find(before_count);
+    if (at == verdict.npos) return {};
+    const std::string count = split(verdict.substr(at + before_count.size()) + " ?", ' ').front();
+    if (verdict.find("expected lost(") < at)
+        return tr("records that count as written are missing: %1", count);
+    return verdict.find("expected duplicated(") < at ? tr("records are stored twice") : "";
+}
+
 // The text of `else fail` if the verdict ends with one, else the verdict without its line number.
 std::string failure_text(const std::string& verdict) {
     const std::size_t reason = verdict.rfind(" (");
@@ -59,15 +70,14 @@ Bilingual explain_loss(const Run& run) {
         const std::string name = run.all().node_name(event.node);
         if (kind.is<kinds::LogTruncated>()) {
             return tr_both(
-                "%1 acknowledged them before the next leader had copied them. When %1 followed "
-                "that "
-                "leader, it had to remove them.",
+                "%1 sent its acknowledgement before the next leader had a copy. When %1 followed "
+                "that leader, it had to remove what only it had.",
                 name);
         }
         if (kind.is<kinds::LogOpened>() || kind.is<kinds::RecoveryCut>()) {
             return tr_both(
-                "%1 acknowledged them while they were only in its memory. They were not on its "
-                "disk when it started again.",
+                "%1 sent its acknowledgement when the data was only in its memory. The data was "
+                "not on its disk when it started again.",
                 name);
         }
     }
@@ -87,6 +97,8 @@ std::string outcome_text(const Run& run, Translator tr) {
     if (!scenario.violations.empty()) return "✕ " + violation_texts(scenario, tr).front();
     if (!scenario.is_held) return {};
     if (*scenario.is_held) return "✓ " + tr("no promise was broken");
+    if (const std::string text = count_text(scenario.verdict, tr); !text.empty())
+        return "✕ " + text;
     const bool is_story_changed =
         run.head().has_narration && run.head().changed_at < Instant::never();
     if (!is_story_changed) return "✕ " + failure_text(scenario.verdict);

@@ -1,5 +1,7 @@
 #include "gui/scene/lesson_layout.hpp"
 
+#include "gui/model/offers.hpp"
+
 #include <algorithm>
 #include <numeric>
 
@@ -71,7 +73,6 @@ bool LessonLayout::build() {
         if (vote_count_ > 0) add(tr("Votes counted: %1", vote_count_), Letters::small(plain.color));
     }
     add(tr(view_.head.task), {.color = Color::quorum, .pixels = smaller_, .is_bold = true});
-    if (view_.verdict.empty()) add(join(view_.head.setup, "; "), Letters::small(plain.color));
     for (std::size_t i = 0; i < view_.offers.size(); ++i)
         draw_offer(i);
     if (state.stop != nullptr && !state.stop->suggestion.en.empty()) {
@@ -126,7 +127,10 @@ void LessonLayout::draw_offer(std::size_t index) {
     const Letters letters{.pixels = smaller_};
     Scene text;
     Box box = column();
-    box.height = text.paragraph(box.adjusted(letter_width + 4, 5, -4, 0), offer, letters) + 5 - y_;
+    box.height = text.paragraph(box.adjusted(letter_width + 4, 5, -4, 0),
+                                offer_text(offer, view_.head, view_.tr),
+                                letters) +
+                 5 - y_;
     const Color fill = offer == view_.head.change ? Color::halo : Color::paper;
     scene_.rectangle(box, Look::framed(Color::outline, 1, fill, 6), fmt::format("offer:{}", index));
     scene_.add(std::move(text));

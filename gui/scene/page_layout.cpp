@@ -196,13 +196,10 @@ Scene layout_details(const View& view, const Run& run) {
 }
 
 double details_height(const View& view, const Run& run) {
-    View last = view;
-    last.now = view.all;
     double height = 0;
     if (shows_pane(run, view.time, "quorum")) height += quorum_height(voters_of(view.all).size());
     if (shows_pane(run, view.time, "groups")) height += groups_height(view.all.groups->size());
-    if (shows_pane(run, view.time, "logs"))
-        height += std::max(lanes_height(view), lanes_height(last));
+    if (shows_pane(run, view.time, "logs")) height += lanes_height(view);
     return height;
 }
 

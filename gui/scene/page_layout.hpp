@@ -23,7 +23,7 @@ bool shows_pane(const Run& run, Instant time, std::string_view pane);
 // The quorum, the groups and the logs below each other, as far as shows_pane() has them.
 Scene layout_details(const View& view, const Run& run);
 
-// The height with which layout_details() shows all logs, now and at the end of the run.
+// The height with which layout_details() shows all logs.
 double details_height(const View& view, const Run& run);
 
 // Title, time and narration above the map and the details.

@@ -186,8 +186,8 @@ void TimeLayout::draw_stops() {
         const Box box = Box::around({x, y}, {20, 17});
         const Color fill = i + 1 == reached ? Color::halo : Color::paper;
         scene_.rectangle(box, Look::framed(Color::ink, 1, fill, 4), fmt::format("stop:{}", i));
-        const std::string text = stop.question ? "?" : std::to_string(i + 1);
-        scene_.text(box, text, Letters::small(Color::ink, true).centred());
+        const std::string text = std::to_string(i + 1) + (stop.question ? "?" : "");
+        scene_.text(box.grown(4), text, Letters::small(Color::ink, true).centred());
         free_from = x + 22;
     }
 }

@@ -2,6 +2,7 @@
 
 #include "core/trace/diff.hpp"
 #include "gui/model/faults.hpp"
+#include "gui/model/offers.hpp"
 #include "gui/model/verdict.hpp"
 #include "gui/scene/page_layout.hpp"
 
@@ -10,6 +11,15 @@
 
 namespace glasslog::gui {
 namespace {
+
+// "f1", "f2", …: one that the scenario and its acts do not contain.
+std::string new_label(const Origin& origin) {
+    const std::string text = scenario_text(origin);
+    int number = 1;
+    while (text.find(fmt::format(" f{}", number)) != text.npos)
+        ++number;
+    return fmt::format("f{}", number);
+}
 
 Instant next_millisecond(Instant time) {
     return Instant() + Duration::milliseconds((time - Instant()).milliseconds() + 1);
@@ -62,9 +72,8 @@ void Session::act(const std::vector<std::string>& steps, const std::string& name
     origin.parent = current_;
     origin.from = next_millisecond(time_);
     for (const std::string& step : steps) {
-        const std::size_t number = origin.scenario.size() + origin.acts.size();  // unique in a file
         Act& act = origin.acts.emplace_back(act_of(origin.from, step));
-        if (act.label.empty() && is_lasting(step)) act.label = fmt::format("f{}", number);
+        if (act.label.empty() && is_lasting(step)) act.label = new_label(origin);
     }
 
     // Nobody has seen the future of the parent, so it needs no row of its own.
@@ -272,7 +281,10 @@ std::size_t Session::unsaved_count() const {
 std::string Session::result() const {
     const trace::Snapshot end = run().all();
     if (!is_at_end() || !end.scenario->is_held) return {};
-    if (is_solved()) return tr("✓ Solved: nothing goes wrong with %1", run().head().change);
+    const std::string change = offer_text(run().head().change, run().head(), tr);
+    if (is_solved()) return tr("✓ Solved with %1", change);
+    if (!change.empty() && !is_changed() && !*end.scenario->is_held)
+        return tr("%1, also with %2", outcome_text(run(), tr), change);
     if (is_changed() || !*end.scenario->is_held) return outcome_text(run(), tr);
     return verdict_text(*end.scenario, tr);
 }

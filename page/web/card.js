@@ -12,6 +12,7 @@ const letterOf = (index) => String.fromCharCode(65 + index);
 // app: see main.js.
 export class Card {
     #selected = null;
+    #suggestion = {};
 
     constructor(app) {
         this.app = app;
@@ -27,7 +28,10 @@ export class Card {
     update(state) {
         const { selection } = state;
         const status = state.problem || this.app.status(state);
-        fill(this.status, status, () => status && el("p", { class: state.problem ? "bad" : "note" }, status));
+        const classButton = this.app.classButton(state);
+        fill(this.status, [status, classButton?.dataset.key], () => [
+            status && el("p", { class: state.problem ? "bad" : "note" }, status), classButton,
+        ]);
         set(this.text, "ariaLabel", tr("Lesson"));
         set(this.story, "hidden", selection !== null);
         set(this.selection, "hidden", selection === null);
@@ -64,7 +68,9 @@ export class Card {
         fill(this.question, question, () => question && this.#questionOf(question));
         fill(this.exercise, [task, state.offers, verdict, state.is_following, roomyScreen.matches], () => task && this.#exerciseOf(state));
         if (fill(this.verdict, [verdict, state.about], () => verdict && this.#verdictOf(state))) this.text.scrollTop = 0;
-        const suggestion = stop && !isChanged && !state.is_following ? stop.suggestion : "";
+        // A suggestion stays while the student follows it.
+        if (state.title !== this.#suggestion.title || stop?.suggestion) this.#suggestion = { title: state.title, text: stop?.suggestion };
+        const suggestion = state.is_following || this.app.isLed || (verdict && isChanged) ? "" : this.#suggestion.text;
         const steps = this.app.nextSteps(state);
         fill(this.next, [suggestion, state.heal, steps.map((step) => step.label)], () => [
             suggestion && el("p", { class: "note" }, tr("Try: %1", suggestion)),
@@ -73,10 +79,10 @@ export class Card {
     }
 
     #hint(state) {
-        if (state.verdict && (state.verdict.is_bad || !state.can_undo || state.stop)) return "";
-        if (state.verdict) return tr("Nothing was lost. Undo, and try the leader, another moment, or other settings.");
-        if (state.is_following) return tr("The picture follows the teacher's.");
-        if (state.is_changed) return tr("This is your own run. Watch what happens, add another fault, or skip to the end to see what is lost.");
+        if (state.verdict) return this.app.luck(state);
+        if (state.is_following) return tr("Following the teacher.");
+        if (this.app.isLed || /^chaos /m.test(state.text)) return "";
+        if (state.is_changed) return tr("This is your own run. Watch, add another fault, or skip to the end.");
         return tr("Can you lose an acknowledged record? Play, then tap a broker and crash it. ★ marks the leader.");
     }
 
@@ -103,21 +109,21 @@ export class Card {
         const isSolved = state.about !== "";
         const task = () => el("h2", {}, state.task);
         if (roomyScreen.matches) return [task(), this.#offersOf(state)];
-        const choose = () => showDialog(tr("Exercise"), (close) => [el("p", {}, state.task), ...this.#offersOf(state, close)]);
+        const choose = () => showDialog(tr("Exercise"), (close) => [el("p", {}, state.task), this.#offersOf(state, close)]);
         return [
             !state.verdict && task(),
             !state.is_following && !isSolved && el("div", { class: "chips" }, button("offers", tr("Change a setting…"), choose, { class: "choose" })),
         ];
     }
 
-    #offersOf({ setup, offers, is_following: isFollowing }, close = () => {}) {
+    #offersOf({ offers, is_following: isFollowing }, close = () => {}) {
         const offerOf = ({ text, is_current: isCurrent, holds }, index) => button(`offer:${index}`, [
             el("b", {}, holds === undefined ? letterOf(index) : holds ? "✓" : "✕"), el("span", {}, text),
         ], () => {
             close();
             this.page.command(`press offer:${index}`);
         }, { "aria-pressed": `${isCurrent}`, disabled: isFollowing, class: holds === undefined ? null : holds ? "right" : "wrong" });
-        return [el("p", { class: "setup" }, tr("Now: %1", setup)), el("div", { class: "choices offers" }, offers.map(offerOf))];
+        return el("div", { class: "choices offers", translate: "no" }, offers.map(offerOf));
     }
 
     #verdictOf({ verdict: { text, is_bad: isBad, reason, id }, about }) {

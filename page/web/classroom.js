@@ -2,21 +2,24 @@
 // receives the scenario and the time, and simulates the run itself.
 
 import { tr } from "./dom.js";
+import { remember } from "./share.js";
 
 const retryMinMs = 500;
-const retryMaxMs = 8000;
+const retryMaxMs = 4000;
+const responseMaxMs = 5000;
+const silenceMaxMs = 15_000;
 
 export const isInClass = location.protocol === "http:" && /^\/c\/[a-z2-9]{10}$/.test(location.pathname);
 
 // Random, and only for this class: a phone that comes back is not counted twice.
 function studentId() {
-    const made = Array.from(crypto.getRandomValues(new Uint8Array(12)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+    const made = history.state?.student ?? Array.from(crypto.getRandomValues(new Uint8Array(12)), (byte) => byte.toString(16).padStart(2, "0")).join("");
     try {
         const [path, id] = localStorage.getItem("student")?.split(" ") ?? [];
         if (path === location.pathname) return id;
         localStorage.setItem("student", `${location.pathname} ${made}`);
     } catch {
-        // Without storage, the id lasts as long as the page.
+        remember({ student: made });
     }
     return made;
 }
@@ -30,12 +33,20 @@ export class Classroom {
     #run = null;
     #view = null;
     #you = null;
+    #unanswered = null;     // a vote or hand-in, repeated on the next connection
+    #timer = 0;
     #opened = null;         // the text of the run that the page shows
 
     constructor(app) {
         this.app = app;
         this.#connect();
+        const probe = () => this.#phase === "open" && !document.hidden && this.#send("status");
+        addEventListener("online", probe);
+        document.addEventListener("visibilitychange", probe);
     }
+
+    // Several attempts to connect have failed; the class may have ended meanwhile.
+    get isLost() { return this.#phase === "connecting" && this.#retryMs === retryMaxMs; }
 
     get isOver() { return this.#phase === "ended" || this.#phase === "full"; }
 
@@ -60,37 +71,69 @@ export class Classroom {
     }
 
     vote(choice) {
-        if (this.#view?.question && !this.app.page.state.is_loading) this.#send(`vote ${this.#view.question} ${choice}`);
+        if (this.#view?.question && !this.app.page.state.is_loading) this.#send(this.#unanswered = `vote ${this.#view.question} ${choice}`);
     }
 
     handIn({ change, acts }) {
-        this.#send(`branch ${this.#run.run}\n${acts || `change ${change}\n`}`);
+        const isOwnChange = change !== "" && change !== /^change +(.*)/m.exec(this.#run.text)?.[1];
+        this.#send(this.#unanswered = `branch ${this.#run.run}\n${isOwnChange || !acts ? `change ${change}\n` : ""}${acts}`);
+    }
+
+    // The student's own run, for a reload.
+    keep(text) { remember({ base: this.isFree && this.#run.text, text }); }
+
+    leave() {
+        this.#drop();
+        this.#receive({ type: "end" });
     }
 
     #choice() { return this.#you?.question === this.#view?.question ? this.#you?.choice ?? -1 : -1; }
 
     #send(text) {
-        if (this.#socket.readyState === WebSocket.OPEN) this.#socket.send(text);
+        if (this.#socket?.readyState !== WebSocket.OPEN) return;
+        this.#socket.send(text);
+        this.#after(responseMaxMs, () => this.#reconnect());
+    }
+
+    #after(ms, action) {
+        clearTimeout(this.#timer);
+        if (!this.isOver) this.#timer = setTimeout(action, ms);
+    }
+
+    #connect() {
+        const socket = this.#socket = new WebSocket(`ws://${location.host}${location.pathname}`);
+        socket.onopen = () => {
+            this.#send(`hello ${this.#id}`);
+            if (this.#unanswered) this.#send(this.#unanswered);
+        };
+        socket.onmessage = ({ data }) => this.#receive(JSON.parse(data));
+        socket.onclose = () => this.#reconnect();
+        this.#after(responseMaxMs, () => this.#reconnect());
+    }
+
+    #drop() {
+        if (this.#socket) this.#socket.onopen = this.#socket.onmessage = this.#socket.onclose = null;
+        this.#socket?.close();
+        this.#socket = null;
     }
 
     // The phones of a room lose the network together, so each waits for another time.
-    #connect() {
-        const socket = this.#socket = new WebSocket(`ws://${location.host}${location.pathname}`);
-        socket.onopen = () => this.#send(`hello ${this.#id}`);
-        socket.onmessage = ({ data }) => this.#receive(JSON.parse(data));
-        socket.onclose = () => {
-            if (this.isOver) return;
-            this.#phase = "connecting";
-            if (this.#view) this.#view.speed = 0;
-            this.#show();
-            setTimeout(() => this.#connect(), this.#retryMs * (1 + Math.random()));
-            this.#retryMs = Math.min(2 * this.#retryMs, retryMaxMs);
-        };
+    #reconnect() {
+        this.#drop();
+        if (this.isOver) return;
+        this.#phase = "connecting";
+        this.#after(this.#retryMs * (1 + Math.random()), () => this.#connect());
+        this.#retryMs = Math.min(2 * this.#retryMs, retryMaxMs);
+        if (this.#view) this.#view.speed = 0;
+        if (this.#view) this.#follow(this.isFree);
+        this.#show();
     }
 
     #receive(message) {
         this.#retryMs = retryMinMs;
         this.#phase = { full: "full", end: "ended" }[message.type] ?? "open";
+        this.#after(silenceMaxMs, () => this.#send("status"));
+        if (message.type === "you") this.#unanswered = null;
         const wasFree = this.isFree;
         if (message.type === "run") this.#run = message;
         if (message.type === "view") this.#view = message;
@@ -98,12 +141,10 @@ export class Classroom {
         if (wasFree && !this.isFree) this.#opened = null;
         if (message.type === "view") this.#follow(wasFree);
         if (this.isOver) this.app.leaveClass();
-        this.app.page.refresh();
-        this.app.showHeader();
+        this.#show();
     }
 
     #show() {
-        if (this.#view) this.#follow(this.isFree);
         this.app.page.refresh();
         this.app.showHeader();
     }
@@ -113,7 +154,9 @@ export class Classroom {
         const { run, time, speed, selected } = this.#view;
         if (run !== this.#run?.run || !this.#run.text) return;
         const isNew = this.#opened !== this.#run.text;
-        if (isNew) page.command(`open\n${this.#opened = this.#run.text}`);
+        this.#opened = this.#run.text;
+        const kept = this.isFree && history.state?.base === this.#run.text && history.state.text;
+        if (isNew) page.command(`open\n${kept || this.#run.text}`);
         if (!this.isFree) return page.command(`follow ${time} ${speed} ${selected}`);
         if (wasFree && !isNew) return;
         page.command("leave");

@@ -3,7 +3,7 @@
 import { button, el, tr } from "./dom.js";
 import { textLengthMax } from "./editor.js";
 import { entries, entryOf, sandbox, textOf, titleOf } from "./library.js";
-import { linkOf, qrCodeOf, save, scenarioIn } from "./share.js";
+import { linkOf, qrCodeOf, save } from "./share.js";
 
 // build: receives the function that closes the dialog.
 export function showDialog(title, build) {
@@ -28,7 +28,7 @@ function sectionsOfLibrary() {
 function pasteForm(open) {
     const input = el("textarea", { rows: 3, maxlength: textLengthMax, "aria-label": tr("A link, or the text of a scenario") });
     const error = el("p", { class: "bad", role: "status" });
-    const submit = (text) => { error.textContent = open((/^\S+\s*$/.test(text) && scenarioIn(text)) || text); };
+    const submit = (text) => { error.textContent = open(text); };
     const onchange = async () => submit(await file.files[0].slice(0, textLengthMax + 1).text());
     const file = el("input", { type: "file", hidden: true, onchange });
     return [
@@ -41,7 +41,7 @@ function pasteForm(open) {
 export function showLibrary(app) {
     const current = entryOf(app.page.state?.text ?? "");
     showDialog(tr("Lessons"), (close) => {
-        const open = (text) => app.open(text) || (close(), "");
+        const open = (text) => (/^\s*\S+#\S+\s*$/.test(text) ? app.openLink(text) : app.open(text)) || (close(), "");
         const item = (entry, title, note) => button(`open:${entry.name}`, [el("span", {}, title), note && el("small", {}, note)],
             () => open(textOf(entry)), { class: "item", "aria-current": entry === current && "true" });
         return [
@@ -76,7 +76,7 @@ export function showShare(text) {
         address,
         el("div", { class: "chips" }, copyButton("copy-link", tr("Copy the link"), address, status)),
         status,
-        location.protocol === "file:" && el("p", { class: "note" }, tr("This page is a file on this device. On another one, paste the link under Lessons.")),
+        location.protocol === "file:" && el("p", { class: "note" }, tr("This page is a file on this device. On another one, paste the link under ☰.")),
         code ? el("img", { id: "code-image", src: code, alt: tr("QR code of the link") }) : el("p", { class: "note" }, tr("The link is too long for a QR code.")),
     ]);
 }

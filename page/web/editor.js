@@ -1,9 +1,9 @@
 // The text of the scenario, and beside it the settings of the sandbox.
 
-import { button, el, fill, set, tr } from "./dom.js";
+import { button, el, fill, set, shortError, tr } from "./dom.js";
 import { expand, shorten } from "./library.js";
 import { isSandbox, settings, withChaos } from "./sandbox.js";
-import { SeedSearch, seedCount, withSeed } from "./seeds.js";
+import { Search, otherSeeds } from "./search.js";
 
 export const textLengthMax = 100_000;
 
@@ -34,8 +34,11 @@ export class Editor {
     update(state) {
         if (this.element.hidden) return;
         if (state.text !== this.#shown) {
+            // If only the faults are new, what was edited but not yet run stays.
+            const [before, now] = [this.#shown ?? "", state.text].map((text) => text.replace(faultLines, ""));
+            const edited = this.input.value.replace(faultLines, "").replace(/\n?$/, "\n");
+            this.input.value = before === now ? edited + state.acts : expand(state.text);
             this.#shown = state.text;
-            this.input.value = expand(state.text);
         }
         this.#refresh();
     }
@@ -49,14 +52,13 @@ export class Editor {
     #refresh() {
         const text = this.input.value;
         const error = this.app.page.check(text);
-        const [, line, details] = /^scenario:(\d+):\d+: (.*)/s.exec(error) ?? [null, 0, error];
-        const message = details.replace(/; expected .*(?=; did you mean)/, "");  // a long list of words
+        const [, line, message] = /^scenario:(\d+):\d+: (.*)/s.exec(shortError(error)) ?? [null, 0, error];
         const count = text.split("\n").length;
         set(this.input, "ariaLabel", tr("Text of the scenario"));
         set(this.input, "ariaInvalid", `${error !== ""}`);
         fill(this.numbers, [count, line], () => Array.from({ length: count + 2 }, (_, i) =>
             el("div", { class: i + 1 === Number(line) && "bad" }, i < count ? `${i + 1}` : "\u00a0")));
-        const progress = this.#search ? tr("%1 of %2 seeds tried, %3 fail", this.#search.tried, seedCount, this.#search.failures.length) : this.#found;
+        const progress = this.#search ? tr("%1 of %2 seeds tried, %3 fail", this.#search.tried, this.#search.count, this.#search.failures.length) : this.#found;
         fill(this.error, [error, progress], () => error
             ? button("error", tr("Line %1: %2", line, message), () => this.#goTo(Number(line)), { class: "bad" })
             : progress && el("p", {}, progress));
@@ -77,7 +79,7 @@ export class Editor {
         const current = all.map((setting) => setting.read(text));
         set(this.settings, "hidden", all.length === 0);
         fill(this.settings, current, () => all.map(({ label, values, names = values, write }, row) =>
-            el("div", { role: "group", "aria-label": label }, el("span", {}, label), values.map((value, i) =>
+            el("div", { role: "group", "aria-label": label, translate: "no" }, el("span", {}, label), values.map((value, i) =>
                 button(`setting:${row}:${value}`, names[i], () => this.#write(write(this.input.value, value)),
                     { "aria-pressed": `${value === current[row]}` })))));
     }
@@ -103,7 +105,7 @@ export class Editor {
         const at = line.findIndex((word, i) => word !== before[i]);
         const change = line.slice(Math.max(line[at]?.includes("=") ? at : at - 1, 0), at + 1).join(" ");
         this.#shown = null;
-        this.app.addRun(name ?? (change || tr("edited")), shorten(text), { plays: true });
+        this.app.addRun(name ?? (change || tr("edited")), shorten(text), { then: "play" });
     }
 
     // Without faults, all seeds of the sandbox would hold.
@@ -111,7 +113,7 @@ export class Editor {
         const given = this.input.value;
         if (isSandbox(given) && !/^(chaos|branch) /m.test(given)) this.#write(withChaos(given, true));
         const text = this.input.value;
-        const search = this.#search = new SeedSearch(this.app.workers, text, () => this.#refresh());
+        const search = this.#search = new Search(this.app.workers, otherSeeds(text), () => this.#refresh());
         this.#refresh();
         await search.done;
         this.#search = null;
@@ -119,8 +121,8 @@ export class Editor {
         this.#found = search.problem || tr("%1 seeds tried, %2 fail.", search.tried, search.failures.length);
         this.#refresh();
         if (!shortest || this.input.value !== text || this.element.hidden) return;
-        this.input.value = withSeed(text, shortest.seed);
+        this.input.value = shortest.text;
         this.#run(`seed ${shortest.seed}`);
-        this.app.announce(`${this.#found} ${tr("This is the shortest: seed %1.", shortest.seed)}`);
+        this.app.announce(`${this.#found} ${tr("Seed %1 has the fewest faults.", shortest.seed)}`);
     }
 }

@@ -7,7 +7,7 @@ export const entries = JSON.parse(document.getElementById("scenarios").textConte
 
 export const sandbox = { name: "sandbox", kind: "sandbox", text: sandboxText };
 
-const fromLine = /^(?:\s*#.*\n|\s*\n)*from +([\w/-]+) *(?:#.*)?(?:\n|$)/;
+const fromLine = /^(?:[ \t]*(?:#.*)?\n)*from +([\w/-]+) *(?:#.*)?(?:\n|$)/;
 
 // The shortest text that means this entry.
 export const textOf = (entry) => (entry.is_installed ? `from ${entry.name}\n` : entry.text);

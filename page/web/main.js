@@ -3,13 +3,14 @@
 import { Card } from "./card.js";
 import { Classroom, isInClass } from "./classroom.js";
 import { showLibrary, showShare } from "./dialogs.js";
-import { button, el, fill, language, set, tr } from "./dom.js";
+import { button, el, fill, language, set, shortError, tr } from "./dom.js";
 import { Editor, textLengthMax } from "./editor.js";
 import { baseOf, entries, entryOf, expand, nextOf, sandbox, textOf, twinOf } from "./library.js";
 import { compile } from "./module.js";
 import { Page } from "./page.js";
 import { isSandbox } from "./sandbox.js";
-import { linkOf, scenarioIn } from "./share.js";
+import { Search, laterMoments } from "./search.js";
+import { linkOf, remember, scenariosIn } from "./share.js";
 import { Stage, Timeline } from "./stage.js";
 import { Workers } from "./workers.js";
 
@@ -21,9 +22,11 @@ class App {
     classroom = null;
 
     #announcement = "";
-    #playsWhenLoaded = false;
+    #whenLoaded = null;  // a command
     #clockShownAt = 0;
-    #linked = null;  // the text in the address
+    #discardedCount = 0;
+    #moments = {};  // the text whose faults were tried at later moments, and that search
+    #linked = null;  // the text that a reload opens
 
     constructor(page, workers) {
         this.page = page;
@@ -38,7 +41,7 @@ class App {
         language.portuguese = page.portuguese;
         this.#setLanguage(navigator.language.startsWith("pt") ? "pt" : "en");
         addEventListener("keydown", (event) => this.#onKey(event));
-        if (isInClass) this.classroom = new Classroom(this);
+        if (isInClass && scenariosIn(location.href).length === 0) this.classroom = new Classroom(this);
         else this.#openAddress();
         addEventListener("hashchange", () => this.isLed || this.#openAddress());
         this.showHeader();
@@ -53,16 +56,23 @@ class App {
         if (text.length > textLengthMax) return tr("The text is too long.");
         if (baseOf(text) && !entryOf(text)) return tr("This page does not have the lesson %1.", baseOf(text));
         const error = this.page.check(expand(text));
-        if (error) return error;
+        if (error) return shortError(error);
         this.page.command(`open\n${text}`);
-        this.#begin(false);
+        this.#begin(null);
         return "";
     }
 
-    // Beside the runs so far, so that they can be compared.
-    addRun(name, text, { plays = false } = {}) {
+    // As open(), for a link.
+    openLink(link) {
+        const texts = scenariosIn(link);
+        if (texts.some((text) => this.open(text) === "")) return "";
+        return texts.length > 0 ? this.open(texts[0]) : tr("This link has no scenario.");
+    }
+
+    // Beside the runs so far, so that they can be compared. then: a command for its beginning.
+    addRun(name, text, { then = null } = {}) {
         this.page.command(`add ${name}\n${text}`);
-        this.#begin(plays);
+        this.#begin(then);
     }
 
     choose(index) {
@@ -78,6 +88,27 @@ class App {
 
     status(state) { return this.#announcement || (this.classroom?.status(state) ?? ""); }
 
+    // Whether the sandbox would also hold if its faults came a little later; empty for other runs.
+    luck({ text, verdict, acts }) {
+        if (verdict.is_bad || !acts || !isSandbox(text)) return "";
+        if (this.#moments.text !== text) {
+            this.#moments.search?.stop();
+            this.#moments = { text, search: new Search(this.workers, laterMoments(text), () => this.page.refresh()) };
+        }
+        const { tried, count, failures, problem } = this.#moments.search;
+        if (failures.length > 0) return tr("That was luck: with the same faults a moment later, %1 of %2 runs lose records.", failures.length, tried);
+        if (tried < count) return problem || tr("Trying the same faults at other moments…");
+        return tr("Nothing is lost, also at %1 other moments.", count);
+    }
+
+    // Beside the status of the class, where it is always visible.
+    classButton(state) {
+        const { classroom } = this;
+        if (classroom?.isLost) return button("leave", tr("Go on by myself"), () => classroom.leave());
+        const hasOwnRun = classroom?.isFree && (state?.acts || state?.change);
+        return hasOwnRun ? button("hand-in", tr("Hand in this run"), () => classroom.handIn(this.page.state)) : null;
+    }
+
     leaveClass() {
         this.page.command("leave");
         if (!this.page.state) this.#openAddress();
@@ -89,8 +120,11 @@ class App {
         const entry = entryOf(state.text);
         const [twin, next] = state.verdict && !this.isLed ? [twinOf(entry), nextOf(entry)] : [];
         const step = (key, label, run) => ({ key, label, run });
+        const unlucky = state.verdict && this.#moments.text === state.text && this.#moments.search.failures[0];
+        const invites = !this.isLed && entry && (state.verdict ? state.is_changed : entry === entries[0] && state.stop?.number === 1 && !state.is_changed);
         return [
-            this.isLed && (state.acts || state.change) && step("hand-in", tr("Hand in this run"), () => this.classroom.handIn(this.page.state)),
+            unlucky && step("unlucky", tr("Show such a run"), () => this.addRun(tr("a moment later"), unlucky.text, { then: "finish" })),
+            invites && step("sandbox", tr("Or break a cluster of your own"), () => this.open(sandbox.text)),
             state.heal && !state.verdict && step("heal", tr("Heal my faults"), () => this.page.command(`act ${this.page.state.heal}`)),
             state.is_changed && !state.verdict && step("finish", tr("Skip to the end"), () => this.page.command("finish")),
             state.verdict?.is_bad && isSandbox(state.text) && !this.isLed && step("save-it", tr("Change a setting…"), () => this.stage.show("editor")),
@@ -112,19 +146,21 @@ class App {
         ]);
         set(document, "title", state?.title ? `${title} — Glasslog` : title);
         const notice = byId("notice");
-        if (notice && this.classroom) fill(notice, this.status(null), () => el("p", {}, this.status(null)));
+        if (notice && this.classroom)
+            fill(notice, [this.status(null), this.classroom.isLost], () => [el("p", {}, this.status(null)), this.classButton(null)]);
     }
 
-    #begin(plays) {
+    #begin(command) {
         this.#announcement = "";
-        this.#playsWhenLoaded = plays;
+        this.#whenLoaded = command;
         this.stage.show("map");
     }
 
+    // An invalid link stays in the address, where it can be repaired.
     #openAddress() {
-        const linked = scenarioIn(location.href);
-        const error = linked === null ? "" : this.open(linked);
-        if (linked === null || error) this.open(textOf(entries[0] ?? sandbox));
+        const isLink = scenariosIn(location.href).length > 0;
+        const error = isLink ? this.openLink(location.href) : "";
+        if (!isLink || error) this.open(this.#linked = textOf(entries[0] ?? sandbox));
         if (error) this.announce(tr("The link cannot be opened: %1", error));
     }
 
@@ -158,18 +194,22 @@ class App {
 
     #update(state) {
         if (byId("notice")) byId("main").replaceChildren(this.stage.element, this.timeline.element, this.card.element);
-        if (this.#playsWhenLoaded && !state.is_loading) {
-            this.#playsWhenLoaded = false;
-            this.page.command("play");
+        if (this.#whenLoaded && !state.is_loading) {
+            this.page.command(this.#whenLoaded);
+            this.#whenLoaded = null;
         }
         this.showHeader();
         this.card.update(state);
-        this.stage.update(state, this.isLed ? "" : isSandbox(state.text) ? tr("Settings") : tr("Text"));
+        this.stage.update(state, this.isLed || state.task ? "" : isSandbox(state.text) ? tr("Settings") : tr("Text"));
         this.#draw(state);
         this.editor.update(state);
         set(document.body.dataset, "activity", state.is_loading || state.is_branching ? "loading" : state.is_moving ? "playing" : "paused");
-        if (this.isLed || state.text === this.#linked) return;
-        history.replaceState(null, "", linkOf(this.#linked = state.text));  // so that a reload keeps the work
+        if (state.discarded_count > this.#discardedCount) this.announce(tr("The oldest run was discarded, to save memory."));
+        this.#discardedCount = state.discarded_count;
+        if (state.text === this.#linked) return;
+        this.#linked = state.text;
+        if (this.isLed) this.classroom.keep(state.text);
+        else remember({}, linkOf(state.text));
     }
 }
 

@@ -53,11 +53,13 @@ export function settings() {
     const brokers = inLine(tr("Brokers"), ["1", "2", "3", "5"], /^(cluster +brokers )(\d+)/m);
     const replicas = inLine(tr("Replicas"), ["1", "2", "3"], /^(topic .* replicas )(\d+)/m);
     const isShort = (text) => Number(replicas.read(text)) > Number(brokers.read(text));
-    // Each replica needs a broker.
+    // Each replica needs a broker, and so does each fault.
     const linked = (setting, other) => ({
         ...setting,
         write(text, value) {
-            const written = setting.write(text, value);
+            const changed = setting.write(text, value);
+            const isMissing = (name) => Number(name.slice(1)) > Number(brokers.read(changed));
+            const written = changed.replace(/^branch .*\n/gm, (line) => (line.match(/\bb\d+\b/g)?.some(isMissing) ? "" : line));
             return isShort(written) ? other.write(written, value) : written;
         },
     });

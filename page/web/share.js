@@ -9,9 +9,22 @@ export function linkOf(text) {
     return `${location.href.split("#")[0]}#${new URLSearchParams({ s: text })}`;
 }
 
-// The scenario in a link; null if it has no scenario.
-export function scenarioIn(link) {
-    return link.includes("#") ? new URLSearchParams(link.slice(link.indexOf("#") + 1).trim()).get("s") : null;
+// What the scenario in a link may be, the likeliest first; empty if it has no scenario. Messengers
+// append signs to a link, or encode it once more.
+export function scenariosIn(link) {
+    const fragment = link.split("#").slice(1).join("#").trim();
+    const decoded = new URLSearchParams(`x=${fragment.replaceAll("+", "%2B").replaceAll("&", "%26")}`).get("x");
+    const texts = [fragment, decoded].map((one) => new URLSearchParams(one).get("s")).filter((text) => text !== null);
+    return texts.flatMap((text) => [text, text.replace(/\n(?:[.,;:!)\]>]+|\?.*)$/, "\n")]);
+}
+
+// Keeps `state` and the link for a reload. Some embedded pages may not change their address.
+export function remember(state, link = location.href) {
+    try {
+        history.replaceState({ ...history.state, ...state }, "", link);
+    } catch {
+        // Only a reload is affected.
+    }
 }
 
 // The address of an image; null if the link is too long.

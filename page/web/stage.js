@@ -11,6 +11,8 @@ const thumbPixels = 24;
 // One picture. Its objects are also buttons, for the keyboard and for screen readers.
 class Pane {
     room = { width: 0, height: 0 };
+    wanted = null;  // the id of an object to scroll to
+
     #scale = 1;
     #look = null;  // with which the canvas was painted
 
@@ -20,10 +22,12 @@ class Pane {
         this.canvas = el("canvas", { "aria-hidden": "true", onclick: (event) => this.#tap(event) });
         this.objects = el("div", { class: "objects" });
         this.element = el("div", { id: name, class: "pane", role: "group", tabindex: name === "timeline" ? null : 0 }, this.canvas, this.objects);
-        this.canvas.addEventListener("contextrestored", () => {
+        const repaint = () => {
             this.#look = null;
             page.refresh();
-        });
+        };
+        this.canvas.addEventListener("contextrestored", repaint);
+        document.addEventListener("visibilitychange", repaint);  // a phone can clear the canvas of a hidden tab
         new ResizeObserver(([{ contentRect }]) => {
             this.room = { width: Math.floor(contentRect.width), height: Math.floor(contentRect.height) };
             page.refresh();
@@ -41,6 +45,9 @@ class Pane {
         if (state.is_moving || state.is_loading) return;
         const objects = this.page.objects(this.number);
         fill(this.objects, [objects, this.#scale], () => objects.map((object) => this.#buttonOf(object)));
+        const top = objects.find(({ id }) => id === this.wanted)?.box[1];
+        if (top !== undefined) this.element.scrollTop = Math.max(top * this.#scale - 12, 0);
+        this.wanted = null;
     }
 
     #buttonOf({ id, name, box }) {
@@ -112,7 +119,8 @@ export class Stage {
         if (stop?.text === this.#stop) return;
         this.#stop = stop?.text;
         if (stop && !is_changed && ["map", "details"].includes(this.#tab))
-            this.#tab = stop.is_about_details ? "details" : "map";
+            this.#tab = stop.detail ? "details" : "map";
+        this.panes.details.wanted = stop && !is_changed ? stop.detail : null;
     }
 }
 
@@ -144,6 +152,6 @@ export class Timeline {
 
     #seek() {
         const part = this.slider.valueAsNumber / sliderSteps;
-        this.page.command(`seek ${part === 1 ? this.#clock.last : Math.round(part * this.#clock.end)}`);
+        this.page.command(`seek ${part === 1 ? Number.MAX_SAFE_INTEGER : Math.round(part * this.#clock.end)}`);
     }
 }

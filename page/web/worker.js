@@ -1,4 +1,4 @@
-// The script of a worker. It receives {module, text, seed, hasTrace, pauseMs}, sends {trace} for each
+// The script of a worker. It receives {module, text, hasTrace, pauseMs}, sends {trace} for each
 // part of the trace, and at the end {report}, {error} or {isTooLong}. With a pause, it sends {isPaused}
 // there, and continues when it receives {text}.
 
@@ -20,11 +20,11 @@ const imports = {
     give_up() { throw new TooLong(); },
 };
 
-async function simulate({ module, text, seed, hasTrace, pauseMs = -1 }) {
+async function simulate({ module, text, hasTrace, pauseMs = -1 }) {
     try {
         if (module) {
             instance ??= await Instance.of(module, imports);
-            simulation = instance.call("begin", text, BigInt(seed), hasTrace);
+            simulation = instance.call("begin", text, -1n, hasTrace);
         }
         if (simulation !== 0 && pauseMs >= 0) {
             instance.exports.run_until(simulation, pauseMs);

@@ -12,10 +12,10 @@ export class Workers {
     // module: a promise, so that the first worker starts while it is compiled.
     constructor(module) { this.#module = module; }
 
-    // Returns {result, resume, cancel}. The result is {report} or {problem}, also after cancel(). seed: -1
-    // for that of the scenario. onTrace: receives the trace in parts. pauseMs: the run waits at this
+    // Returns {result, resume, cancel}. The result is {report} or {problem}, also after cancel().
+    // onTrace: receives the trace in parts. pauseMs: the run waits at this
     // time for resume(text), whose text has further branches.
-    run(text, { seed = -1, onTrace = null, pauseMs = -1 } = {}) {
+    run(text, { onTrace = null, pauseMs = -1 } = {}) {
         let worker = this.#idle ?? new Worker(this.#url);
         this.#idle = null;
         let timer, resolve, isResumed = false;
@@ -42,7 +42,7 @@ export class Workers {
         };
         watch();
         const send = (message) => this.#module.then((module) => worker?.postMessage(message(module)));
-        send((module) => ({ module, text, seed, hasTrace: onTrace !== null, pauseMs }));
+        send((module) => ({ module, text, hasTrace: onTrace !== null, pauseMs }));
         const resume = (longer) => {
             isResumed = true;
             watch();

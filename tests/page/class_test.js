@@ -5,6 +5,7 @@ const assert = require("node:assert/strict");
 const { execFileSync, spawn } = require("node:child_process");
 const { once } = require("node:events");
 const fs = require("node:fs");
+const net = require("node:net");
 const os = require("node:os");
 const path = require("node:path");
 const { test } = require("node:test");
@@ -60,6 +61,8 @@ test("phones follow, answer, play on their own, and see the branch of one of the
     await ana.tap("tab:map");
     await ana.tap(await ana.keyOf("broker b1"));
     await ana.tap("power-loss b1");
+    await ana.tab.waitForSelector('[data-key="hand-in"]');
+    await ana.tab.reload();
     await ana.tap("hand-in");
     await ana.waitForText(".status", "The teacher has your run");
     await ana.look("class-free");
@@ -73,4 +76,31 @@ test("phones follow, answer, play on their own, and see the branch of one of the
     await bia.waitForText(".status", "The class has ended");
     assert.ok(await bia.has("lessons"));
     for (const student of [ana, bia]) await student.leave();
+});
+
+test("a phone repeats a vote that the network has lost, and can leave a class that has ended", { timeout: 300_000 }, async (context) => {
+    const { address, press } = await startTeacher(context);
+    const url = new URL(address);
+    const port = url.port;
+    const links = [];
+    const proxy = net.createServer((near) => {
+        const far = net.connect(port, "127.0.0.1");
+        for (const socket of [near, far]) socket.on("error", () => near.destroy());
+        links.push([near.pipe(far), far.pipe(near)]);
+    }).listen(0, "127.0.0.1");
+    const dropAllBytes = () => links.flat().forEach((socket) => socket.unpipe());
+    await once(proxy, "listening");
+    url.port = proxy.address().port;
+    const browser = await launch();
+    context.after(() => browser.close().then(() => proxy.close()).then(() => links.flat().forEach((socket) => socket.destroy())));
+    const student = await Student.at(browser, url.href);
+
+    dropAllBytes();
+    await student.tap("choice:2");
+    await student.tab.waitForSelector('[data-key="choice:2"][aria-pressed="true"]');
+
+    dropAllBytes();
+    press("shift+q");
+    await student.tap("leave");
+    assert.ok(await student.has("lessons"));
 });

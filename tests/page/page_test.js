@@ -4,7 +4,9 @@
 
 const assert = require("node:assert/strict");
 const { execFileSync, spawnSync } = require("node:child_process");
+const { once } = require("node:events");
 const fs = require("node:fs");
+const http = require("node:http");
 const os = require("node:os");
 const path = require("node:path");
 const { after, before, test } = require("node:test");
@@ -49,8 +51,9 @@ async function playToTheEnd(student, press, name) {
 }
 
 async function openSandbox(student) {
-    await student.tap("lessons");
-    await student.tap("open:sandbox");
+    const isInvited = await student.has("sandbox");
+    if (!isInvited) await student.tap("lessons");
+    await student.tap(isInvited ? "sandbox" : "open:sandbox");
     await student.rest();
 }
 
@@ -84,7 +87,11 @@ for (const size of sizes) {
         await student.look("node");
         await student.tap("crash b3");
         await finish(student);
-        assert.match(await student.text(".verdict"), /acknowledged records? (was|were) lost[^]*before the next leader had copied/);
+        if ((await student.text(".verdict")).includes("✓")) {
+            await student.tap("unlucky");
+            await student.waitForText(".verdict", "✕");
+        }
+        assert.match(await student.text(".verdict"), /acknowledged records? (was|were) lost[^]*before the next leader had a copy/);
         await student.look("lost");
         await student.tap("why");
         assert.match(await student.text(".causes"), /b3: goes down[^]*b3: orders-0 truncated/);
@@ -96,6 +103,8 @@ for (const size of sizes) {
         await student.tap("run");
         await finish(student);
         assert.match(await student.text(".verdict"), /^✓/);
+        await student.waitForText(".narration", "also at 12 other moments");
+        await student.look("saved");
         await student.tap("compare");
         await student.look("comparison");
     });
@@ -154,8 +163,8 @@ asStudent("an error of the text is shown at its line", null, phone, async (stude
     await student.tab.focus("#source");
     await student.tab.$eval("#source", (input) => input.setSelectionRange(input.value.length, input.value.length));
     await student.tab.keyboard.type("at 5s crsh b1");
-    assert.match(await student.text("#error"), /^Line 14: .*did you mean 'crash'/);
-    assert.equal(await student.text("#numbers .bad"), "14");
+    assert.match(await student.text("#error"), /^Line 15: .*did you mean 'crash'/);
+    assert.equal(await student.text("#numbers .bad"), "15");
     await student.tap("error");
     await student.look("error");
 });
@@ -168,8 +177,19 @@ asStudent("the search for a seed opens a run that fails", null, phone, async (st
     await student.look("seeds");
     await student.tap("seeds");
     await finish(student);
-    assert.match(await student.text(".status"), /This is the shortest: seed \d+/);
+    assert.match(await student.text(".status"), /Seed \d+ has the fewest faults/);
     assert.match(await student.text(".verdict"), /^✕/);
+});
+
+asStudent("a run that holds by luck, or without acknowledgements, does not count as saved", null, phone, async (student) => {
+    const sandbox = fs.readFileSync(path.join(root, "page/web/sandbox.scenario"), "utf8");
+    const crashAt = (ms) => `${sandbox}branch at ${ms}ms crash b3\n`;
+    const lucky = Array.from({ length: 40 }, (_, i) => crashAt(8000 + 50 * i)).find((text) => spawnSync(glasslog, ["sim", "run", written("x.scenario", text)]).status === 0);
+    for (const [text, selector, part] of [[lucky, ".narration", "That was luck"], [crashAt(8000).replace("acks=1", "acks=0"), ".verdict", "are missing"]]) {
+        await student.open(linkTo(text));
+        await student.slide(1);
+        await student.waitForText(selector, part);
+    }
 });
 
 asStudent("an invalid link is reported, and the first lesson opens", "cluster <img src=x>\n", phone, async (student) => {
@@ -177,6 +197,36 @@ asStudent("an invalid link is reported, and the first lesson opens", "cluster <i
     assert.match(await student.text("h1"), /restaurant/);
     await student.tap("lessons");
     await student.look("lessons");
+});
+
+asStudent("blank lines and signs that a messenger has added do not harm a link", "\n".repeat(60) + "scenario \"Mine\"\ncluster brokers 1\n).", phone, async (student) => {
+    assert.equal(await student.text("h1"), "Mine");
+});
+
+asStudent("a setting that was not yet run is kept during a fault", null, laptop, async (student) => {
+    await openSandbox(student);
+    await student.tap("tab:editor");
+    await student.tap("setting:0:all");
+    await student.tap("tab:map");
+    await student.tap(await student.keyOf("broker b1"));
+    await student.tap("crash b1");
+    await finish(student);
+    await student.tap("tab:editor");
+    assert.match(await student.tab.$eval("#source", (input) => input.value), /acks=all[^]*crash b1\n$/);
+});
+
+asStudent("a short screen has room for the map", "from leader-crash\n", { width: 568, height: 260 }, async (student) => {
+    assert.ok(await student.tab.$eval("#panes", (panes) => panes.clientHeight) > 200);
+});
+
+test("it starts on a web server that names a wrong charset", async (context) => {
+    const server = http.createServer((request, response) =>
+        response.setHeader("Content-Type", "text/html; charset=iso-8859-1").end(fs.readFileSync(file))).listen(0, "127.0.0.1");
+    context.after(() => server.close());
+    await once(server, "listening");
+    const student = await Student.at(browser, `http://127.0.0.1:${server.address().port}/`);
+    assert.match(await student.text('[data-key="main"]'), /^▶/);
+    await student.leave();
 });
 
 asStudent("a run that is too large ends with a message", "cluster brokers 1\ntopic t\nload p produce t rate 1000/s linger 0ms\nend at 100000s\n", phone, async (student) => {

@@ -105,6 +105,13 @@ TEST_F(PlayerTest, EachExerciseIsSolvedByOneOfItsOffersAndOnlyThenExplained) {
     }
 }
 
+TEST_F(PlayerTest, OffersHaveKafkasNamesAndTheOldValue) {
+    const Json offers = run("open\nfrom exercises/slow-worker\n")["offers"];
+
+    EXPECT_EQ(offers[3]["text"], "c1: max.poll.records 10 → 3");
+    EXPECT_EQ(offers[4]["text"], "c1: commit after processing → automatic");
+}
+
 TEST_F(PlayerTest, OldBranchesAreDiscardedToBoundTheMemory) {
     run("open\nfrom acks\n");
 

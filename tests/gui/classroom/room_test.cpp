@@ -35,6 +35,8 @@ TEST(HandInTest, AcceptsWhatTheButtonsMake) {
               "3.201 s heal split");
     EXPECT_EQ(name_of_hand_in("branch at 5ms crash b1"), "0.005 s crash b1");
     EXPECT_EQ(name_of_hand_in("change p1 acks=all"), "p1 acks=all");
+    EXPECT_EQ(name_of_hand_in("change p1 acks=all\nbranch at 5ms crash b1"),
+              "p1 acks=all, 0.005 s crash b1");
 }
 
 TEST(HandInTest, RefusesEverythingElse) {
@@ -62,7 +64,7 @@ TEST(HandInTest, RefusesEverythingElse) {
                                  "branch at 5ms crash b1\nend at 100h",
                                  "change p1 acks=0",
                                  "change ",
-                                 "change p1 acks=all\nbranch at 5ms crash b1"};
+                                 "change p1 acks=all\nbranch at 5ms crash b9"};
 
     for (const std::string& text : texts)
         EXPECT_EQ(name_of_hand_in(text), "refused") << text;
@@ -251,6 +253,16 @@ TEST_F(RoomTest, LimitsNewStudentsPerAddressAndInAll) {
     hello(5'000, 0);
 
     EXPECT_EQ(sent_to(5'000).size(), 3U);
+}
+
+TEST_F(RoomTest, AStudentWhoHasLeftMakesRoomAtItsAddress) {
+    for (int student = 0; student < int(address_students_max); ++student)
+        hello(student, student);
+    room_.receive({.connection = os::WebConnection(0)});
+
+    hello(100, 100);
+
+    EXPECT_EQ(room_.phone_count(), address_students_max);
 }
 
 TEST_F(RoomTest, ClosesAConnectionThatViolatesTheProtocol) {

@@ -2,6 +2,7 @@
 #include "tests/gui/window/window_lab.hpp"
 
 #include <QAccessible>
+#include <QClipboard>
 #include <QFileDialog>
 #include <QInputDialog>
 #include <QLabel>
@@ -357,6 +358,30 @@ TEST_F(WindowTest, TheNarrationListsWhatHasHappenedSoFar) {
     show(at_ms(650));
 
     EXPECT_EQ(part_of<QListWidget>("narration").currentItem()->text().left(7), "0.600 s");
+}
+
+TEST_F(WindowTest, OpensACopiedLinkOfThePage) {
+    open_recorded();
+    QApplication::clipboard()->setText(
+        "https://example.org/#s=from+acks%0Abranch+at+3s+crash+b2%0A");
+
+    press("Ctrl+V");
+
+    EXPECT_THAT(session().run().head().title.en, HasSubstr("acks=0, 1 or all"));
+    EXPECT_EQ(session().run().head().changed_at, at_ms(3'000));
+}
+
+TEST_F(WindowTest, AnExerciseJudgesEachOffer) {
+    open_lesson("exercises/stalled-link");
+
+    click("lesson", "offer:0");
+    press("End");
+    EXPECT_EQ(session().result(),
+              "✕ 4 acknowledged records were lost, also with orders: min.insync.replicas 2 → 3");
+
+    press("Shift+B");
+    press("End");
+    EXPECT_EQ(session().result(), "✓ Solved with p1: acks 1 → all");
 }
 
 TEST_F(WindowTest, TheCourseOpensALesson) {
