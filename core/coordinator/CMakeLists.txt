@@ -6,9 +6,9 @@ glasslog_library(glasslog_coordinator
         group/log_format.hpp group/step.hpp group/stored_group.hpp group/subscriptions.hpp
     DEPENDS glasslog_base glasslog_protocol glasslog_metadata)
 glasslog_library(glasslog_coordinator_driver
-    SOURCES group_shard.cpp service.cpp
-    HEADERS group_shard.hpp service.hpp
-    DEPENDS glasslog_base glasslog_runtime glasslog_protocol glasslog_trace glasslog_shard glasslog_replication_driver
+    SOURCES broker_channel.cpp group_shard.cpp service.cpp transaction_topic.cpp
+    HEADERS broker_channel.hpp group_shard.hpp service.hpp transaction_topic.hpp
+    DEPENDS glasslog_base glasslog_runtime glasslog_protocol glasslog_trace glasslog_rpc glasslog_shard glasslog_replication_driver
         glasslog_coordinator)
 
 # g++ 12 at -O2 reports an uninitialised value in an empty std::optional that is moved: a tombstone.

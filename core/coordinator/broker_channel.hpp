@@ -1,0 +1,56 @@
+#pragma once
+
+// BrokerChannel: sends requests to brokers by id, with one connection to each. A broker connects to
+// its own listener too, so that every request takes the same path. Responses arrive in order, so
+// requests that must not wait for each other need channels of their own.
+
+#include "core/metadata/image/image.hpp"
+#include "core/rpc/client.hpp"
+#include "core/runtime/gate.hpp"
+#include "core/runtime/runtime.hpp"
+
+#include <map>
+#include <memory>
+#include <string>
+
+namespace glasslog::coordinator {
+
+class BrokerChannel {
+public:
+    struct Options {
+        std::string listener;  // inter.broker.listener.name
+        std::string client_id;
+    };
+
+    BrokerChannel(const runtime::Runtime& runtime, Options options);
+    ~BrokerChannel();
+
+    // Sends the request once. `done` runs after the call has returned. The error is `unreachable`
+    // if the image has no such broker, or no listener of it; see rpc::RpcFailure for the others.
+    template <typename Request>
+    void send(const metadata::Image& image,
+              NodeId broker,
+              Request request,
+              const rpc::SendOptions& options,
+              rpc::Client::Done<typename Request::Response> done) {
+        rpc::Client* const client = find_client(image, broker);
+        if (client != nullptr) {
+            return client->send<typename Request::Response>(std::move(request),
+                                                            options,
+                                                            std::move(done));
+        }
+        runtime_.executor.post(gate_.wrap([done = std::move(done)]() mutable {
+            done(Unexpected{rpc::RpcError{rpc::RpcFailure::unreachable, "unknown broker"}});
+        }));
+    }
+
+private:
+    rpc::Client* find_client(const metadata::Image& image, NodeId broker);
+
+    runtime::Runtime runtime_;
+    Options options_;
+    std::map<NodeId, std::unique_ptr<rpc::Client>> clients_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,24 @@
+#pragma once
+
+// The coordinator of a transactional id is the leader of its partition of __transaction_state.
+
+#include "core/metadata/image/image.hpp"
+
+#include <optional>
+#include <string_view>
+
+namespace glasslog::coordinator {
+
+inline constexpr std::string_view transaction_topic = "__transaction_state";
+
+struct TransactionHome {
+    Uuid topic_id;
+    PartitionIndex partition;
+    NodeId leader = no_node;  // no_node while the partition has no leader
+};
+
+// Empty while the topic does not exist.
+std::optional<TransactionHome> find_transaction_home(const metadata::Image& image,
+                                                     std::string_view transactional_id);
+
+}  // namespace glasslog::coordinator
