@@ -89,7 +89,8 @@ BrokerEpoch ControllerHost::enroll(NodeId broker, BrokerEpoch clean_epoch) {
     request.features = {{"eligible.leader.replicas.version", 0, 1},
                         {"group.version", 0, 1},
                         {"kraft.version", 0, 1},
-                        {"metadata.version", 7, 30}};
+                        {"metadata.version", 7, 30},
+                        {"transaction.version", 0, 2}};
     request.log_dirs = {Uuid{9, static_cast<std::uint64_t>(broker.value())}};
     request.previous_broker_epoch = clean_epoch;
     const auto response = ask<protocol::BrokerRegistrationResponse>(std::move(request));

@@ -25,7 +25,8 @@ inline protocol::BrokerRegistrationRequest registration_of(NodeId id,
     request.features = {{"eligible.leader.replicas.version", 0, 1},
                         {"group.version", 0, 1},
                         {"kraft.version", 0, 1},
-                        {"metadata.version", 7, 30}};
+                        {"metadata.version", 7, 30},
+                        {"transaction.version", 0, 2}};
     request.log_dirs = std::move(directories);
     request.previous_broker_epoch = previous;
     return request;
