@@ -54,6 +54,7 @@ constexpr std::array numbers{
                  0,
                  INT32_MAX},
     NumberOption{"glasslog.groups.memory.bytes", nullptr, 1, INT64_MAX},
+    NumberOption{"glasslog.transactions.memory.bytes", nullptr, 1, INT64_MAX},
     NumberOption{"glasslog.reactors", &Config::reactor_count, 1, 64},
 };
 

@@ -10,6 +10,7 @@
 #include "core/base/time.hpp"
 #include "core/broker/lifecycle.hpp"
 #include "core/coordinator/options.hpp"
+#include "core/coordinator/transaction/options.hpp"
 #include "core/raft/options.hpp"
 #include "core/runtime/transport.hpp"
 
@@ -69,6 +70,7 @@ struct Config {
     QuorumConfig quorum;
     LifeTiming life;
     coordinator::Options groups;
+    coordinator::transaction::Options transactions;
     // glasslog.fast.fence: fence a stopped broker before its session times out (broker_watch.hpp).
     bool fences_fast = true;
     std::vector<ListenerAddress> listeners;
@@ -131,7 +133,7 @@ std::vector<std::string_view> split_list(std::string_view text, char separator);
 // Reads process.roles and the settings of QuorumConfig. Called by config_from.
 Expected<void, InputError> read_quorum(const std::string& where, Config& config);
 
-// Reads the settings of coordinator::Options. Called by config_from, after read_quorum.
+// Reads the settings of groups and transactions. Called by config_from, after read_quorum.
 Expected<void, InputError> read_groups(const std::string& where, Config& config);
 
 // "HOST:PORT" or "NAME://HOST:PORT", with an IPv6 address in brackets. where: the flag or setting.

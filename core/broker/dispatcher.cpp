@@ -23,6 +23,7 @@ const Route* find_route(ApiKey key) {
                               metadata_routes,
                               offsets_routes,
                               group_routes,
+                              transaction_routes,
                               find_coordinator_routes,
                               api_versions_routes,
                               topics_routes,

@@ -1,4 +1,4 @@
-// The settings of the group coordinator.
+// The settings of the coordinators of groups and transactions.
 
 #include "core/broker/config.hpp"
 
@@ -47,7 +47,7 @@ public:
             Unexpected{InputError{where_,
                                   fmt::format("{}={} is not valid", key, word(key, "(default)")),
                                   std::move(expected),
-                                  "docs/groups.md lists the settings of groups"}};
+                                  "docs/config.md lists the settings"}};
     }
 
     const Expected<void, InputError>& result() const { return result_; }
@@ -112,17 +112,35 @@ void read_offsets(GroupSettings& settings, coordinator::OffsetOptions& options) 
     settings.read("offsets.retention.check.interval.ms", options.retention_check_interval);
 }
 
+void read_transactions(GroupSettings& settings, coordinator::transaction::Options& options) {
+    coordinator::transaction::TopicOptions& topic = options.topic;
+    settings.read("transaction.state.log.num.partitions", topic.partition_count);
+    settings.read("transaction.state.log.replication.factor",
+                  topic.replication_factor,
+                  1,
+                  INT16_MAX);
+    settings.read("transaction.state.log.min.isr", topic.min_isr);
+    settings.read("transaction.state.log.segment.bytes", topic.segment_bytes, 1 << 20);
+    settings.read("transaction.max.timeout.ms", options.timeout_max);
+    settings.read("transactional.id.expiration.ms", options.id_expiration);
+    settings.read("glasslog.transactions.memory.bytes", options.memory_bytes_max, 1, INT64_MAX);
+}
+
 }  // namespace
 
 Expected<void, InputError> read_groups(const std::string& where, Config& config) {
     // A node without a quorum will never have a second broker.
-    if (config.quorum.voters.empty() && config.quorum.bootstrap_servers.empty())
+    if (config.quorum.voters.empty() && config.quorum.bootstrap_servers.empty()) {
         config.groups.offsets.replication_factor = 1;
+        config.transactions.topic.replication_factor = 1;
+        config.transactions.topic.min_isr = 1;
+    }
     GroupSettings settings(where, config.properties);
     read_classic(settings, config.groups.classic);
     read_consumer(settings, config.groups.consumer);
     read_offsets(settings, config.groups.offsets);
     settings.read("glasslog.groups.memory.bytes", config.groups.memory_bytes_max, 1, INT64_MAX);
+    read_transactions(settings, config.transactions);
     return settings.result();
 }
 

@@ -8,6 +8,7 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/coordinator/service.hpp"
+#include "core/coordinator/transaction_service.hpp"
 #include "core/metadata/configs/values.hpp"
 #include "core/trace/log.hpp"
 
@@ -109,6 +110,11 @@ void Reactor::open_replicas(replication::DirectoryHost& host, replication::Repli
                                                      config_.node_id,
                                                      *replicas_,
                                                      config_.groups);
+    transactions_ = std::make_unique<coordinator::TransactionService>(runtime_,
+                                                                      config_.node_id,
+                                                                      *replicas_,
+                                                                      config_.transactions,
+                                                                      config_.replication_listener);
 }
 
 void Reactor::attach_control(ControllerChannel* channel, ControllerApis* apis, BrokerWatch* watch) {
@@ -124,12 +130,14 @@ void Reactor::set_image(metadata::ImagePtr image) {
     if (!is_ready_ || is_stopping_) return;
     replicas_->apply(image_);
     groups_->apply(image_);
+    transactions_->apply(image_);
 }
 
 void Reactor::become_ready() {
     is_ready_ = true;
     replicas_->apply(image_);  // changes that arrived while the logs were opened
     groups_->apply(image_);
+    transactions_->apply(image_);
     while (!early_.empty()) {
         EarlyRequest early = std::move(early_.front());
         early_.pop_front();
@@ -141,6 +149,7 @@ void Reactor::stop(UniqueFunction<void(bool is_clean)> done) {
     is_stopping_ = true;
     clear_in_order(early_);
     if (groups_) groups_->stop();
+    if (transactions_) transactions_->stop();
     if (replicas_) replicas_->end_waits();
     server_.stop(runtime_.clock.now() + stop_wait,
                  gate_.wrap([this, done = std::move(done)]() mutable {

@@ -23,7 +23,8 @@
 
 namespace glasslog::coordinator {
 class Service;
-}
+class TransactionService;
+}  // namespace glasslog::coordinator
 
 namespace glasslog::broker {
 
@@ -114,6 +115,8 @@ public:
 
     coordinator::Service& groups() { return *groups_; }
 
+    coordinator::TransactionService& transactions() { return *transactions_; }
+
     replication::ReplicaManager& replicas() { return *replicas_; }
 
     rpc::Server& server() { return server_; }
@@ -203,6 +206,7 @@ private:
     Uuid directory_id_;
     std::unique_ptr<replication::ReplicaManager> replicas_;
     std::unique_ptr<coordinator::Service> groups_;
+    std::unique_ptr<coordinator::TransactionService> transactions_;
     ControllerChannel* channel_ = nullptr;
     ControllerApis* apis_ = nullptr;
     BrokerWatch* watch_ = nullptr;

@@ -13,6 +13,11 @@ BrokerChannel::~BrokerChannel() {
     clear_in_order(clients_);
 }
 
+void BrokerChannel::disconnect(NodeId broker) {
+    if (const auto client = clients_.find(broker); client != clients_.end())
+        client->second->disconnect();
+}
+
 // The client of a former address is destroyed after it has reported the failure of its requests.
 rpc::Client* BrokerChannel::find_client(const metadata::Image& image, NodeId broker) {
     const metadata::Broker* const found = image.find_broker(broker);

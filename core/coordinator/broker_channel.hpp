@@ -44,6 +44,9 @@ public:
         }));
     }
 
+    // The requests to this broker fail with RpcFailure::lost, instead of waiting for their timeout.
+    void disconnect(NodeId broker);
+
 private:
     rpc::Client* find_client(const metadata::Image& image, NodeId broker);
 

@@ -8,6 +8,8 @@
 // source files need not include every message. APIs that are only declared: unserved_list.hpp.
 
 #include "core/protocol/controller_api_list.hpp"
+#include "core/protocol/messages/add_offsets_to_txn.hpp"
+#include "core/protocol/messages/add_partitions_to_txn.hpp"
 #include "core/protocol/messages/add_raft_voter.hpp"
 #include "core/protocol/messages/alter_replica_log_dirs.hpp"
 #include "core/protocol/messages/api_versions.hpp"
@@ -26,8 +28,10 @@
 #include "core/protocol/messages/describe_log_dirs.hpp"
 #include "core/protocol/messages/describe_quorum.hpp"
 #include "core/protocol/messages/describe_topic_partitions.hpp"
+#include "core/protocol/messages/describe_transactions.hpp"
 #include "core/protocol/messages/describe_user_scram_credentials.hpp"
 #include "core/protocol/messages/end_quorum_epoch.hpp"
+#include "core/protocol/messages/end_txn.hpp"
 #include "core/protocol/messages/envelope.hpp"
 #include "core/protocol/messages/fetch.hpp"
 #include "core/protocol/messages/fetch_snapshot.hpp"
@@ -39,6 +43,7 @@
 #include "core/protocol/messages/list_config_resources.hpp"
 #include "core/protocol/messages/list_groups.hpp"
 #include "core/protocol/messages/list_offsets.hpp"
+#include "core/protocol/messages/list_transactions.hpp"
 #include "core/protocol/messages/metadata.hpp"
 #include "core/protocol/messages/offset_commit.hpp"
 #include "core/protocol/messages/offset_delete.hpp"
@@ -51,6 +56,7 @@
 #include "core/protocol/messages/sync_group.hpp"
 #include "core/protocol/messages/update_raft_voter.hpp"
 #include "core/protocol/messages/vote.hpp"
+#include "core/protocol/messages/write_txn_markers.hpp"
 
 namespace glasslog::protocol {
 
@@ -91,6 +97,12 @@ using OtherApis = ApiList<ProduceRequest,
                           OffsetDeleteRequest,
                           ConsumerGroupHeartbeatRequest,
                           ConsumerGroupDescribeRequest,
+                          AddPartitionsToTxnRequest,
+                          AddOffsetsToTxnRequest,
+                          EndTxnRequest,
+                          WriteTxnMarkersRequest,
+                          DescribeTransactionsRequest,
+                          ListTransactionsRequest,
                           SaslHandshakeRequest,
                           SaslAuthenticateRequest,
                           DescribeAclsRequest,

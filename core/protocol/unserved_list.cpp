@@ -5,22 +5,10 @@
 namespace glasslog::protocol {
 
 // Only the facts: nothing calls the typed codecs of these messages.
-template const MessageFacts& MessageCodec<AddPartitionsToTxnRequest>::facts();
-template const MessageFacts& MessageCodec<AddPartitionsToTxnResponse>::facts();
-template const MessageFacts& MessageCodec<AddOffsetsToTxnRequest>::facts();
-template const MessageFacts& MessageCodec<AddOffsetsToTxnResponse>::facts();
-template const MessageFacts& MessageCodec<EndTxnRequest>::facts();
-template const MessageFacts& MessageCodec<EndTxnResponse>::facts();
-template const MessageFacts& MessageCodec<WriteTxnMarkersRequest>::facts();
-template const MessageFacts& MessageCodec<WriteTxnMarkersResponse>::facts();
 template const MessageFacts& MessageCodec<TxnOffsetCommitRequest>::facts();
 template const MessageFacts& MessageCodec<TxnOffsetCommitResponse>::facts();
 template const MessageFacts& MessageCodec<DescribeProducersRequest>::facts();
 template const MessageFacts& MessageCodec<DescribeProducersResponse>::facts();
-template const MessageFacts& MessageCodec<DescribeTransactionsRequest>::facts();
-template const MessageFacts& MessageCodec<DescribeTransactionsResponse>::facts();
-template const MessageFacts& MessageCodec<ListTransactionsRequest>::facts();
-template const MessageFacts& MessageCodec<ListTransactionsResponse>::facts();
 template const MessageFacts& MessageCodec<CreateDelegationTokenRequest>::facts();
 template const MessageFacts& MessageCodec<CreateDelegationTokenResponse>::facts();
 template const MessageFacts& MessageCodec<RenewDelegationTokenRequest>::facts();
@@ -65,8 +53,6 @@ template const MessageFacts& MessageCodec<StreamsGroupDescribeRequest>::facts();
 template const MessageFacts& MessageCodec<StreamsGroupDescribeResponse>::facts();
 template const MessageFacts& MessageCodec<StreamsGroupTopologyDescriptionUpdateRequest>::facts();
 template const MessageFacts& MessageCodec<StreamsGroupTopologyDescriptionUpdateResponse>::facts();
-template const MessageFacts& MessageCodec<TransactionLogKey>::facts();
-template const MessageFacts& MessageCodec<TransactionLogValue>::facts();
 template const MessageFacts& MessageCodec<ControlRecordTypeSchema>::facts();
 template const MessageFacts& MessageCodec<EndTxnMarker>::facts();
 template const MessageFacts& MessageCodec<AbortedTxn>::facts();

@@ -32,29 +32,17 @@
 #include "core/protocol/messages/tokens/describe_delegation_token.hpp"
 #include "core/protocol/messages/tokens/expire_delegation_token.hpp"
 #include "core/protocol/messages/tokens/renew_delegation_token.hpp"
-#include "core/protocol/messages/transactions/add_offsets_to_txn.hpp"
-#include "core/protocol/messages/transactions/add_partitions_to_txn.hpp"
 #include "core/protocol/messages/transactions/describe_producers.hpp"
-#include "core/protocol/messages/transactions/describe_transactions.hpp"
-#include "core/protocol/messages/transactions/end_txn.hpp"
-#include "core/protocol/messages/transactions/list_transactions.hpp"
 #include "core/protocol/messages/transactions/records.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
-#include "core/protocol/messages/transactions/write_txn_markers.hpp"
 #include "core/protocol/messages/unregister_controller.hpp"
 
 #include <variant>
 
 namespace glasslog::protocol {
 
-using UnservedApis = ApiList<AddPartitionsToTxnRequest,
-                             AddOffsetsToTxnRequest,
-                             EndTxnRequest,
-                             WriteTxnMarkersRequest,
-                             TxnOffsetCommitRequest,
+using UnservedApis = ApiList<TxnOffsetCommitRequest,
                              DescribeProducersRequest,
-                             DescribeTransactionsRequest,
-                             ListTransactionsRequest,
                              CreateDelegationTokenRequest,
                              RenewDelegationTokenRequest,
                              ExpireDelegationTokenRequest,
@@ -78,39 +66,39 @@ using UnservedApis = ApiList<AddPartitionsToTxnRequest,
                              StreamsGroupDescribeRequest,
                              StreamsGroupTopologyDescriptionUpdateRequest>;
 
-using UnusedRecords = std::variant<TransactionLogKey,
-                                   TransactionLogValue,
-                                   ControlRecordTypeSchema,
-                                   EndTxnMarker,
-                                   AbortedTxn,
-                                   QuorumStateData,
-                                   ShareSnapshotKey,
-                                   ShareSnapshotValue,
-                                   ShareUpdateKey,
-                                   ShareUpdateValue,
-                                   ShareGroupMetadataKey,
-                                   ShareGroupMetadataValue,
-                                   ShareGroupTargetAssignmentMetadataKey,
-                                   ShareGroupTargetAssignmentMetadataValue,
-                                   ShareGroupStatePartitionMetadataKey,
-                                   ShareGroupStatePartitionMetadataValue,
-                                   ShareGroupMemberMetadataKey,
-                                   ShareGroupMemberMetadataValue,
-                                   ShareGroupTargetAssignmentMemberKey,
-                                   ShareGroupTargetAssignmentMemberValue,
-                                   ShareGroupCurrentMemberAssignmentKey,
-                                   ShareGroupCurrentMemberAssignmentValue,
-                                   StreamsGroupMetadataKey,
-                                   StreamsGroupMetadataValue,
-                                   StreamsGroupTargetAssignmentMetadataKey,
-                                   StreamsGroupTargetAssignmentMetadataValue,
-                                   StreamsGroupTopologyKey,
-                                   StreamsGroupTopologyValue,
-                                   StreamsGroupMemberMetadataKey,
-                                   StreamsGroupMemberMetadataValue,
-                                   StreamsGroupTargetAssignmentMemberKey,
-                                   StreamsGroupTargetAssignmentMemberValue,
-                                   StreamsGroupCurrentMemberAssignmentKey,
-                                   StreamsGroupCurrentMemberAssignmentValue>;
+using UnusedRecords = std::variant<
+
+    ControlRecordTypeSchema,
+    EndTxnMarker,
+    AbortedTxn,
+    QuorumStateData,
+    ShareSnapshotKey,
+    ShareSnapshotValue,
+    ShareUpdateKey,
+    ShareUpdateValue,
+    ShareGroupMetadataKey,
+    ShareGroupMetadataValue,
+    ShareGroupTargetAssignmentMetadataKey,
+    ShareGroupTargetAssignmentMetadataValue,
+    ShareGroupStatePartitionMetadataKey,
+    ShareGroupStatePartitionMetadataValue,
+    ShareGroupMemberMetadataKey,
+    ShareGroupMemberMetadataValue,
+    ShareGroupTargetAssignmentMemberKey,
+    ShareGroupTargetAssignmentMemberValue,
+    ShareGroupCurrentMemberAssignmentKey,
+    ShareGroupCurrentMemberAssignmentValue,
+    StreamsGroupMetadataKey,
+    StreamsGroupMetadataValue,
+    StreamsGroupTargetAssignmentMetadataKey,
+    StreamsGroupTargetAssignmentMetadataValue,
+    StreamsGroupTopologyKey,
+    StreamsGroupTopologyValue,
+    StreamsGroupMemberMetadataKey,
+    StreamsGroupMemberMetadataValue,
+    StreamsGroupTargetAssignmentMemberKey,
+    StreamsGroupTargetAssignmentMemberValue,
+    StreamsGroupCurrentMemberAssignmentKey,
+    StreamsGroupCurrentMemberAssignmentValue>;
 
 }  // namespace glasslog::protocol

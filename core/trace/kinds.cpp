@@ -7,6 +7,7 @@
 #include "core/trace/kinds/fencing.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/lesson.hpp"
+#include "core/trace/kinds/transaction_coordinator.hpp"
 
 #include <fmt/format.h>
 
@@ -113,7 +114,10 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::PartitionsChanged,
                           kinds::ReadingResumed,
                           kinds::RecordProcessed,
-                          kinds::CommitAnswered>;
+                          kinds::CommitAnswered,
+                          kinds::TransactionChanged,
+                          kinds::TransactionRefused,
+                          kinds::MarkerConfirmed>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {

@@ -64,6 +64,9 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
         {"auto.create.topics.enable", "false"},
         {"offsets.topic.num.partitions", "1"},
         {"offsets.topic.replication.factor", std::to_string(offsets_replicas)},
+        {"transaction.state.log.num.partitions", "1"},
+        {"transaction.state.log.replication.factor", std::to_string(offsets_replicas)},
+        {"transaction.state.log.min.isr", offsets_replicas == 3 ? "2" : "1"},
         {"glasslog.reactors", std::to_string(is_broker ? scenario.reactors : 1)}};
     if (!scenario.controllers.empty()) {
         properties["process.roles"] = "broker";

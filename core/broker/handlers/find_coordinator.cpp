@@ -1,4 +1,5 @@
-// FindCoordinator: the coordinator of a group is the leader of its partition of __consumer_offsets.
+// FindCoordinator: the coordinator of a group is the leader of its partition of __consumer_offsets;
+// that of a transactional id is found in the same way in __transaction_state.
 
 #include "core/protocol/messages/find_coordinator.hpp"
 
@@ -7,6 +8,7 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/service.hpp"
+#include "core/coordinator/transaction_topic.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -24,18 +26,38 @@ FoundCoordinator no_coordinator(const std::string& key, WireError error, std::st
     return {key, no_node, "", -1, error, std::move(message)};
 }
 
+// The topic whose leaders are the coordinators for a type of key.
+struct CoordinatorTopic {
+    std::string_view name;
+    std::string_view factor_setting;
+    std::int64_t replication_factor = 0;
+};
+
+std::optional<CoordinatorTopic> coordinator_topic(const Config& config, KeyType type) {
+    if (type == KeyType::group) {
+        return CoordinatorTopic{coordinator::offsets_topic,
+                                "offsets.topic.replication.factor",
+                                config.groups.offsets.replication_factor};
+    }
+    if (type != KeyType::transaction) return std::nullopt;
+    return CoordinatorTopic{coordinator::transaction_topic,
+                            "transaction.state.log.replication.factor",
+                            config.transactions.topic.replication_factor};
+}
+
 // Starts to create the topic if it can. Returns the message for the client.
-std::string prepare_offsets_topic(Reactor& reactor) {
-    const std::int64_t factor = reactor.config().groups.offsets.replication_factor;
+std::string prepare_topic(Reactor& reactor, const CoordinatorTopic& topic) {
     const auto broker_count = std::ssize(reactor.image().brokers);
-    if (broker_count >= factor) {
-        auto_create_topic(reactor, std::string(coordinator::offsets_topic));
-        return "__consumer_offsets is being created";
+    if (broker_count >= topic.replication_factor) {
+        auto_create_topic(reactor, std::string(topic.name));
+        return fmt::format("{} is being created", topic.name);
     }
     const std::string message = fmt::format(
-        "cannot create __consumer_offsets: offsets.topic.replication.factor is {}, but "
-        "the number of brokers is {}; start more brokers, or lower the setting",
-        factor,
+        "cannot create {}: {} is {}, but the number of brokers is {}; start more brokers, or "
+        "lower the setting",
+        topic.name,
+        topic.factor_setting,
+        topic.replication_factor,
         broker_count);
     trace::log(reactor.runtime().trace, trace::LogLevel::warning, "coordinator", message);
     return message;
@@ -46,23 +68,25 @@ FoundCoordinator unsupported_coordinator(const FindCall& call, const std::string
     const auto type = static_cast<KeyType>(call.body.key_type);
     const bool is_share = type == KeyType::share && call.version >= protocol::Version(6) &&
                           std::ranges::count(key, ':') >= 2;
-    if (type != KeyType::transaction && !is_share)
+    if (!is_share)
         return no_coordinator(key, WireError::invalid_request, "the key or its type is invalid");
     return no_coordinator(key,
                           WireError::unsupported_version,
-                          "transactions and share groups are not supported yet");
+                          "share groups are not supported yet");
 }
 
 std::vector<FoundCoordinator> find_coordinators(Reactor& reactor, const FindCall& call) {
     const metadata::Image& image = reactor.image();
-    const metadata::Topic* topic = image.find_topic(coordinator::offsets_topic);
-    const bool is_group = static_cast<KeyType>(call.body.key_type) == KeyType::group;
-    const std::string missing = is_group && topic == nullptr
-                                    ? prepare_offsets_topic(reactor)
-                                    : "the group's partition of __consumer_offsets has no leader";
+    const auto type = static_cast<KeyType>(call.body.key_type);
+    const std::optional<CoordinatorTopic> wanted = coordinator_topic(reactor.config(), type);
+    const metadata::Topic* topic = wanted ? image.find_topic(wanted->name) : nullptr;
+    std::string missing = type == KeyType::group
+                              ? "the group's partition of __consumer_offsets has no leader"
+                              : "the id's partition of __transaction_state has no leader";
+    if (wanted && topic == nullptr) missing = prepare_topic(reactor, *wanted);
     const ClientView view(image, call.listener);
     const auto find_one = [&](const std::string& key) {
-        if (!is_group) return unsupported_coordinator(call, key);
+        if (!wanted) return unsupported_coordinator(call, key);
         NodeId leader = no_node;
         if (topic != nullptr)
             leader =

@@ -8,6 +8,7 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/service.hpp"
+#include "core/coordinator/transaction_topic.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/messages/create_topics.hpp"
 #include "core/protocol/messages/describe_cluster.hpp"
@@ -352,8 +353,22 @@ void handle_describe_topic_partitions(Reactor& reactor,
     call.answer(response);
 }
 
+protocol::CreateTopicsRequest::Topic transaction_topic_to_create(
+    const coordinator::transaction::TopicOptions& options) {
+    return {.name = std::string(coordinator::transaction_topic),
+            .num_partitions = static_cast<std::int32_t>(options.partition_count),
+            .replication_factor = static_cast<std::int16_t>(options.replication_factor),
+            .configs = {{"cleanup.policy", "compact"},
+                        {"compression.type", "uncompressed"},
+                        {"min.insync.replicas", std::to_string(options.min_isr)},
+                        {"segment.bytes", std::to_string(options.segment_bytes)},
+                        {"unclean.leader.election.enable", "false"}}};
+}
+
 protocol::CreateTopicsRequest::Topic topic_to_create(const Config& config,
                                                      const std::string& name) {
+    if (name == coordinator::transaction_topic)
+        return transaction_topic_to_create(config.transactions.topic);
     if (name != coordinator::offsets_topic)
         return {.name = name, .num_partitions = -1, .replication_factor = -1};
     const coordinator::OffsetOptions& options = config.groups.offsets;

@@ -1,4 +1,4 @@
-// Produce and InitProducerId.
+// Produce.
 
 #include "core/protocol/messages/produce.hpp"
 
@@ -8,7 +8,6 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/scatter.hpp"
-#include "core/protocol/messages/init_producer_id.hpp"
 #include "core/protocol/record_batch.hpp"
 
 #include <algorithm>
@@ -264,42 +263,10 @@ void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {
         });
 }
 
-void handle_init_producer_id(Reactor& reactor, Call<protocol::InitProducerIdRequest> call) {
-    using Result = Expected<ProducerId, WireError>;
-    protocol::InitProducerIdResponse refused;
-    refused.producer_epoch = no_producer_epoch;
-    if (call.body.transactional_id) {
-        // Transactions are not supported yet. An empty id is invalid.
-        refused.error_code = call.body.transactional_id->empty()
-                                 ? WireError::invalid_request
-                                 : WireError::coordinator_not_available;
-        return call.answer(refused);
-    }
-    const bool has_id = call.body.producer_id != no_producer_id;
-    const bool has_epoch = call.body.producer_epoch != no_producer_epoch;
-    if (has_id != has_epoch) {
-        refused.error_code = WireError::invalid_request;
-        return call.answer(refused);
-    }
-    const bool is_asked = reactor.ask<Result>(
-        ReactorId(0),
-        [](Reactor& there, AnswerDone<Result> reply) {
-            there.producer_ids().next(std::move(reply));
-        },
-        [call = std::move(call)](const Result& id) mutable {
-            protocol::InitProducerIdResponse response;
-            response.error_code = id ? WireError::none : id.error();
-            response.producer_id = id ? *id : no_producer_id;
-            response.producer_epoch = id ? ProducerEpoch(0) : no_producer_epoch;
-            call.answer(response);
-        });
-    ignore(is_asked, "the connection closes");
-}
-
 }  // namespace
 
 Routes produce_routes() {
-    return routes_to<handle_produce, handle_init_producer_id>;
+    return routes_to<handle_produce>;
 }
 
 }  // namespace glasslog::broker

@@ -27,6 +27,7 @@ Routes fetch_routes();
 Routes metadata_routes();
 Routes offsets_routes();
 Routes group_routes();
+Routes transaction_routes();
 Routes find_coordinator_routes();
 Routes api_versions_routes();
 Routes topics_routes();

@@ -116,6 +116,16 @@ constexpr DescribedSetting group_setting_rows[] = {
     {"offsets.retention.check.interval.ms", "How often they are deleted."},
 };
 
+constexpr DescribedSetting transaction_setting_rows[] = {
+    {"transaction.max.timeout.ms", "The longest transaction.timeout.ms of a producer."},
+    {"transactional.id.expiration.ms", "How long an unused transactional id is kept."},
+    {"transaction.state.log.num.partitions",
+     "Partitions of __transaction_state, when it is created."},
+    {"transaction.state.log.replication.factor", "Its replicas.", "3; for a single node 1"},
+    {"transaction.state.log.min.isr", "Its min.insync.replicas.", "2; for a single node 1"},
+    {"transaction.state.log.segment.bytes", "Its segment.bytes."},
+};
+
 constexpr DescribedSetting quorum_setting_rows[] = {
     {"controller.listener.names", "The listeners of controllers."},
     {"controller.quorum.bootstrap.servers", "Controllers to find the quorum at, each HOST:PORT."},
@@ -151,6 +161,9 @@ constexpr DescribedSetting glasslog_setting_rows[] = {
     {"glasslog.groups.memory.bytes",
      "Memory for the groups of one partition of __consumer_offsets.",
      "134217728"},
+    {"glasslog.transactions.memory.bytes",
+     "Memory for the transactional ids of one partition of __transaction_state.",
+     "16777216"},
     {"glasslog.fast.fence",
      "Fences a broker whose process has ended before its session times out.",
      "true"},
@@ -195,6 +208,7 @@ constexpr SettingSection setting_sections[] = {
     {"Topics and logs", log_setting_rows},
     {"Replication", replication_setting_rows},
     {"Groups and their offsets", group_setting_rows},
+    {"Transactions", transaction_setting_rows},
     {"Controllers", quorum_setting_rows},
     {"Settings that Kafka does not have", glasslog_setting_rows},
 };

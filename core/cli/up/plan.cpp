@@ -70,7 +70,9 @@ std::string replication_text(std::int64_t broker_count) {
     return fmt::format(
         "default.replication.factor={0}\n"
         "min.insync.replicas={1}\n"
-        "offsets.topic.replication.factor={0}\n",
+        "offsets.topic.replication.factor={0}\n"
+        "transaction.state.log.replication.factor={0}\n"
+        "transaction.state.log.min.isr={1}\n",
         copies,
         least);
 }

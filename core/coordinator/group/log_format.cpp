@@ -1,7 +1,7 @@
 #include "core/coordinator/group/log_format.hpp"
 
+#include "core/coordinator/record_bytes.hpp"
 #include "core/protocol/batch_builder.hpp"
-#include "core/protocol/codec.hpp"
 
 #include <algorithm>
 
@@ -19,7 +19,6 @@ using RegexKey = protocol::ConsumerGroupRegularExpressionKey;
 
 // Well below the default of max.message.bytes, which limits the size of a group in Kafka.
 constexpr std::size_t uncompressed_bytes_max = 256 << 10;
-constexpr std::size_t prefix_bytes = sizeof(std::int16_t);
 
 // ---------------------------------------------------------------------------------------- encoding
 
@@ -32,15 +31,6 @@ std::vector<AssignmentValue::TopicPartitions> with_epochs(const PartitionEpochs&
             topic.assignment_epochs->push_back(owned.at({topic.topic_id, index}));
     }
     return topics;
-}
-
-template <typename Message>
-Bytes prefixed(std::int16_t prefix, const Message& message, std::int16_t version) {
-    std::vector<std::uint8_t> head;
-    append_be(head, prefix);
-    Payload whole(Bytes::from(std::move(head)));
-    whole.append(protocol::encode(message, protocol::Version(version)));
-    return whole.flatten();
 }
 
 template <typename Value>
@@ -119,20 +109,6 @@ struct GroupRecord {
 
 // nullopt for a type that this coordinator does not use.
 using Decoded = Expected<std::optional<GroupRecord>, DecodeError>;
-
-Expected<std::int16_t, DecodeError> prefix_of(ByteView bytes) {
-    if (bytes.size() >= prefix_bytes) return load_be<std::int16_t>(bytes.data());
-    return Unexpected{DecodeError{.what = "a key or value is shorter than two bytes"}};
-}
-
-// Later versions of a value only add tagged fields (KIP-915).
-template <typename Message>
-Expected<Message, DecodeError> after_prefix(ByteView bytes, std::int16_t version) {
-    const protocol::Version known(std::min(version, Message::versions.last));
-    auto decoded =
-        TRY(protocol::decode_prefix<Message>(Bytes::copy_of(bytes.subspan(prefix_bytes)), known));
-    return std::move(decoded.message);
-}
 
 // Before Kafka 4.3 partitions had no epochs of their own.
 PartitionEpochs epochs_from(const std::vector<AssignmentValue::TopicPartitions>& topics,
@@ -242,14 +218,8 @@ std::optional<Bytes> encode_batch(const std::string& group,
 }
 
 Expected<void, DecodeError> LogReplay::add(const protocol::BatchView& batch) {
-    if (!batch.is_crc_right()) return Unexpected{DecodeError{.what = "the CRC is wrong"}};
-    const auto section = protocol::RecordSection::open(batch, batch_content_bytes_max);
-    if (!section) return Unexpected{DecodeError{.what = "the records cannot be decompressed"}};
-    protocol::RecordIterator records = section->records();
-    while (records.next())
-        TRY(add(batch, records.record()));
-    if (records.error()) return Unexpected{*records.error()};
-    return {};
+    return for_each_record(batch,
+                           [&](const protocol::RecordView& record) { return add(batch, record); });
 }
 
 Expected<void, DecodeError> LogReplay::add(const protocol::BatchView& batch,

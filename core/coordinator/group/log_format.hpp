@@ -13,9 +13,6 @@
 
 namespace glasslog::coordinator {
 
-// The limit for the records of one batch, uncompressed.
-inline constexpr std::size_t batch_content_bytes_max = 32 << 20;
-
 // One batch with the base offset 0, compressed if it is large. nullopt if the records exceed
 // batch_content_bytes_max. records: at least one.
 std::optional<Bytes> encode_batch(const std::string& group,

@@ -1,8 +1,8 @@
 // Committed offsets: commit, fetch, delete, retention (KIP-211, KIP-496); and the end of a group.
 
-#include "core/coordinator/group/log_format.hpp"
 #include "core/coordinator/group/step.hpp"
 #include "core/coordinator/group/subscriptions.hpp"
+#include "core/coordinator/record_bytes.hpp"
 
 #include <algorithm>
 

@@ -16,7 +16,6 @@ struct AddPartitionsToTxnRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{24};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct AddPartitionsToTxnResponse;
     static constexpr VersionRange versions{0, 5};
     static constexpr Version flexible_from{3};

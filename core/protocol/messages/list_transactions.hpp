@@ -14,7 +14,6 @@ struct ListTransactionsRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{66};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct ListTransactionsResponse;
     static constexpr VersionRange versions{0, 2};
     static constexpr Version flexible_from{0};

@@ -15,7 +15,6 @@ struct AddOffsetsToTxnRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{25};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct AddOffsetsToTxnResponse;
     static constexpr VersionRange versions{0, 4};
     static constexpr Version flexible_from{3};

@@ -14,7 +14,6 @@ struct EndTxnRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{26};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct EndTxnResponse;
     static constexpr VersionRange versions{0, 5};
     static constexpr Version flexible_from{3};

@@ -1,0 +1,54 @@
+#pragma once
+
+// What the records of all coordinators have in common: a key is the record type (int16) and a
+// message; a value is a version (int16) and a message.
+
+#include "core/protocol/codec.hpp"
+#include "core/protocol/record_batch.hpp"
+
+#include <algorithm>
+
+namespace glasslog::coordinator {
+
+// The limit for the records of one batch, uncompressed.
+inline constexpr std::size_t batch_content_bytes_max = 32 << 20;
+
+inline constexpr std::size_t prefix_bytes = sizeof(std::int16_t);
+
+template <typename Message>
+Bytes prefixed(std::int16_t prefix, const Message& message, std::int16_t version) {
+    std::vector<std::uint8_t> head;
+    append_be(head, prefix);
+    Payload whole(Bytes::from(std::move(head)));
+    whole.append(protocol::encode(message, protocol::Version(version)));
+    return whole.flatten();
+}
+
+inline Expected<std::int16_t, DecodeError> prefix_of(ByteView bytes) {
+    if (bytes.size() >= prefix_bytes) return load_be<std::int16_t>(bytes.data());
+    return Unexpected{DecodeError{.what = "a key or value is shorter than two bytes"}};
+}
+
+// Later versions of a value only add tagged fields (KIP-915).
+template <typename Message>
+Expected<Message, DecodeError> after_prefix(ByteView bytes, std::int16_t version) {
+    const protocol::Version known(std::min(version, Message::versions.last));
+    auto decoded =
+        TRY(protocol::decode_prefix<Message>(Bytes::copy_of(bytes.subspan(prefix_bytes)), known));
+    return std::move(decoded.message);
+}
+
+// Calls `visit` for each record of a batch from the log, up to the first error.
+template <typename Visit>
+Expected<void, DecodeError> for_each_record(const protocol::BatchView& batch, const Visit& visit) {
+    if (!batch.is_crc_right()) return Unexpected{DecodeError{.what = "the CRC is wrong"}};
+    const auto section = protocol::RecordSection::open(batch, batch_content_bytes_max);
+    if (!section) return Unexpected{DecodeError{.what = "the records cannot be decompressed"}};
+    protocol::RecordIterator records = section->records();
+    while (records.next())
+        TRY(visit(records.record()));
+    if (records.error()) return Unexpected{*records.error()};
+    return {};
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,52 @@
+#pragma once
+
+// Options: the settings of the transaction coordinator, with the defaults of Apache Kafka 4.3.
+// core/broker/group_config.cpp has their names in server.properties.
+// Rules: its planted mistakes. The defaults are the correct protocol.
+
+#include "core/base/time.hpp"
+
+#include <cstdint>
+
+namespace glasslog::coordinator::transaction {
+
+// kept: the previous producer can continue to write.
+enum class EpochRule : std::uint8_t { bumped, kept };
+
+// after_append: the next coordinator may not have the decision, and decide the opposite.
+enum class MarkerStart : std::uint8_t { after_commit, after_append };
+
+// first_marker: if the coordinator fails then, the other partitions never get their markers.
+enum class Completion : std::uint8_t { all_markers, first_marker };
+
+// assume_written: a new coordinator completes decided transactions without sending markers.
+enum class Resumption : std::uint8_t { send_markers, assume_written };
+
+struct Rules {
+    EpochRule epoch_at_init = EpochRule::bumped;     // KAFKA-5231
+    EpochRule epoch_at_timeout = EpochRule::bumped;  // KAFKA-6119
+    EpochRule epoch_at_end = EpochRule::bumped;      // with EndTxn version 5; KIP-890
+    MarkerStart marker_start = MarkerStart::after_commit;
+    Completion completion = Completion::all_markers;
+    Resumption resumption = Resumption::send_markers;
+};
+
+// For the creation of __transaction_state.
+struct TopicOptions {
+    std::int64_t partition_count = 50;
+    std::int64_t replication_factor = 3;
+    std::int64_t min_isr = 2;
+    std::int64_t segment_bytes = 104'857'600;
+};
+
+struct Options {
+    TopicOptions topic;
+    Duration timeout_max = Duration::seconds(900);
+    Duration id_expiration = Duration::seconds(604'800);
+    // For one partition of __transaction_state; an estimate. At the limit, new transactional ids
+    // are refused; at twice the limit, also further partitions in transactions.
+    std::int64_t memory_bytes_max = 16 << 20;
+    Rules rules;
+};
+
+}  // namespace glasslog::coordinator::transaction

@@ -1,0 +1,86 @@
+#pragma once
+
+// Transaction: all that __transaction_state stores about a transactional id: its producer, and its
+// current or last transaction.
+
+#include "core/base/ids.hpp"
+#include "core/base/time.hpp"
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace glasslog::coordinator::transaction {
+
+// Kafka's TransactionState, with its numbers.
+enum class Phase : std::int8_t {
+    empty,
+    ongoing,
+    prepare_commit,
+    prepare_abort,
+    complete_commit,
+    complete_abort,
+};
+
+// By number. Kafka has the last two only in memory.
+inline constexpr std::array<std::string_view, 8> phase_names{"Empty",
+                                                             "Ongoing",
+                                                             "PrepareCommit",
+                                                             "PrepareAbort",
+                                                             "CompleteCommit",
+                                                             "CompleteAbort",
+                                                             "Dead",
+                                                             "PrepareEpochFence"};
+
+constexpr std::string_view name_of(Phase phase) {
+    return phase_names[static_cast<std::size_t>(phase)];
+}
+
+// The outcome is decided, and markers are due.
+constexpr bool is_prepared(Phase phase) {
+    return phase == Phase::prepare_commit || phase == Phase::prepare_abort;
+}
+
+// The highest epoch that a producer gets. The one above is reserved for the markers that fence it.
+inline constexpr ProducerEpoch epoch_max{INT16_MAX - 1};
+
+// One incarnation of a producer.
+struct Producer {
+    ProducerId id = no_producer_id;
+    ProducerEpoch epoch = no_producer_epoch;
+
+    friend auto operator<=>(const Producer&, const Producer&) = default;
+};
+
+// By the name of the topic. No set is empty.
+using Partitions = std::map<std::string, std::set<PartitionIndex>>;
+
+struct Transaction {
+    Producer producer;
+    ProducerId previous_id = no_producer_id;  // producer.id in the record before
+    ProducerId next_id = no_producer_id;      // replaces producer.id when the transaction completes
+    std::int32_t timeout_ms = 0;
+    Phase phase = Phase::empty;
+    Partitions partitions;
+    WallTime updated;
+    WallTime started;
+    std::int16_t client_version = 0;  // 2: the markers have a higher epoch than the records
+
+    friend bool operator==(const Transaction&, const Transaction&) = default;
+};
+
+inline constexpr std::string_view timeout_reason = "the transaction has timed out";
+
+// A record of __transaction_state. Only `id` and `value` are written to the log.
+struct Record {
+    std::string id;
+    std::optional<Transaction> value;  // nullopt: the id has expired
+    std::optional<Producer> replaced;  // may obtain the new epoch with InitProducerId (KIP-360)
+    std::string_view reason;           // a literal, for the trace
+};
+
+}  // namespace glasslog::coordinator::transaction
