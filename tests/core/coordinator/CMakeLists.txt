@@ -3,3 +3,8 @@ glasslog_test(coordinator_test LABEL fast
         group/log_format_test.cpp group/offsets_test.cpp group/property_test.cpp
     DEPENDS glasslog_coordinator rapidcheck)
 set_target_properties(coordinator_test PROPERTIES UNITY_BUILD_BATCH_SIZE 8)
+
+glasslog_test(transaction_test LABEL fast
+    SOURCES transaction/coordinator_test.cpp transaction/log_format_test.cpp transaction/property_test.cpp
+        transaction/transaction_lab.cpp
+    DEPENDS glasslog_transaction)
