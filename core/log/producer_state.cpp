@@ -36,8 +36,15 @@ Sequence expected_sequence(const ProducerState::Producer& producer) {
     return sequence_after(producer.batches().back().last_sequence, 1);
 }
 
-Verdict check_marker(const ProducerState::Producer& producer, const BatchFacts& facts) {
-    if (facts.producer_epoch < producer.epoch) return WireError::invalid_producer_epoch;
+// A repeated marker of a bumping coordinator must not end the next transaction, which has its
+// epoch.
+Verdict check_of_coordinator(const ProducerState::Producer& producer,
+                             const BatchFacts& facts,
+                             Writer writer) {
+    const bool is_late = writer == Writer::bumping_coordinator && has_open_transaction(producer) &&
+                         facts.producer_epoch == producer.epoch &&
+                         producer.epoch != ProducerEpoch(INT16_MAX);
+    if (is_late || facts.producer_epoch < producer.epoch) return WireError::invalid_producer_epoch;
     const bool is_fenced =
         facts.marker && facts.marker->coordinator_epoch < producer.coordinator_epoch;
     if (is_fenced) return WireError::transaction_coordinator_fenced;
@@ -97,12 +104,13 @@ bool operator==(const ProducerState::Producer& a, const ProducerState::Producer&
 ProducerState::ProducerState(std::size_t producer_count_max, DuplicateRule rule)
     : producer_count_max_(std::max<std::size_t>(producer_count_max, 1)), rule_(rule) {}
 
-Verdict ProducerState::check(const BatchFacts& facts) const {
+Verdict ProducerState::check(const BatchFacts& facts, Writer writer) const {
     if (facts.producer_id == no_producer_id) return AppendIt{};
     const auto found = producers_.find(facts.producer_id);
     if (found == producers_.end()) return AppendIt{};
     const Producer& producer = found->second;
-    if (facts.is_control) return check_marker(producer, facts);
+    if (facts.is_control || writer != Writer::client)
+        return check_of_coordinator(producer, facts, writer);
     if (rule_ == DuplicateRule::forget) return AppendIt{};
 
     if (const Batch* stored = find_duplicate(producer, facts))
@@ -116,13 +124,23 @@ Verdict ProducerState::check(const BatchFacts& facts) const {
     return AppendIt{};
 }
 
-void ProducerState::apply(const BatchFacts& facts) {
-    if (facts.producer_id == no_producer_id) return;
+std::optional<AbortedTransaction> ProducerState::apply(const BatchFacts& facts) {
+    const ProducerId id = facts.producer_id;
+    if (id == no_producer_id || (facts.is_control && !facts.marker)) return std::nullopt;
+    Producer& producer = entry(id);
+    const Offset start = producer.transaction_start;
     if (!facts.is_control) {
-        add_batch(entry(facts.producer_id), facts);
-    } else if (facts.marker) {
-        end_transaction(entry(facts.producer_id), facts);
+        add_batch(producer, facts);
+        if (producer.transaction_start != start) open_.emplace(producer.transaction_start, id);
+        return std::nullopt;
     }
+    end_transaction(producer, facts);
+    const bool was_open = open_.erase({start, id}) > 0;
+    if (!was_open || facts.marker->kind == EndMarker::Kind::commit) return std::nullopt;
+    return AbortedTransaction{id,
+                              start,
+                              facts.last_offset,
+                              first_open_transaction().value_or(facts.last_offset + 1)};
 }
 
 std::size_t ProducerState::expire(WallTime now, Duration after) {
@@ -134,16 +152,18 @@ std::size_t ProducerState::expire(WallTime now, Duration after) {
 }
 
 std::optional<Offset> ProducerState::first_open_transaction() const {
-    std::optional<Offset> first;
-    for (const auto& [id, producer] : producers_) {
-        if (!has_open_transaction(producer)) continue;
-        if (!first || producer.transaction_start < *first) first = producer.transaction_start;
-    }
-    return first;
+    if (open_.empty()) return std::nullopt;
+    return open_.begin()->first;
+}
+
+const ProducerState::Producer* ProducerState::find(ProducerId id) const {
+    const auto found = producers_.find(id);
+    return found == producers_.end() ? nullptr : &found->second;
 }
 
 void ProducerState::insert(ProducerId id, Producer producer) {
-    entry(id) = producer;
+    open_.erase({std::exchange(entry(id), producer).transaction_start, id});
+    if (has_open_transaction(producer)) open_.emplace(producer.transaction_start, id);
 }
 
 ProducerState::Producer& ProducerState::entry(ProducerId id) {

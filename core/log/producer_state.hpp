@@ -8,6 +8,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/log/aborted_transactions.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/protocol/errors.hpp"
 
@@ -15,6 +16,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <variant>
 #include <vector>
@@ -29,6 +31,13 @@ inline constexpr std::size_t batch_window = 5;
 enum class DuplicateRule : std::uint8_t {
     answer_again,  // a duplicate is acknowledged with the offset of the stored batch
     forget,        // duplicates are not detected, so a retried batch is appended twice
+};
+
+// Who has made a batch. Batches of coordinators have no sequence numbers to check.
+enum class Writer : std::uint8_t {
+    client,
+    coordinator,
+    bumping_coordinator,  // transaction.version 2: a marker has a higher epoch than its transaction
 };
 
 struct AppendIt {};
@@ -83,10 +92,11 @@ public:
     // Called by the leader for a batch of a client or a transaction coordinator; followers only
     // apply(). Errors: 45 out of order sequence, 47 producer epoch too old, 48 a batch outside the
     // producer's open transaction, 52 a marker of an older coordinator.
-    Verdict check(const BatchFacts& facts) const;
+    Verdict check(const BatchFacts& facts, Writer writer = Writer::client) const;
 
-    // Updates the state with a batch that is appended, or replayed from the log.
-    void apply(const BatchFacts& facts);
+    // Updates the state with a batch that is appended, or replayed from the log. Returns the
+    // transaction that the batch aborts.
+    std::optional<AbortedTransaction> apply(const BatchFacts& facts);
 
     // Removes producers without an open transaction whose last batch was appended at least `after`
     // ago; the timestamps of its records have no effect. Returns their number.
@@ -94,6 +104,9 @@ public:
 
     // The first offset of the oldest open transaction.
     std::optional<Offset> first_open_transaction() const;
+
+    // nullptr if the producer is unknown.
+    const Producer* find(ProducerId id) const;
 
     const std::map<ProducerId, Producer>& producers() const { return producers_; }
 
@@ -109,6 +122,7 @@ private:
     void forget_the_most_silent();
 
     std::map<ProducerId, Producer> producers_;
+    std::set<std::pair<Offset, ProducerId>> open_;  // the transactions, by their first offset
     std::size_t producer_count_max_;
     DuplicateRule rule_;
 };

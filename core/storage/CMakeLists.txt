@@ -1,5 +1,5 @@
 glasslog_library(glasslog_storage
-    SOURCES atomic_file.cpp batch_scan.cpp checkpoints.cpp dump.cpp job.cpp log_directory.cpp names.cpp offset_index.cpp
+    SOURCES aborted_index.cpp atomic_file.cpp batch_scan.cpp checkpoints.cpp dump.cpp job.cpp log_directory.cpp names.cpp offset_index.cpp
         partition_log.cpp partition_log_change.cpp partition_log_epochs.cpp partition_log_read.cpp recovery.cpp recovery_segment.cpp retention.cpp
         segment.cpp time_index.cpp
     HEADERS atomic_file.hpp batch_scan.hpp checkpoints.hpp dump.hpp job.hpp log_directory.hpp names.hpp offset_index.hpp

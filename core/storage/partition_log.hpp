@@ -134,6 +134,9 @@ public:
     // IoCode::not_found if `from` is outside [log_start, log_end].
     void read(const ReadRequest& request, runtime::IoDone<ReadResult> done);
 
+    // The aborted transactions that a read of [from, upto) can return records of.
+    log::AbortedSearch find_aborted(const ReadRequest& request) const;
+
     // Makes everything that was appended before durable, and returns the offset after it.
     void sync(runtime::IoDone<Offset> done);
 

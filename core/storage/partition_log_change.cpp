@@ -33,6 +33,12 @@ void append_all(std::vector<DiskOp>& operations, std::vector<DiskOp> more) {
     std::move(more.begin(), more.end(), std::back_inserter(operations));
 }
 
+// A segment without aborted transactions has no such file.
+void write_aborted(std::vector<DiskOp>& operations, const std::string& path, Bytes entries) {
+    if (entries.empty()) return;
+    append_all(operations, write_atomically(path, std::move(entries), index_slot));
+}
+
 }  // namespace
 
 // Below segment.ms, like in Kafka: with a longer jitter, every append would begin a segment.
@@ -67,6 +73,7 @@ void PartitionLog::State::begin_segment(Offset base) {
     sealed->end = base;
     sealed->ends_with_gap = base > old.end;
     sealed->indexes = active_->take_unwritten();
+    sealed->aborted = log::encode_transaction_index(old.aborted);
     if (base > snapshot_end_) {
         sealed->snapshot = log::encode_snapshot(producers_);
         snapshot_end_ = base;
@@ -163,6 +170,9 @@ std::vector<DiskOp> PartitionLog::State::flush_operations(Flush& flush) {
     append_entries(operations,
                    path_of(flush.base, SegmentFile::time_index),
                    std::move(flush.indexes.time_entries));
+    write_aborted(operations,
+                  path_of(flush.base, SegmentFile::txn_index),
+                  std::move(flush.aborted));
     if (!flush.snapshot.empty()) {
         append_all(operations,
                    write_atomically(path_of(flush.end, SegmentFile::snapshot),
@@ -463,6 +473,9 @@ void PartitionLog::State::close_now(runtime::IoDone<void> done) {
     append_entries(operations,
                    path_of(base, SegmentFile::time_index),
                    std::move(unwritten.time_entries));
+    write_aborted(operations,
+                  path_of(base, SegmentFile::txn_index),
+                  log::encode_transaction_index(active().aborted));
     if (log_end_ > snapshot_end_) {
         append_all(operations,
                    write_atomically(path_of(log_end_, SegmentFile::snapshot),

@@ -67,6 +67,9 @@ public:
                               runtime::IoDone<std::optional<RecordPosition>> done);
     void offset_of_max_timestamp(runtime::IoDone<std::optional<RecordPosition>> done);
 
+    // --- aborted_index.cpp
+    log::AbortedSearch find_aborted(const ReadRequest& request) const;
+
     std::vector<SegmentSummary> summaries() const;
 
     // Read by PartitionLog.
@@ -104,6 +107,7 @@ private:
         bool ends_with_gap = false;  // the next segment begins at a much higher offset
         std::shared_ptr<runtime::File> file;
         SegmentIndexes::Unwritten indexes;
+        Bytes aborted;   // the content of its .txnindex; empty: it has no such file
         Bytes snapshot;  // of the producers at `end`; empty: the file exists already
     };
 

@@ -59,6 +59,8 @@ Step RecoveryJob::run_phase(Completion& completion) {
             return sort_entries(completion);
         case Phase::epochs:
             return load_epochs();
+        case Phase::aborted:
+            return load_aborted();
         case Phase::snapshot:
             return load_snapshot();
         case Phase::sealed:
@@ -170,6 +172,8 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
             owner->second.offset_index_bytes = size;
         } else if (name.kind == SegmentFile::time_index) {
             owner->second.time_index_bytes = size;
+        } else if (name.kind == SegmentFile::txn_index) {
+            owner->second.has_txn_index = true;
         }
     }
     for (const auto& [base, segment] : found)
@@ -192,7 +196,7 @@ Step RecoveryJob::load_epochs() {
             must_write_epochs_ = true;
         }
     }
-    return next_snapshot();
+    return load_aborted();
 }
 
 // Tries the newest usable snapshot, then older ones, down to the first segment. After an unclean
@@ -290,6 +294,7 @@ Step RecoveryJob::next_segment() {
     segment_ = Segment{.base = found.base, .end = found.base, .size_bytes = found.log_bytes};
     segment_.largest = {WallTime(), found.base};
     if (current_ >= first_recovered_) return begin_pass(Pass::recover);
+    segment_.aborted = found.aborted;
     const bool is_tail = is_last() && plan_.open.shutdown == Shutdown::clean;
     if (is_tail && !is_doubtful(found)) return begin_pass(Pass::tail);
     if (is_tail) return recover_last_segment("the index is missing or has a wrong size");

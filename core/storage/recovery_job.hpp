@@ -31,6 +31,7 @@ private:
         list,
         sort,
         epochs,
+        aborted,
         snapshot,
         sealed,
         sealed_last_entries,
@@ -62,6 +63,8 @@ private:
         std::uint64_t log_bytes = 0;
         std::optional<std::uint64_t> offset_index_bytes{};
         std::optional<std::uint64_t> time_index_bytes{};
+        bool has_txn_index = false;
+        log::AbortedTransactions aborted{};  // in that file
     };
 
     // --- recovery.cpp
@@ -82,6 +85,10 @@ private:
     void write_epochs_if_changed();
     void remove_snapshots();
     void enqueue(std::vector<DiskOp> operations);
+
+    // --- aborted_index.cpp
+    Step load_aborted();
+    void write_aborted();
 
     // --- recovery_segment.cpp
     Step open_sealed();

@@ -166,8 +166,10 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     }
     segment_.end = facts.last_offset + 1;
     if (!segment_.first_timestamp) segment_.first_timestamp = facts.max_timestamp;
-    if (facts.base_offset >= producers_end_ && current_ >= first_replayed_)
-        result_->producers.apply(facts);
+    if (facts.base_offset >= producers_end_ && current_ >= first_replayed_) {
+        const auto aborted = result_->producers.apply(facts);
+        if (aborted && pass_ == Pass::recover) segment_.aborted.push_back(*aborted);
+    }
     const auto latest = result_->epochs.latest();
     // The checkpoint can have later epochs whose records are gone.
     if (pass_ == Pass::recover && latest > facts.leader_epoch)
@@ -219,7 +221,9 @@ bool RecoveryJob::has_hole() const {
 Step RecoveryJob::scan_ended() {
     if (pass_ == Pass::tail && segment_.end < producers_end_)
         return recover_last_segment("the log ends before the producer snapshot");
-    if (pass_ == Pass::tail && indexes_->reaches_beyond(segment_.end))
+    const bool has_later_marker =
+        !segment_.aborted.empty() && segment_.aborted.back().last_offset >= segment_.end;
+    if (pass_ == Pass::tail && (has_later_marker || indexes_->reaches_beyond(segment_.end)))
         return recover_last_segment("an index has offsets beyond the end of the segment");
     if (pass_ == Pass::recover) {
         RecoveryReport& report = result_->report;
@@ -233,6 +237,7 @@ Step RecoveryJob::scan_ended() {
         }
         // After a crash of the process the batches are complete, but possibly not synced.
         queue_.emplace_back(SyncFile{active_slot});
+        write_aborted();
     }
     if (pass_ == Pass::rebuild) segment_.end = found_[current_ + 1].base;
     if (pass_ != Pass::tail) write_indexes();

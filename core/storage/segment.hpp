@@ -6,6 +6,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/log/aborted_transactions.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/runtime/disk.hpp"
 #include "core/storage/offset_index.hpp"
@@ -91,6 +92,7 @@ struct Segment {
     WallTime created_at{};                      // for segment.ms without timestamps
     std::shared_ptr<runtime::File> file{};
     std::shared_ptr<const SegmentIndexSnapshot> index{};
+    log::AbortedTransactions aborted{};  // its .txnindex, complete
 
     SegmentSummary summary() const;
 };
