@@ -40,8 +40,7 @@ Expected<AbortedTransactions, DecodeError> decode_transaction_index(ByteView byt
                                                  : entry.last_offset > entries.back().last_offset;
         const bool is_valid =
             entry.producer_id >= ProducerId(0) && entry.first_offset >= Offset(0) &&
-            entry.first_offset <= entry.last_offset && entry.last_stable_offset >= Offset(0) &&
-            entry.last_stable_offset - 1 <= entry.last_offset;
+            entry.first_offset <= entry.last_offset && entry.last_stable_offset >= Offset(0);
         if (!is_in_order || !is_valid)
             return Unexpected{DecodeError{"transaction index: invalid offsets", at}};
         entries.push_back(entry);

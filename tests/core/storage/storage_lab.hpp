@@ -33,13 +33,15 @@ struct BatchSpec {
     std::size_t value_bytes = 20;
     bool is_transactional = false;
     bool is_commit = false;  // the marker that ends the producer's transaction
+    bool is_abort = false;   // the same
 };
 
 // The record of a transaction marker.
-inline void add_commit(protocol::BatchBuilder& builder, std::int64_t time) {
-    const std::vector<std::uint8_t> key{0, 0, 0, 1};  // version, commit
-    const std::vector<std::uint8_t> value(6);         // version, coordinator epoch
-    builder.append({.timestamp = time, .key = ByteView(key), .value = ByteView(value)});
+inline void add_marker(protocol::BatchBuilder& builder, const BatchSpec& spec) {
+    const std::uint8_t type = spec.is_commit ? 1 : 0;
+    const std::vector<std::uint8_t> key{0, 0, 0, type};  // version, type
+    const std::vector<std::uint8_t> value(6);            // version, coordinator epoch
+    builder.append({.timestamp = spec.time, .key = ByteView(key), .value = ByteView(value)});
 }
 
 inline Bytes make_batch(const BatchSpec& spec) {
@@ -51,11 +53,11 @@ inline Bytes make_batch(const BatchSpec& spec) {
         options.producer_epoch = ProducerEpoch(static_cast<std::int16_t>(spec.producer_epoch));
         options.base_sequence = Sequence(spec.sequence);
     }
-    options.is_transactional = spec.is_transactional || spec.is_commit;
-    options.is_control = spec.is_commit;
+    options.is_control = spec.is_commit || spec.is_abort;
+    options.is_transactional = spec.is_transactional || options.is_control;
     protocol::BatchBuilder builder(options);
-    if (spec.is_commit) add_commit(builder, spec.time);
-    for (int i = 0; i < spec.count && !spec.is_commit; ++i) {
+    if (options.is_control) add_marker(builder, spec);
+    for (int i = 0; i < spec.count && !options.is_control; ++i) {
         std::string value = fmt::format("value {}", spec.base + i);
         value.resize(std::max(spec.value_bytes, value.size()), '.');
         builder.append({.timestamp = spec.time < 0 ? -1 : spec.time + i * spec.step_ms,
