@@ -7,6 +7,7 @@
 #include "core/trace/kinds/fencing.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/lesson.hpp"
+#include "core/trace/kinds/markers.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
 
 #include <fmt/format.h>
@@ -117,7 +118,11 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::CommitAnswered,
                           kinds::TransactionChanged,
                           kinds::TransactionRefused,
-                          kinds::MarkerConfirmed>;
+                          kinds::MarkerConfirmed,
+                          kinds::TransactionalBatch,
+                          kinds::MarkerAppended,
+                          kinds::LastStableOffsetMoved,
+                          kinds::OffsetPending>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {
