@@ -7,6 +7,17 @@
 
 namespace glasslog::replication {
 
+namespace {
+
+void add_records(ReadResult& result, storage::ReadResult read) {
+    result.records = std::move(read.batches);
+    std::erase_if(result.aborted, [&](const log::AbortedTransaction& aborted) {
+        return result.records.empty() || aborted.first_offset >= read.next;
+    });
+}
+
+}  // namespace
+
 FetchJoin::FetchJoin(const runtime::Runtime& runtime, Replicas replicas)
     : runtime_(runtime), replicas_(std::move(replicas)) {}
 
@@ -93,12 +104,18 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
         job.add(std::move(result));
         return true;
     }
-    const storage::ReadRequest request{.from = reply.offset,
-                                       .upto = reply.upto,
-                                       .max_bytes = static_cast<std::size_t>(limit),
-                                       .min_one_batch = is_first};
+    storage::ReadRequest request{.from = reply.offset,
+                                 .upto = reply.upto,
+                                 .max_bytes = static_cast<std::size_t>(limit),
+                                 .min_one_batch = is_first};
+    // Before the read, during which retention or compaction can remove entries.
+    if (job.request.isolation == IsolationLevel::read_committed) {
+        log::AbortedSearch search = replica.find_aborted(request);
+        request.upto = search.upto;
+        result.aborted = std::move(search.found);
+    }
     if (auto cached = replica.read_cached(request)) {
-        result.records = std::move(cached->batches);
+        add_records(result, std::move(*cached));
         job.add(std::move(result));
         return true;
     }
@@ -108,7 +125,7 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
                      Job* waiting = find(ticket);
                      if (waiting == nullptr) return;
                      if (read) {
-                         result.records = std::move(read->batches);
+                         add_records(result, std::move(*read));
                      } else {
                          const bool is_gone = read.error().code == IoCode::not_found;
                          const bool is_closed = read.error().code == IoCode::closed;

@@ -187,7 +187,9 @@ void Stepper::advance_high_watermark() {
           state_.log_end);
     if (state_.high_watermark != before) {
         effects_.high_watermark_moved = state_.high_watermark;
-        notify_watchers(drop_committed());
+        const std::uint64_t bytes = drop_committed();
+        state_.unstable_bytes += bytes;
+        notify_watchers(IsolationLevel::read_uncommitted, bytes);
     }
     answer_produces();
 }

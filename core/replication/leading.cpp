@@ -80,7 +80,7 @@ void Stepper::on(const Produce& event) {
                        reply_produce(event.token, {.error = error, .log_start = state_.log_start});
                    },
                },
-               state_.producers.check(facts));
+               judge(event, facts));
 }
 
 WireError Stepper::produce_error(const Produce& event) const {

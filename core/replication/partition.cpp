@@ -24,10 +24,6 @@ log::ProducerState with_rules(log::ProducerState producers, const Rules& rules) 
 
 }  // namespace
 
-Offset State::last_stable_offset() const {
-    return std::min(high_watermark, producers.first_open_transaction().value_or(high_watermark));
-}
-
 Partition::Partition(OpenedLog log, PartitionConfig config, Rules rules) : rules_(rules) {
     CHECK(log.log_start <= log.log_end, "{} {}", log.log_start, log.log_end);
     CHECK(log.synced_end <= log.log_end, "{} {}", log.synced_end, log.log_end);
@@ -41,6 +37,7 @@ Partition::Partition(OpenedLog log, PartitionConfig config, Rules rules) : rules
     state_.unsynced_records = log.log_end - log.synced_end;
     state_.epochs = std::move(log.epochs);
     state_.producers = with_rules(std::move(log.producers), rules);
+    state_.stable_end = state_.high_watermark;
 }
 
 Effects Partition::step(Instant now, const Event& event) {
@@ -49,6 +46,7 @@ Effects Partition::step(Instant now, const Event& event) {
 
 Effects Stepper::take(const Event& event) {
     std::visit([this](const auto& one) { on(one); }, event);
+    follow_stable_end();
     return std::move(effects_);
 }
 
@@ -118,6 +116,8 @@ void Stepper::on(const Truncated& event) {
     state_.oldest_unsynced = Instant::never();
     state_.epochs = event.epochs;
     state_.producers = with_rules(event.producers, rules_);
+    state_.verifications.clear();
+    std::erase_if(state_.markers, [&](const UncommittedMarker& one) { return one.marker >= end; });
 }
 
 void Stepper::on(const LogStartMoved& event) {
@@ -132,6 +132,8 @@ void Stepper::move_log_start(Offset to) {
 
 void Stepper::on(const ExpireProducers& event) {
     state_.producers.expire(event.now, event.after);
+    std::erase_if(state_.verifications,
+                  [&](const auto& entry) { return now_ - entry.second.seen_at >= event.after; });
 }
 
 }  // namespace glasslog::replication

@@ -12,7 +12,8 @@
 //   high_watermark: every in-sync replica has the records below it; consumers read only those
 //
 // A replica leads (leading.cpp, followers.cpp) or follows (follower/following.cpp). Both roles
-// answer reads (reads.cpp) and sync the log (flushing.cpp). Invariants: partition_invariants.cpp.
+// answer reads (reads.cpp) and sync the log (flushing.cpp). Transactions: transactions.cpp.
+// Invariants: partition_invariants.cpp.
 
 #include "core/base/time.hpp"
 #include "core/replication/partition_events.hpp"
@@ -38,6 +39,10 @@ private:
     State state_;
     Rules rules_;
 };
+
+// The error for a transactional batch of this producer, unless its transaction is open here or
+// `guard` is still valid.
+WireError guard_error(const State& state, const log::BatchFacts& facts, Guard guard);
 
 // The part of a State that check_step compares: small, so that it can be copied before every step.
 struct Mark {

@@ -40,12 +40,25 @@ struct Configure {
     PartitionConfig config;
 };
 
-// One validated batch of a client. facts: as received, with base offset 0.
+// A transactional batch has arrived. guard: is used if the producer has none yet.
+struct Verify {
+    RequestToken token;
+    ProducerId producer_id;
+    ProducerEpoch producer_epoch;
+    Sequence base_sequence;
+    bool bumps_epoch = false;
+    Guard guard;
+};
+
+// One validated batch. facts: as received, with base offset 0. guard: from Verify, for the batch of
+// a client that begins a transaction.
 struct Produce {
     RequestToken token;
     log::BatchFacts facts;
     std::int16_t acks = -1;  // -1 all, 0 none, 1 leader
     Duration timeout;
+    log::Writer writer = log::Writer::client;
+    Guard guard = {};
 };
 
 // Every batch below `upto` was written: it survives a crash of the process.
@@ -159,6 +172,7 @@ using Event = std::variant<Lead,
                            Diverged,
                            LeaderRange,
                            Configure,
+                           Verify,
                            Produce,
                            Appended,
                            Synced,
@@ -221,8 +235,18 @@ struct EndOfEpochReply {
     log::EpochEnd end;
 };
 
-using AnyReply =
-    std::variant<ProduceReply, FetchReply, ListOffsetReply, DeleteRecordsReply, EndOfEpochReply>;
+// guard: 0 if the transaction is open here, so that the coordinator need not be asked.
+struct VerifyReply {
+    WireError error = WireError::none;
+    Guard guard = {};
+};
+
+using AnyReply = std::variant<ProduceReply,
+                              FetchReply,
+                              ListOffsetReply,
+                              DeleteRecordsReply,
+                              EndOfEpochReply,
+                              VerifyReply>;
 
 struct Reply {
     RequestToken token;
@@ -266,6 +290,7 @@ struct Effects {
     std::optional<Offset> high_watermark_moved;
     std::optional<NodeId> follows;  // the new leader; this node if it leads
     bool is_isr_changed = false;
+    bool is_stable_end_changed = false;  // other than by following the high watermark
 };
 
 }  // namespace glasslog::replication

@@ -44,6 +44,15 @@ Broken check_uncommitted(const State& state) {
     return std::nullopt;
 }
 
+Broken check_stable(const State& state) {
+    if (state.last_stable_offset() >
+        std::max(state.log_start, state.producers.first_open_transaction().value_or(state.log_end)))
+        return "the last stable offset is above the start of an open transaction";
+    if (!state.markers.empty() && state.markers.back().marker >= state.log_end)
+        return "the last stable offset waits for a marker that is not in the log";
+    return std::nullopt;
+}
+
 Broken check_parked(const State& state) {
     const bool is_sorted =
         std::is_sorted(state.produces.begin(),
@@ -81,7 +90,8 @@ Broken check_leader(const State& state) {
 }  // namespace
 
 std::optional<std::string> check_invariants(const State& state) {
-    for (const auto check : {check_order, check_uncommitted, check_parked, check_leader}) {
+    for (const auto check :
+         {check_order, check_uncommitted, check_stable, check_parked, check_leader}) {
         if (Broken broken = check(state)) return broken;
     }
     return std::nullopt;

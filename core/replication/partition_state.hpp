@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -20,6 +21,10 @@ using protocol::IsolationLevel;
 
 // Identifies a request that waits for its answer; unique within one reactor.
 using RequestToken = Strong<struct ReplicaRequestTokenTag, std::uint64_t>;
+
+// Stands for one verification of a producer with its transaction coordinator (KIP-890). Unique
+// within one reactor; 0: none.
+using Guard = Strong<struct VerificationGuardTag, std::uint64_t>;
 
 // The part of the topic's configuration that the partition uses, and its limits.
 struct PartitionConfig {
@@ -107,6 +112,22 @@ struct Watcher {
     IsolationLevel isolation = IsolationLevel::read_uncommitted;
 };
 
+// A producer that is about to begin a transaction here. A marker removes it, so that a batch that
+// was verified before its transaction ended cannot begin one that never ends.
+struct Verification {
+    Guard guard;
+    ProducerEpoch epoch;
+    Sequence lowest_sequence;  // of the batches that were seen; a later one must not overtake it
+    bool bumps_epoch = false;  // each transaction of the producer has a new epoch
+    Instant seen_at;
+};
+
+// Until the high watermark is above `marker`, the last stable offset stays at `unstable_from`.
+struct UncommittedMarker {
+    Offset marker;
+    Offset unstable_from;
+};
+
 struct State {
     Role role = Role::none;
     bool is_failed = false;
@@ -152,7 +173,13 @@ struct State {
 
     log::EpochCache epochs;
     log::ProducerState producers = log::ProducerState();
+    std::map<ProducerId, Verification> verifications;  // at most parked_max
+    std::deque<UncommittedMarker> markers;             // by offset
+    Offset stable_end{0};              // last_stable_offset() after the last step …
+    bool is_held = false;              // … and whether it was below the high watermark
+    std::uint64_t unstable_bytes = 0;  // committed since stable_end last moved
 
+    // Consumers with read_committed read the records below it.
     Offset last_stable_offset() const;
 };
 

@@ -149,9 +149,11 @@ void Stepper::on(const Unwatch& event) {
     if (at != state_.watchers.end()) state_.watchers.erase(at);
 }
 
-void Stepper::notify_watchers(std::uint64_t bytes) {
-    for (const Watcher& watcher : state_.watchers)
-        effects_.notify.push_back({watcher.token, bytes, false});
+void Stepper::notify_watchers(IsolationLevel isolation, std::uint64_t bytes) {
+    for (const Watcher& watcher : state_.watchers) {
+        if (watcher.isolation == isolation)
+            effects_.notify.push_back({watcher.token, bytes, false});
+    }
 }
 
 void Stepper::wake_watchers() {

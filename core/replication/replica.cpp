@@ -174,7 +174,8 @@ void Replica::append(AppendRequest request, Answer<AppendResult> done) {
     run({.event = Produce{.token = token,
                           .facts = *facts,
                           .acks = request.acks,
-                          .timeout = request.timeout},
+                          .timeout = request.timeout,
+                          .guard = request.guard},
          .batch = std::move(batch),
          .assignment = {.timestamp_type = checked->timestamp_type,
                         .max_timestamp = checked->max_timestamp}});
@@ -189,7 +190,10 @@ Expected<Offset, WireError> Replica::propose(const Bytes& batch) {
     facts->appended_at = runtime_.clock.wall();
     const protocol::BatchView view = *protocol::BatchView::read(batch.view());
     const RequestToken token(++last_token_);
-    Input input{.event = Produce{.token = token, .facts = *facts, .timeout = Duration::max()},
+    Input input{.event = Produce{.token = token,
+                                 .facts = *facts,
+                                 .timeout = Duration::max(),
+                                 .writer = log::Writer::coordinator},
                 .batch = batch,
                 .assignment = {.timestamp_type = view.timestamp_type(),
                                .max_timestamp = facts->max_timestamp.milliseconds()}};
@@ -420,6 +424,7 @@ void Replica::execute(const Effects& effects, Input& input) {
     if (effects.sync && !is_closing_) sync_log();  // close() syncs the log itself
     if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
     trace_step(effects);
+    trace_transactions(effects, input);
     report_changes(effects);
     for (const WakeAt& alarm : effects.wake_at)
         wake_at(alarm);

@@ -116,6 +116,10 @@ public:
     // Appends one batch of a coordinator, with base offset 0, and returns its offset. Errors: those
     // of a Produce with acks=-1.
     Expected<Offset, WireError> propose(const Bytes& batch);
+    VerifyReply verify(const Verify& event);
+
+    // Responds like to a Produce with acks=-1.
+    void append_marker(const Marker& marker, Answer<AppendResult> done);
     void watch(const Watch& event);
     void unwatch(RequestToken token);
     void list_offset(ListOffset event, Answer<ListOffsetReply> done);
@@ -134,6 +138,8 @@ public:
 
     // Reads from memory. Empty if a disk read is necessary.
     std::optional<storage::ReadResult> read_cached(const storage::ReadRequest& request) const;
+
+    log::AbortedSearch find_aborted(const storage::ReadRequest& request) const;
 
     // `done` is called exactly once, even if the replica is closed first.
     void read(const storage::ReadRequest& request, runtime::IoDone<storage::ReadResult> done);
@@ -219,6 +225,7 @@ private:
     void search_by_time(const ReplyByTime& question);
     void wake_at(const WakeAt& alarm);
     void trace_step(const Effects& effects);
+    void trace_transactions(const Effects& effects, const Input& input);
     template <typename T>
     T ask(const Event& event);
 

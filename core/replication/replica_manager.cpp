@@ -98,6 +98,22 @@ public:
                          Turns::Turn) mutable { append_now(std::move(request), std::move(done)); });
     }
 
+    VerifyReply verify(const PartitionId& partition, const Verify& event) {
+        Replica* const replica = replicas_.find(partition);
+        if (replica == nullptr || !replica->is_open()) return {.error = missing(partition)};
+        return replica->verify(event);
+    }
+
+    void append_marker(const PartitionId& partition,
+                       const Marker& marker,
+                       Answer<AppendResult> done) {
+        with_replica<AppendResult>(partition,
+                                   std::move(done),
+                                   [marker](Replica& replica, Answer<AppendResult> answer) {
+                                       replica.append_marker(marker, std::move(answer));
+                                   });
+    }
+
     void fetch(FetchRequest request, Answer<std::vector<ReadResult>> done) {
         fetches_.start(std::move(request), std::move(done));
     }
@@ -390,6 +406,16 @@ void ReplicaManager::stop(UniqueFunction<void(bool is_clean)> done) {
 
 void ReplicaManager::append(AppendRequest request, Answer<AppendResult> done) {
     core_->append(std::move(request), std::move(done));
+}
+
+VerifyReply ReplicaManager::verify(const PartitionId& partition, const Verify& event) {
+    return core_->verify(partition, event);
+}
+
+void ReplicaManager::append_marker(const PartitionId& partition,
+                                   const Marker& marker,
+                                   Answer<AppendResult> done) {
+    core_->append_marker(partition, marker, std::move(done));
 }
 
 void ReplicaManager::on_offline(UniqueFunction<void(const PartitionId&)> report) {

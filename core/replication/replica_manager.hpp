@@ -47,6 +47,12 @@ public:
     // error.
     void append(AppendRequest request, Answer<AppendResult> done);
 
+    // Before a transactional batch is appended: returns the guard for its AppendRequest.
+    VerifyReply verify(const PartitionId& partition, const Verify& event);
+    void append_marker(const PartitionId& partition,
+                       const Marker& marker,
+                       Answer<AppendResult> done);
+
     // `ask` is called when a leader wants to change its ISR. The controller's answer goes to
     // isr_altered(); without one, the leader waits for newer metadata.
     void on_alter_isr(UniqueFunction<void(const PartitionId&, AlterIsr)> ask);

@@ -40,7 +40,19 @@ struct AppendRequest {
     std::int16_t acks = -1;
     Duration timeout;
     protocol::Version version;  // of the Produce request
+    Guard guard = {};           // of a transactional batch
 };
+
+// What WriteTxnMarkers appends to one partition.
+struct Marker {
+    ProducerId producer_id;
+    ProducerEpoch producer_epoch;
+    log::EndMarker end;
+    log::Writer writer = log::Writer::coordinator;
+};
+
+// The control batch, with the base offset 0.
+Bytes marker_batch(const Marker& marker, WallTime now);
 
 // Why a batch was rejected, for one of its records.
 struct RecordError {
@@ -94,6 +106,7 @@ struct ReadResult {
     LeaderEpoch leader_epoch = no_leader_epoch;  // of the leader here, when known
     Seen seen;                                   // without an error
     Payload records;                             // whole batches
+    log::AbortedTransactions aborted = {};  // with read_committed: those that `records` overlap
 };
 
 // Chosen by the caller; unique among all reactors of the broker.

@@ -57,6 +57,12 @@ private:
     void expire_requests();
     void arm_timeout();
 
+    // --- transactions.cpp: verification, markers, the last stable offset
+    void on(const Verify& event);
+    log::Verdict judge(const Produce& event, const log::BatchFacts& facts) const;
+    void note_transaction(const log::BatchFacts& facts);
+    void follow_stable_end();
+
     // --- followers.cpp: progress of the followers, the ISR, the high watermark
     void on(const IsrAltered& event);
     void on(const BrokerChanged& event);
@@ -100,7 +106,7 @@ private:
     ListOffsetReply list_offset(std::int64_t timestamp, Offset upto) const;
     Offset low_watermark() const;
     void answer_deletes();
-    void notify_watchers(std::uint64_t bytes);
+    void notify_watchers(IsolationLevel isolation, std::uint64_t bytes);
     void wake_watchers();
 
     State& state_;

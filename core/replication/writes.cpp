@@ -16,6 +16,7 @@ constexpr std::size_t uncommitted_count_max = 4'096;
 }  // namespace
 
 void Stepper::record_batch(const log::BatchFacts& facts) {
+    if (facts.is_transactional) note_transaction(facts);
     state_.producers.apply(facts);
     // Epochs without records are not known to the leader of this batch.
     if (state_.epochs.latest() > facts.leader_epoch)

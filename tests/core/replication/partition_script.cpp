@@ -74,10 +74,34 @@ Event produce_event(const Line& line) {
         facts.producer_epoch = ProducerEpoch(static_cast<std::int16_t>(line.number("pe", 0)));
         facts.base_sequence = Sequence(line.small("seq", 0));
     }
+    facts.is_transactional = line.has("guard");
     return Produce{.token = line.token(),
                    .facts = facts,
                    .acks = static_cast<std::int16_t>(line.number("acks", -1)),
-                   .timeout = Duration::milliseconds(line.number("timeout", 1000))};
+                   .timeout = Duration::milliseconds(line.number("timeout", 1000)),
+                   .guard = Guard(static_cast<std::uint64_t>(line.number("guard", 0)))};
+}
+
+// "commit 3 pid=7 pe=1 coordinator=2 bumps=1"
+Event marker_event(const Line& line) {
+    using Kind = log::EndMarker::Kind;
+    Produce event = std::get<Produce>(produce_event(line));
+    event.facts.is_transactional = event.facts.is_control = true;
+    event.facts.marker = {line.word() == "commit" ? Kind::commit : Kind::abort,
+                          line.small("coordinator", 0)};
+    event.writer = line.has("bumps") ? log::Writer::bumping_coordinator : log::Writer::coordinator;
+    return event;
+}
+
+// A new guard has the number of the request.
+Event verify_event(const Line& line) {
+    const log::BatchFacts facts = std::get<Produce>(produce_event(line)).facts;
+    return Verify{line.token(),
+                  facts.producer_id,
+                  facts.producer_epoch,
+                  facts.base_sequence,
+                  line.has("bumps"),
+                  Guard(line.token().value())};
 }
 
 Event configure_event(const Line& line) {
@@ -201,6 +225,8 @@ std::optional<Event> read_event(const Line& line) {
     if (auto event = read_follower_event(line)) return event;
     if (word == "config") return configure_event(line);
     if (word == "produce") return produce_event(line);
+    if (word == "commit" || word == "abort") return marker_event(line);
+    if (word == "verify") return verify_event(line);
     if (word == "appended") return Appended{Offset(line.number())};
     if (word == "synced") return Synced{Offset(line.number())};
     if (word == "log_failed") return LogFailed{};
@@ -255,6 +281,11 @@ std::string show(const AnyReply& reply) {
             [&](const DeleteRecordsReply& one) {
                 if (one.error != WireError::none) return refused(one.error);
                 return fmt::format("low watermark {}", one.low_watermark);
+            },
+            [&](const VerifyReply& one) {
+                if (one.error != WireError::none) return refused(one.error);
+                return one.guard == Guard(0) ? std::string("open")
+                                             : fmt::format("guard {}", one.guard);
             },
             [&](const EndOfEpochReply& one) {
                 if (one.error != WireError::none) return refused(one.error);
@@ -349,12 +380,17 @@ std::string PartitionScript::run(const std::string& text) {
 
     EXPECT_EQ(check_invariants(state).value_or("all hold"), "all hold") << text;
     EXPECT_EQ(check_step(before, state).value_or("all hold"), "all hold") << text;
-    return show(effects) + fmt::format("  = start {} committed {} local {} end {} parked {}\n",
-                                       state.log_start,
-                                       state.high_watermark,
-                                       state.local_end,
-                                       state.log_end,
-                                       state.produces.size());
+    const std::string stable =
+        effects.is_stable_end_changed
+            ? fmt::format("  last stable offset {}\n", state.last_stable_offset())
+            : "";
+    return show(effects) + stable +
+           fmt::format("  = start {} committed {} local {} end {} parked {}\n",
+                       state.log_start,
+                       state.high_watermark,
+                       state.local_end,
+                       state.log_end,
+                       state.produces.size());
 }
 
 std::string replay_transcript(const std::string& text) {
