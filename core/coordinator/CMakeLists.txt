@@ -4,7 +4,7 @@ glasslog_library(glasslog_coordinator
         group/log_format.cpp group/migration.cpp group/offsets.cpp group/stored_group.cpp group/subscriptions.cpp
     HEADERS options.hpp record_bytes.hpp requests.hpp rules.hpp group/assignment.hpp group/coordinator.hpp group/deadlines.hpp group/group.hpp
         group/log_format.hpp group/step.hpp group/stored_group.hpp group/subscriptions.hpp
-    DEPENDS glasslog_base glasslog_protocol glasslog_metadata)
+    DEPENDS glasslog_base glasslog_protocol glasslog_log glasslog_metadata)
 glasslog_library(glasslog_transaction
     SOURCES transaction/coordinator.cpp transaction/invariants.cpp transaction/log_format.cpp transaction/step.cpp
     HEADERS transaction/coordinator.hpp transaction/log_format.hpp transaction/options.hpp transaction/requests.hpp

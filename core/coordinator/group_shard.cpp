@@ -73,7 +73,16 @@ GroupShard::Decision GroupShard::handle(Request& request, Token token, Instant n
     Outcome outcome = coordinator_.handle(request, token, input);
     empty_if<protocol::JoinGroupRequest>(request);
     empty_if<protocol::SyncGroupRequest>(request);
-    return decide(std::move(outcome), input);
+    if (const auto* commit = std::get_if<CommitInTransaction>(&request.body))
+        return decide(std::move(outcome), input, {commit->producer_id, commit->producer_epoch});
+    Decision decision = decide(std::move(outcome), input);
+    if (const auto* marker = std::get_if<CompleteOffsets>(&request.body)) {
+        marker_ = *marker;
+        decision.batches.push_back(
+            {replication::marker_batch({marker->producer_id, marker->producer_epoch, marker->end},
+                                       input.wall)});
+    }
+    return decision;
 }
 
 GroupShard::Decision GroupShard::on_timer(Instant now, Offset) {
@@ -82,10 +91,13 @@ GroupShard::Decision GroupShard::on_timer(Instant now, Offset) {
 }
 
 void GroupShard::replay(const Batch&, const shard::Appended&) {
+    if (const auto marker = std::exchange(marker_, std::nullopt))
+        events_ = coordinator_.complete(*marker, context(surroundings_.runtime.clock.now())).events;
     emit_events();
 }
 
 GroupShard::Decision GroupShard::roll_back(Instant now) {
+    if (std::exchange(marker_, std::nullopt)) return {.wake_at = coordinator_.wake_at()};
     const Context input = context(now);
     return decide(coordinator_.roll_back(input), input);
 }
@@ -105,7 +117,8 @@ Response GroupShard::refuse(const Request& request, shard::Refusal why) {
         case shard::Refusal::too_large:
             break;
     }
-    if (std::holds_alternative<protocol::OffsetCommitRequest>(request.body))
+    if (std::holds_alternative<protocol::OffsetCommitRequest>(request.body) ||
+        std::holds_alternative<CommitInTransaction>(request.body))
         return Failure{WireError::invalid_commit_offset_size};
     return Failure{WireError::unknown_server_error,
                    "The records of the group exceed max.message.bytes of __consumer_offsets."};
@@ -119,13 +132,15 @@ Context GroupShard::context(Instant now) {
             .is_reactor_full = surroundings_.is_full};
 }
 
-GroupShard::Decision GroupShard::decide(Outcome outcome, const Context& input) {
+GroupShard::Decision GroupShard::decide(Outcome outcome,
+                                        const Context& input,
+                                        const BatchProducer& producer) {
     report_memory();
     events_ = std::move(outcome.events);
     Decision decision{.replies = std::move(outcome.replies), .wake_at = coordinator_.wake_at()};
     if (outcome.records.empty()) {
         emit_events();
-    } else if (auto batch = encode_batch(outcome.group, outcome.records, input.wall)) {
+    } else if (auto batch = encode_batch(outcome.group, outcome.records, input.wall, producer)) {
         decision.batches.push_back({std::move(*batch)});
     } else {
         decision.is_too_large = true;

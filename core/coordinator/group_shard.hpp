@@ -4,6 +4,7 @@
 // the records, and writes the events to the trace once the log has accepted the records.
 
 #include "core/coordinator/group/coordinator.hpp"
+#include "core/coordinator/group/log_format.hpp"
 #include "core/replication/retention_clock.hpp"
 #include "core/replication/shard_log.hpp"
 #include "core/runtime/runtime.hpp"
@@ -44,14 +45,15 @@ public:
 
 private:
     Context context(Instant now);
-    Decision decide(Outcome outcome, const Context& context);
+    Decision decide(Outcome outcome, const Context& context, const BatchProducer& producer = {});
     void emit_events();
     void report_memory();
 
     Surroundings& surroundings_;
     StoredGroups loaded_;  // until begin()
     Coordinator coordinator_;
-    std::vector<GroupEvent> events_;  // of the last step, until its records are appended
+    std::vector<GroupEvent> events_;         // of the last step, until its records are appended
+    std::optional<CompleteOffsets> marker_;  // the same
     bool is_full_ = false;
 };
 

@@ -3,6 +3,7 @@
 // Requests to the coordinator of a group, and their responses. Most are the messages of the wire.
 // A message that names several groups becomes one request for each group.
 
+#include "core/log/producer_state.hpp"
 #include "core/protocol/messages/consumer_group_describe.hpp"
 #include "core/protocol/messages/consumer_group_heartbeat.hpp"
 #include "core/protocol/messages/describe_groups.hpp"
@@ -32,11 +33,28 @@ struct DeleteGroup {};
 // All groups of one partition of __consumer_offsets.
 struct ListGroups {};
 
+// TxnOffsetCommit. guard: a replication::Guard, from the verification of the producer.
+struct CommitInTransaction {
+    protocol::OffsetCommitRequest commit;
+    ProducerId producer_id;
+    ProducerEpoch producer_epoch;
+    std::uint64_t guard = 0;
+};
+
+// A marker for one partition of __consumer_offsets. It concerns all its groups.
+struct CompleteOffsets {
+    ProducerId producer_id;
+    ProducerEpoch producer_epoch;
+    log::EndMarker end;
+    log::Writer writer = log::Writer::coordinator;
+};
+
 // The sender of a request. host: as Kafka shows it, "/127.0.0.1".
 struct Client {
     std::string id;
     std::string host;
-    protocol::Version version;  // of the request
+    protocol::Version version;     // of the request
+    bool requires_stable = false;  // of OffsetFetch: no offset that a transaction may replace
 };
 
 struct Request {
@@ -51,7 +69,9 @@ struct Request {
                               DescribeClassicGroup,
                               DescribeConsumerGroup,
                               DeleteGroup,
-                              ListGroups>;
+                              ListGroups,
+                              CommitInTransaction,
+                              CompleteOffsets>;
 
     std::string group;
     Client client;
@@ -66,7 +86,10 @@ struct Failure {
 
 struct GroupDeleted {};
 
-// A Failure, or the response to the request, in the order of Request::Body.
+struct OffsetsCompleted {};
+
+// A Failure, or the response to the request, in the order of Request::Body. Both kinds of commits
+// have an OffsetCommitResponse.
 using Response = std::variant<Failure,
                               protocol::JoinGroupResponse,
                               protocol::SyncGroupResponse,
@@ -79,6 +102,7 @@ using Response = std::variant<Failure,
                               protocol::DescribeGroupsResponse::Group,
                               protocol::ConsumerGroupDescribeResponse::Group,
                               GroupDeleted,
-                              protocol::ListGroupsResponse>;
+                              protocol::ListGroupsResponse,
+                              OffsetsCompleted>;
 
 }  // namespace glasslog::coordinator

@@ -2,6 +2,7 @@
 
 #include "core/coordinator/group/log_format.hpp"
 #include "core/coordinator/group_shard.hpp"
+#include "core/replication/partition.hpp"
 #include "core/replication/replica_manager.hpp"
 #include "core/trace/log.hpp"
 
@@ -40,6 +41,28 @@ std::int64_t bytes_to_copy(const State& state, const Request& request, const Opt
     for (const auto& topic : *fetch->topics)
         count += std::ssize(topic.partition_indexes);
     return std::min(whole, count * options.offsets.metadata_bytes_max);
+}
+
+// What the partition has against the producer of a transactional commit, or of a marker.
+WireError producer_error(const replication::State& partition, const Request& request) {
+    const auto error_of = [](const log::Verdict& verdict) {
+        return std::holds_alternative<WireError>(verdict) ? std::get<WireError>(verdict)
+                                                          : WireError::none;
+    };
+    if (const auto* marker = std::get_if<CompleteOffsets>(&request.body)) {
+        const log::BatchFacts facts{.producer_id = marker->producer_id,
+                                    .producer_epoch = marker->producer_epoch,
+                                    .is_control = true,
+                                    .marker = marker->end};
+        return error_of(partition.producers.check(facts, marker->writer));
+    }
+    const auto* commit = std::get_if<CommitInTransaction>(&request.body);
+    if (commit == nullptr) return WireError::none;
+    const log::BatchFacts facts{.producer_id = commit->producer_id,
+                                .producer_epoch = commit->producer_epoch};
+    const WireError error = error_of(partition.producers.check(facts, log::Writer::coordinator));
+    if (error != WireError::none) return error;
+    return replication::guard_error(partition, facts, replication::Guard(commit->guard));
 }
 
 // Removes the first character from UTF-8 text. A malformed one is U+FFFD.
@@ -239,7 +262,9 @@ void Service::ask(PartitionIndex partition, Request request, UniqueFunction<void
         why ? 0 : bytes_to_copy(host->second->state(), request, surroundings_->options);
     if (bytes > small_copy_bytes_max && copied_bytes_ > copied_bytes_max)
         why = shard::Refusal::overloaded;
-    if (!why) {
+    const WireError error =
+        why ? WireError::none : producer_error(*replicas_.find(host->second->id()), request);
+    if (!why && error == WireError::none) {
         surroundings_->is_full = memory_bytes() / 4 >= surroundings_->options.memory_bytes_max;
         copied_bytes_ += bytes;
         auto release = [this, bytes, done = std::move(done)](Response response) mutable {
@@ -250,8 +275,9 @@ void Service::ask(PartitionIndex partition, Request request, UniqueFunction<void
     }
     if (host != hosts_.end() && host->second->shard().epoch() == no_leader_epoch)
         why = shard::Refusal::loading;  // the log is being opened
-    surroundings_->runtime.executor.post(gate_.wrap(
-        [done = std::move(done), response = GroupShard::refuse(request, *why)]() mutable {
+    Response refusal = why ? GroupShard::refuse(request, *why) : Failure{error};
+    surroundings_->runtime.executor.post(
+        gate_.wrap([done = std::move(done), response = std::move(refusal)]() mutable {
             done(std::move(response));
         }));
 }

@@ -18,7 +18,8 @@ std::int64_t group_bytes(const std::string& id, const Group& group) {
 
 bool has_only_offsets(const std::vector<Record>& records) {
     return std::ranges::all_of(records, [](const Record& record) {
-        return std::holds_alternative<OffsetRecord>(record);
+        return std::holds_alternative<OffsetRecord>(record) ||
+               std::holds_alternative<PendingRecord>(record);
     });
 }
 
@@ -41,7 +42,11 @@ void resume(Step& step) {
 
 // -------------------------------------------------------------------------------------------- Step
 
+// An offset or its tombstone replaces the older offsets of open transactions.
 void Step::write(Record record) {
+    const auto* offset = std::get_if<OffsetRecord>(&record);
+    if (offset != nullptr && group.stored.pending.contains(offset->key))
+        undo.push_back(group.stored.apply(PendingRecord{offset->key}));
     undo.push_back(group.stored.apply(record));
     outcome.records.push_back(std::move(record));
 }
@@ -134,15 +139,39 @@ Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Conte
 Outcome Coordinator::handle(const Request& request, Token token, const Context& context) {
     if (std::holds_alternative<ListGroups>(request.body))
         return {.replies = {{token, list_groups(state_)}}};
+    if (std::holds_alternative<CompleteOffsets>(request.body))
+        return {.replies = {{token, OffsetsCompleted{}}}};
     Step step = begin_step(request.group, context);
     step.client = request.client;
     step.token = token;
     const Status status =
         std::visit(overloaded{[](const ListGroups&) { return Status(); },
+                              [](const CompleteOffsets&) { return Status(); },
                               [&](const auto& body) { return coordinator::handle(step, body); }},
                    request.body);
     if (!status) step.reply(status.error());
     return finish_step(step);
+}
+
+Outcome Coordinator::complete(const CompleteOffsets& marker, const Context& context) {
+    Outcome all;
+    for (auto next = state_.with_pending.begin(); next != state_.with_pending.end();) {
+        Step step = begin_step(*next++, context);
+        StoredGroup& stored = step.group.stored;
+        for (const TopicPartition& partition :
+             stored.end_transaction(marker.producer_id, marker.end.kind)) {
+            step.emit(trace::kinds::OffsetCommitted{step.id(),
+                                                    "",
+                                                    -1,
+                                                    partition.topic,
+                                                    partition.index,
+                                                    stored.offsets.at(partition).offset});
+        }
+        step.is_deleted = step.group.is_blank();
+        for (GroupEvent& event : finish_step(step).events)
+            all.events.push_back(std::move(event));
+    }
+    return all;
 }
 
 Outcome Coordinator::on_timer(const Context& context) {
@@ -197,6 +226,11 @@ Outcome Coordinator::finish_step(Step& step) {
     const bool is_unused = step.is_new && group.is_blank();
     const bool may_differ = !group.is_consumer_group() || !has_only_offsets(step.outcome.records);
     if (!is_unused && may_differ) step.report_state();
+    if (group.stored.pending.empty()) {
+        state_.with_pending.erase(step.id());
+    } else {
+        state_.with_pending.insert(step.id());
+    }
     if (is_unused || step.is_deleted) {
         state_.groups.erase(step.id());
         state_.timers.cancel(step.id());

@@ -10,6 +10,7 @@
 #include "core/coordinator/requests.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/markers.hpp"
 
 namespace glasslog::coordinator {
 
@@ -34,6 +35,7 @@ using GroupEvent = std::variant<trace::kinds::GroupChanged,
                                 trace::kinds::MemberAssigned,
                                 trace::kinds::MemberRemoved,
                                 trace::kinds::OffsetCommitted,
+                                trace::kinds::OffsetPending,
                                 trace::kinds::CommitRefused>;
 
 struct Outcome {
@@ -45,8 +47,9 @@ struct Outcome {
 
 struct State {
     std::map<std::string, Group> groups;
-    Deadlines<std::string> timers;  // the earliest of each group
-    std::int64_t memory_bytes = 0;  // an estimate
+    Deadlines<std::string> timers;       // the earliest of each group
+    std::set<std::string> with_pending;  // the groups that have offsets of open transactions
+    std::int64_t memory_bytes = 0;       // an estimate
 };
 
 struct Step;
@@ -61,6 +64,10 @@ public:
 
     // Every request gets one reply; that of JoinGroup or SyncGroup can come in a later step.
     Outcome handle(const Request& request, Token token, const Context& context);
+
+    // The log has accepted the marker of a CompleteOffsets, which handle() only replies to. Only
+    // returns events.
+    Outcome complete(const CompleteOffsets& marker, const Context& context);
 
     // Handles one timer that is due.
     Outcome on_timer(const Context& context);

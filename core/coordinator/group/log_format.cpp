@@ -44,6 +44,10 @@ Bytes value_bytes(const CommittedOffset& offset) {
     return prefixed(version, offset, version);
 }
 
+Bytes value_bytes(const PendingOffsets& pending) {
+    return value_bytes(pending.back().offset);
+}
+
 Bytes value_bytes(const ClassicGeneration& generation) {
     return prefixed(3, generation, 3);
 }
@@ -66,7 +70,8 @@ Bytes value_bytes(const CurrentAssignment& current) {
 struct KeyOf {
     const std::string& group;
 
-    protocol::OffsetCommitKey operator()(const OffsetRecord& row) const {
+    template <typename Value>
+    protocol::OffsetCommitKey operator()(const Row<TopicPartition, Value>& row) const {
         return {group, row.key.topic, row.key.index};
     }
 
@@ -198,7 +203,8 @@ Decoded decode_record(const protocol::RecordView& record) {
 
 std::optional<Bytes> encode_batch(const std::string& group,
                                   std::span<const Record> records,
-                                  WallTime timestamp) {
+                                  WallTime timestamp,
+                                  const BatchProducer& producer) {
     std::vector<RecordBytes> encoded;
     std::vector<protocol::NewRecord> views;
     std::size_t size = 0;
@@ -210,8 +216,13 @@ std::optional<Bytes> encode_batch(const std::string& group,
         if (size > batch_content_bytes_max) return std::nullopt;
     }
     using protocol::Compression;
+    const bool is_transactional = producer.id != no_producer_id;
     protocol::BatchBuilder builder(
-        {.compression = size > uncompressed_bytes_max ? Compression::zstd : Compression::none});
+        {.compression = size > uncompressed_bytes_max ? Compression::zstd : Compression::none,
+         .is_transactional = is_transactional,
+         .producer_id = producer.id,
+         .producer_epoch = producer.epoch,
+         .base_sequence = is_transactional ? Sequence(0) : no_sequence});
     for (const protocol::NewRecord& view : views)
         builder.append(view);
     return builder.build();
@@ -231,34 +242,29 @@ Expected<void, DecodeError> LogReplay::add(const protocol::BatchView& batch,
     const auto decoded = TRY(decode_record(record));
     if (!decoded) return {};
     const auto* offset = std::get_if<OffsetRecord>(&decoded->record);
-    if (offset != nullptr && batch.is_transactional()) {
-        transactions_[batch.producer_id()][{decoded->group, offset->key}] = {batch.base_offset(),
-                                                                             decoded->record};
-    } else {
-        apply(decoded->group, decoded->record, batch.base_offset());
+    StoredGroup& stored = groups_[decoded->group];
+    if (offset != nullptr && offset->value && batch.is_transactional()) {
+        stored.apply(stored.with_pending(offset->key, {batch.producer_id(), *offset->value}));
+        with_pending_.insert(decoded->group);
+        return {};
     }
+    stored.apply(decoded->record);
+    if (offset != nullptr) stored.apply(PendingRecord{offset->key});
+    if (stored.is_blank()) groups_.erase(decoded->group);
     return {};
-}
-
-void LogReplay::apply(const std::string& group, const Record& record, Offset position) {
-    StoredGroup& stored = groups_[group];
-    stored.apply(record);
-    if (stored.is_blank()) groups_.erase(group);
-    const auto* offset = std::get_if<OffsetRecord>(&record);
-    if (offset == nullptr) return;
-    for (auto& [producer, pending] : transactions_) {
-        const auto found = pending.find({group, offset->key});
-        if (found != pending.end() && found->second.position < position) pending.erase(found);
-    }
 }
 
 // The key of a marker is a version and a type, both int16. Type 1 is COMMIT.
 void LogReplay::end_transaction(ProducerId producer, ByteView marker_key) {
-    const auto transaction = transactions_.extract(producer);
+    using Kind = log::EndMarker::Kind;
     const bool commits = marker_key.size() >= 4 && load_be<std::int16_t>(&marker_key[2]) == 1;
-    if (transaction.empty() || !commits) return;
-    for (const auto& [key, pending] : transaction.mapped())
-        apply(key.first, pending.record, pending.position);
+    for (auto id = with_pending_.begin(); id != with_pending_.end();) {
+        StoredGroup& stored = groups_[*id];
+        stored.end_transaction(producer, commits ? Kind::commit : Kind::abort);
+        const bool has_pending = !stored.pending.empty();
+        if (stored.is_blank()) groups_.erase(*id);
+        id = has_pending ? std::next(id) : with_pending_.erase(id);
+    }
 }
 
 }  // namespace glasslog::coordinator

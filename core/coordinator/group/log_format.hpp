@@ -8,16 +8,24 @@
 #include "core/coordinator/group/stored_group.hpp"
 #include "core/protocol/record_batch.hpp"
 
+#include <set>
 #include <span>
 #include <string_view>
 
 namespace glasslog::coordinator {
 
+struct BatchProducer {
+    ProducerId id = no_producer_id;
+    ProducerEpoch epoch = no_producer_epoch;
+};
+
 // One batch with the base offset 0, compressed if it is large. nullopt if the records exceed
-// batch_content_bytes_max. records: at least one.
+// batch_content_bytes_max. records: at least one. producer: of the transaction, if they are
+// PendingRecords.
 std::optional<Bytes> encode_batch(const std::string& group,
                                   std::span<const Record> records,
-                                  WallTime timestamp);
+                                  WallTime timestamp,
+                                  const BatchProducer& producer = {});
 
 // Builds the groups from the batches of a partition, in the order of the log. Skips records of
 // other types, such as those of share groups. Offsets in a transaction count when it commits,
@@ -30,20 +38,12 @@ public:
     StoredGroups take_groups() { return std::move(groups_); }
 
 private:
-    using OffsetKey = std::pair<std::string, TopicPartition>;  // with the group
-
-    struct Pending {
-        Offset position;  // of its batch
-        Record record;
-    };
-
     Expected<void, DecodeError> add(const protocol::BatchView& batch,
                                     const protocol::RecordView& record);
-    void apply(const std::string& group, const Record& record, Offset position);
     void end_transaction(ProducerId producer, ByteView marker_key);
 
     StoredGroups groups_;
-    std::map<ProducerId, std::map<OffsetKey, Pending>> transactions_;
+    std::set<std::string> with_pending_;  // groups that may have pending offsets
 };
 
 }  // namespace glasslog::coordinator

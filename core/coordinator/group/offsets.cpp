@@ -107,8 +107,22 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
     return fail(is_classic ? WireError::illegal_generation : WireError::stale_member_epoch);
 }
 
-Status store_offsets(Step& step, const Commit& request, const NewOffsets& offsets) {
-    TRY(check_committer(step, request, offsets));
+// A producer need not name a member; then only its epoch fences it (before KIP-447). Its commit is
+// also valid while the group waits for its assignment.
+Status check_producer(const Step& step, const Commit& request, const NewOffsets& offsets) {
+    const Group& group = step.group;
+    const std::int32_t generation = request.generation_id_or_member_epoch;
+    const bool is_anonymous = request.member_id.empty() && !request.group_instance_id;
+    if (step.options.rules.commit_fencing == CommitFencing::none) return {};
+    if (generation < 0 && (is_anonymous || !group.has_members())) return {};
+    if (step.is_new) return fail(WireError::illegal_generation);
+    TRY(check_identity(group, {request.member_id, request.group_instance_id}));
+    const bool is_current = group.is_consumer_group() ? is_valid_epoch(step, request, offsets)
+                                                      : generation == group.classic.generation;
+    return is_current ? Status() : fail(WireError::illegal_generation);
+}
+
+Status check_size(const Step& step, const NewOffsets& offsets) {
     const auto& stored = step.group.stored.offsets;
     const auto added =
         static_cast<std::size_t>(std::ranges::count_if(offsets, [&](const auto& entry) {
@@ -116,7 +130,7 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
         }));
     // The tombstones of all offsets must fit in one batch: about 100,000.
     constexpr std::size_t tombstone_bytes_max = 300;  // without the group id
-    if (added > 0 && stored.size() + added + 8 >
+    if (added > 0 && stored.size() + step.group.stored.pending.size() + added + 8 >
                          batch_content_bytes_max / (step.id().size() + tombstone_bytes_max))
         return fail(WireError::invalid_commit_offset_size);
     const auto grows = [&](const auto& entry) {
@@ -124,6 +138,51 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
         return bytes > row_bytes && bytes > std::ssize(stored.at(entry.first).metadata);
     };
     if (added > 0 || std::ranges::any_of(offsets, grows)) TRY(check_memory(step));
+    return {};
+}
+
+Status store_pending(Step& step, const CommitInTransaction& request, const NewOffsets& offsets) {
+    constexpr std::size_t transactions_per_partition_max = 100;
+    TRY(check_producer(step, request.commit, offsets));
+    TRY(check_size(step, offsets));
+    const StoredGroup& stored = step.group.stored;
+    const auto is_crowded = [&](const auto& entry) {
+        const auto found = stored.pending.find(entry.first);
+        return found != stored.pending.end() &&
+               found->second.size() >= transactions_per_partition_max;
+    };
+    if (std::ranges::any_of(offsets, is_crowded))
+        return fail(WireError::coordinator_load_in_progress);
+    for (const auto& [partition, offset] : offsets) {
+        step.write(stored.with_pending(partition, {request.producer_id, offset}));
+        step.emit(trace::kinds::OffsetPending{step.id(),
+                                              partition.topic,
+                                              partition.index,
+                                              offset.offset,
+                                              request.producer_id});
+    }
+    return {};
+}
+
+// Replies, or reports the failure.
+Status finish_commit(Step& step,
+                     const Commit& request,
+                     Status stored,
+                     protocol::OffsetCommitResponse response) {
+    if (stored) {
+        step.reply(std::move(response));
+    } else {
+        step.emit(trace::kinds::CommitRefused{step.id(),
+                                              request.member_id,
+                                              request.generation_id_or_member_epoch,
+                                              protocol::to_wire(stored.error().error)});
+    }
+    return stored;
+}
+
+Status store_offsets(Step& step, const Commit& request, const NewOffsets& offsets) {
+    TRY(check_committer(step, request, offsets));
+    TRY(check_size(step, offsets));
     // Each event has a copy. The ids that the coordinator makes are shorter than this.
     const std::string member = request.member_id.substr(0, 1100);
     for (const auto& [partition, offset] : offsets) {
@@ -159,6 +218,10 @@ Fetched::GroupPartition fetch_offset(const Step& step,
             absent.error_code = WireError::unknown_topic_id;
         return absent;
     }
+    if (step.client.requires_stable && step.group.stored.pending.contains({topic->name, index})) {
+        absent.error_code = WireError::unstable_offset_commit;
+        return absent;
+    }
     const auto found = step.group.stored.offsets.find({topic->name, index});
     if (found == step.group.stored.offsets.end() || !belongs_to(found->second, topic))
         return absent;
@@ -172,8 +235,7 @@ std::vector<Fetched::GroupTopic> fetch_all(const Step& step) {
         if (!belongs_to(offset, topic)) continue;
         if (topics.empty() || topics.back().name != topic->name)
             topics.push_back({topic->name, topic->id});
-        topics.back().partitions.push_back(
-            {partition.index, offset.offset, offset.leader_epoch, offset.metadata});
+        topics.back().partitions.push_back(fetch_offset(step, topic, partition.index));
     }
     return topics;
 }
@@ -198,7 +260,8 @@ std::vector<Fetched::GroupTopic> fetch_some(
 // ------------------------------------------------------------------------------------------ delete
 
 void delete_offset(Step& step, const TopicPartition& partition) {
-    if (!step.group.stored.offsets.contains(partition)) return;
+    const StoredGroup& stored = step.group.stored;
+    if (!stored.offsets.contains(partition) && !stored.pending.contains(partition)) return;
     step.emit(trace::kinds::OffsetCommitted{step.id(),
                                             "",
                                             -1,
@@ -212,6 +275,8 @@ void delete_group(Step& step, std::string reason) {
     const StoredGroup& stored = step.group.stored;
     while (!stored.offsets.empty())
         delete_offset(step, stored.offsets.begin()->first);
+    while (!stored.pending.empty())
+        delete_offset(step, stored.pending.begin()->first);
     if (step.group.is_consumer_group()) delete_consumer_records(step);
     if (stored.classic) step.write(ClassicRecord{});
     step.reason = std::move(reason);
@@ -236,15 +301,14 @@ Status handle(Step& step, const Commit& request) {
     NewOffsets offsets;
     protocol::OffsetCommitResponse response = select_offsets(step, request, offsets);
     const Status stored = offsets.empty() ? Status() : store_offsets(step, request, offsets);
-    if (stored) {
-        step.reply(std::move(response));
-    } else {
-        step.emit(trace::kinds::CommitRefused{step.id(),
-                                              request.member_id,
-                                              request.generation_id_or_member_epoch,
-                                              protocol::to_wire(stored.error().error)});
-    }
-    return stored;
+    return finish_commit(step, request, stored, std::move(response));
+}
+
+Status handle(Step& step, const CommitInTransaction& request) {
+    NewOffsets offsets;
+    protocol::OffsetCommitResponse response = select_offsets(step, request.commit, offsets);
+    const Status stored = offsets.empty() ? Status() : store_pending(step, request, offsets);
+    return finish_commit(step, request.commit, stored, std::move(response));
 }
 
 Status handle(Step& step, const protocol::OffsetFetchRequest::Group& request) {
@@ -298,7 +362,8 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
         is_retention && is_settled ? subscribed_topics(group, step.context.image) : std::nullopt;
     std::vector<TopicPartition> obsolete;
     for (const auto& [partition, offset] : group.stored.offsets) {
-        const bool may_expire = subscribed && !subscribed->contains(partition.topic);
+        const bool may_expire = subscribed && !subscribed->contains(partition.topic) &&
+                                !group.stored.pending.contains(partition);
         const bool has_topic = belongs_to(offset, step.context.image.find_topic(partition.topic));
         if (!has_topic || (may_expire && has_expired(step, offset))) obsolete.push_back(partition);
         if (obsolete.size() < tombstones_per_step_max) continue;
@@ -307,8 +372,8 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
     }
     for (const TopicPartition& partition : obsolete)
         delete_offset(step, partition);
-    const bool is_unused =
-        group.stored.offsets.empty() && !group.has_members() && group.classic.pending.empty();
+    const bool is_unused = group.stored.offsets.empty() && group.stored.pending.empty() &&
+                           !group.has_members() && group.classic.pending.empty();
     if (is_retention && is_unused) delete_group(step, "it has no members and no offsets");
 }
 

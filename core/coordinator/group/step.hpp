@@ -180,6 +180,7 @@ Status heartbeat_consumer_group(Step& step, const protocol::HeartbeatRequest& re
 // --- offsets.cpp
 
 Status handle(Step& step, const protocol::OffsetCommitRequest& request);
+Status handle(Step& step, const CommitInTransaction& request);
 Status handle(Step& step, const protocol::OffsetFetchRequest::Group& request);
 Status handle(Step& step, const protocol::OffsetDeleteRequest& request);
 Status handle(Step& step, const DeleteGroup& request);

@@ -2,6 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::coordinator {
@@ -39,6 +40,11 @@ struct Derive {
 
     void operator()(const TopicPartition& partition, const CommittedOffset& offset) const {
         add_bytes(std::ssize(partition.topic) + std::ssize(offset.metadata));
+    }
+
+    void operator()(const TopicPartition& partition, const PendingOffsets& pending) const {
+        for (const PendingOffset& one : pending)
+            (*this)(partition, one.offset);
     }
 
     void operator()(const std::string& regex, const RegexMatches& matches) const {
@@ -119,6 +125,7 @@ Record StoredGroup::apply(const Record& record) {
     return std::visit(
         overloaded{
             [&](const OffsetRecord& row) { return replace_in(*this, offsets, row); },
+            [&](const PendingRecord& row) { return replace_in(*this, pending, row); },
             [&](const ClassicRecord& row) { return replace_in(*this, classic, row); },
             [&](const GroupEpochRecord& row) { return replace_in(*this, epoch, row); },
             [&](const TargetEpochRecord& row) { return replace_in(*this, target_epoch, row); },
@@ -127,6 +134,39 @@ Record StoredGroup::apply(const Record& record) {
             [&](const AssignmentRecord& row) { return replace_in(*this, assignments, row); },
             [&](const RegexRecord& row) { return replace_in(*this, regexes, row); }},
         record);
+}
+
+PendingRecord StoredGroup::with_pending(const TopicPartition& partition,
+                                        PendingOffset offset) const {
+    const auto found = pending.find(partition);
+    PendingOffsets all = found == pending.end() ? PendingOffsets() : found->second;
+    std::erase_if(all, [&](const PendingOffset& one) { return one.producer == offset.producer; });
+    all.push_back(std::move(offset));
+    return {partition, std::move(all)};
+}
+
+// The latest committed record in the log counts, as after compaction. So a commit also removes the
+// older offsets of other transactions.
+std::vector<TopicPartition> StoredGroup::end_transaction(ProducerId producer,
+                                                         log::EndMarker::Kind kind) {
+    std::vector<TopicPartition> committed;
+    std::vector<PendingRecord> changed;
+    for (const auto& [partition, all] : pending) {
+        const auto own = std::ranges::find(all, producer, &PendingOffset::producer);
+        if (own == all.end()) continue;
+        PendingOffsets rest(own + 1, all.end());
+        if (kind == log::EndMarker::Kind::commit) {
+            apply(OffsetRecord{partition, own->offset});
+            committed.push_back(partition);
+        } else {
+            rest.insert(rest.begin(), all.begin(), own);
+        }
+        changed.push_back({partition});
+        if (!rest.empty()) changed.back().value = std::move(rest);
+    }
+    for (const PendingRecord& record : changed)
+        apply(record);
+    return committed;
 }
 
 const Partitions& StoredGroup::target_of(const std::string& member) const {

@@ -5,6 +5,7 @@
 // same result, and every record can be undone by another. docs/groups.md, "Records".
 
 #include "core/coordinator/group/assignment.hpp"
+#include "core/log/batch_facts.hpp"
 #include "core/protocol/messages/classic_group_records.hpp"
 #include "core/protocol/messages/consumer_group_records.hpp"
 #include "core/protocol/messages/consumer_member_records.hpp"
@@ -14,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 namespace glasslog::coordinator {
 
@@ -31,6 +33,17 @@ using TargetEpoch = protocol::ConsumerGroupTargetAssignmentMetadataValue;
 using ConsumerMember = protocol::ConsumerGroupMemberMetadataValue;
 using RegexMatches = protocol::ConsumerGroupRegularExpressionValue;
 
+// An offset of an open transaction.
+struct PendingOffset {
+    ProducerId producer;
+    CommittedOffset offset;
+
+    friend bool operator==(const PendingOffset&, const PendingOffset&) = default;
+};
+
+// Those of one partition that are newer than its committed offset, in the order of the log.
+using PendingOffsets = std::vector<PendingOffset>;
+
 // A row of a table. Without a value, the record is a tombstone.
 template <typename Key, typename Value>
 struct Row {
@@ -45,6 +58,7 @@ struct Single {
 };
 
 using OffsetRecord = Row<TopicPartition, CommittedOffset>;
+using PendingRecord = Row<TopicPartition, PendingOffsets>;  // the log has its last offset
 using ClassicRecord = Single<ClassicGeneration>;
 using GroupEpochRecord = Single<GroupEpoch>;
 using TargetEpochRecord = Single<TargetEpoch>;
@@ -60,7 +74,8 @@ using Record = std::variant<OffsetRecord,
                             MemberRecord,
                             TargetRecord,
                             AssignmentRecord,
-                            RegexRecord>;
+                            RegexRecord,
+                            PendingRecord>;
 
 // How many members have each name; absent if there are none.
 using NameCounts = std::map<std::string, std::int32_t>;
@@ -76,6 +91,7 @@ inline constexpr std::int64_t row_bytes = 256;
 
 struct StoredGroup {
     std::map<TopicPartition, CommittedOffset> offsets;
+    std::map<TopicPartition, PendingOffsets> pending;
     std::optional<ClassicGeneration> classic;  // the last one that was stable or empty
 
     // The consumer protocol. The keys are member ids, except in `regexes`.
@@ -97,6 +113,12 @@ struct StoredGroup {
 
     // Returns the record that undoes this one.
     Record apply(const Record& record);
+
+    // The record for a further offset of a transaction.
+    PendingRecord with_pending(const TopicPartition& partition, PendingOffset offset) const;
+
+    // Applies a marker. Returns the partitions whose committed offset it has set.
+    std::vector<TopicPartition> end_transaction(ProducerId producer, log::EndMarker::Kind kind);
 
     // Both are empty for a member without such a row.
     const Partitions& target_of(const std::string& member) const;

@@ -1,6 +1,7 @@
 #include "tests/core/coordinator/group/group_lab.hpp"
 
 #include "core/coordinator/group/subscriptions.hpp"
+#include "core/protocol/batch_builder.hpp"
 #include "core/protocol/codec.hpp"
 
 namespace glasslog::coordinator::test {
@@ -59,10 +60,14 @@ GroupLab::GroupLab(Options options) : options_(options), coordinator_(options) {
 Token GroupLab::send(Request::Body body, protocol::Version version) {
     const Token token(++last_token_);
     const State before = state();
+    BatchProducer producer;
+    if (const auto* commit = std::get_if<CommitInTransaction>(&body))
+        producer = {commit->producer_id, commit->producer_epoch};
     take(coordinator_.handle({"g", {"app", "/10.0.0.1", version}, std::move(body)},
                              token,
                              context()),
-         before);
+         before,
+         producer);
     return token;
 }
 
@@ -110,6 +115,25 @@ Offset GroupLab::committed() {
     return fetched.topics.at(0).partitions.at(0).committed_offset;
 }
 
+protocol::OffsetFetchResponse::GroupPartition GroupLab::stable() {
+    protocol::OffsetFetchRequest::Group request;
+    request.topics.emplace().push_back({"orders", {}, {PartitionIndex(0)}});
+    const Outcome outcome =
+        coordinator_.handle({"g", {.requires_stable = true}, request}, Token(), context());
+    const Response& response = outcome.replies.at(0).response;
+    return std::get<protocol::OffsetFetchResponse::Group>(response).topics.at(0).partitions.at(0);
+}
+
+void GroupLab::end_transaction(ProducerId producer, log::EndMarker::Kind kind) {
+    const std::vector<std::uint8_t> key{0, 0, 0, static_cast<std::uint8_t>(kind)};
+    const Bytes batch = protocol::single_record_batch(
+        {.is_transactional = true, .is_control = true, .producer_id = producer},
+        {.key = ByteView(key)});
+    if (!log_.add(*protocol::BatchView::read(batch.view()))) note("records-decode");
+    const State before = state();
+    take(coordinator_.complete({producer, ProducerEpoch(0), {kind}}, context()), before);
+}
+
 void GroupLab::run_for(Duration time) {
     const Instant end = now_ + time;
     while (coordinator_.wake_at() <= end) {
@@ -154,14 +178,14 @@ Context GroupLab::context() const {
     return {now_, wall, image_, topics_version_, Uuid{1, last_token_}};
 }
 
-void GroupLab::take(Outcome outcome, const State& before) {
+void GroupLab::take(Outcome outcome, const State& before, const BatchProducer& producer) {
     note(check_step(before, state()));
     if (!outcome.records.empty() && refuses_) {
         for (Reply& reply : outcome.replies)
             reply.response = Failure{WireError::coordinator_not_available};
         deliver(coordinator_.roll_back(context()).replies);
     } else if (!outcome.records.empty()) {
-        const Bytes batch = *encode_batch(outcome.group, outcome.records, context().wall);
+        const Bytes batch = *encode_batch(outcome.group, outcome.records, context().wall, producer);
         if (!log_.add(*protocol::BatchView::read(batch.view()))) note("records-decode");
     }
     deliver(std::move(outcome.replies));

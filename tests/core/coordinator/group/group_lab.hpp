@@ -65,6 +65,12 @@ public:
     // Of partition 0 of "orders".
     Offset committed();
 
+    // The same with require_stable.
+    protocol::OffsetFetchResponse::GroupPartition stable();
+
+    // A marker that the log accepts.
+    void end_transaction(ProducerId producer, log::EndMarker::Kind kind);
+
     void run_for(Duration time);
     void set_topic(const std::string& name, const Uuid& id, std::size_t partition_count);
     void delete_topic(const std::string& name);
@@ -86,7 +92,7 @@ public:
 
 private:
     Context context() const;
-    void take(Outcome outcome, const State& before);
+    void take(Outcome outcome, const State& before, const BatchProducer& producer = {});
     void deliver(std::vector<Reply> replies);
     void note(std::optional<std::string_view> violated);
 

@@ -85,6 +85,7 @@ TEST(GroupLogFormatTest, AppliesTheOffsetsOfATransactionAtItsMarker) {
     const Bytes encoded = *encode_batch("tx-group", plain, WallTime());
     const Bytes later = protocol::assigned_copy(batches_in(encoded.view())[0], {Offset(3)});
 
+    EXPECT_EQ(replayed({all[0]}).at("tx-group").pending.size(), 1U);
     EXPECT_EQ(offset_after({all[0], all[1], all[2]}), Offset(0));
     EXPECT_EQ(offset_after(all), Offset(2));
     EXPECT_EQ(offset_after({all[2], batches_in(later.view())[0], all[3]}), Offset(9));
