@@ -26,6 +26,7 @@ const Route* find_route(ApiKey key) {
                               transaction_routes,
                               find_coordinator_routes,
                               api_versions_routes,
+                              marker_routes,
                               topics_routes,
                               configs_routes,
                               describe_quotas_routes,

@@ -7,6 +7,7 @@
 #include "core/broker/handlers/follower_fetch.hpp"
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
+#include "core/broker/verifier.hpp"
 #include "core/coordinator/service.hpp"
 #include "core/coordinator/transaction_service.hpp"
 #include "core/metadata/configs/values.hpp"
@@ -106,6 +107,7 @@ Reactor::~Reactor() = default;
 
 void Reactor::open_replicas(replication::DirectoryHost& host, replication::ReplicaOptions options) {
     replicas_ = std::make_unique<replication::ReplicaManager>(runtime_, host, std::move(options));
+    verifier_ = std::make_unique<Verifier>(*this);
     groups_ = std::make_unique<coordinator::Service>(runtime_,
                                                      config_.node_id,
                                                      *replicas_,

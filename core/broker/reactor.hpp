@@ -32,6 +32,7 @@ class Activity;
 class ClientQuotas;
 class ConsumerSessions;
 class Reactor;
+class Verifier;
 
 // All reactors of a broker. Written before the reactors run.
 struct ReactorTable {
@@ -118,6 +119,8 @@ public:
     coordinator::TransactionService& transactions() { return *transactions_; }
 
     replication::ReplicaManager& replicas() { return *replicas_; }
+
+    Verifier& verifier() { return *verifier_; }
 
     rpc::Server& server() { return server_; }
 
@@ -207,6 +210,7 @@ private:
     std::unique_ptr<replication::ReplicaManager> replicas_;
     std::unique_ptr<coordinator::Service> groups_;
     std::unique_ptr<coordinator::TransactionService> transactions_;
+    std::unique_ptr<Verifier> verifier_;
     ControllerChannel* channel_ = nullptr;
     ControllerApis* apis_ = nullptr;
     BrokerWatch* watch_ = nullptr;

@@ -26,6 +26,7 @@
 #include "core/protocol/messages/describe_configs.hpp"
 #include "core/protocol/messages/describe_groups.hpp"
 #include "core/protocol/messages/describe_log_dirs.hpp"
+#include "core/protocol/messages/describe_producers.hpp"
 #include "core/protocol/messages/describe_quorum.hpp"
 #include "core/protocol/messages/describe_topic_partitions.hpp"
 #include "core/protocol/messages/describe_transactions.hpp"
@@ -54,6 +55,7 @@
 #include "core/protocol/messages/sasl_authenticate.hpp"
 #include "core/protocol/messages/sasl_handshake.hpp"
 #include "core/protocol/messages/sync_group.hpp"
+#include "core/protocol/messages/txn_offset_commit.hpp"
 #include "core/protocol/messages/update_raft_voter.hpp"
 #include "core/protocol/messages/vote.hpp"
 #include "core/protocol/messages/write_txn_markers.hpp"
@@ -103,6 +105,8 @@ using OtherApis = ApiList<ProduceRequest,
                           WriteTxnMarkersRequest,
                           DescribeTransactionsRequest,
                           ListTransactionsRequest,
+                          DescribeProducersRequest,
+                          TxnOffsetCommitRequest,
                           SaslHandshakeRequest,
                           SaslAuthenticateRequest,
                           DescribeAclsRequest,

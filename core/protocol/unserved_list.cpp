@@ -5,10 +5,6 @@
 namespace glasslog::protocol {
 
 // Only the facts: nothing calls the typed codecs of these messages.
-template const MessageFacts& MessageCodec<TxnOffsetCommitRequest>::facts();
-template const MessageFacts& MessageCodec<TxnOffsetCommitResponse>::facts();
-template const MessageFacts& MessageCodec<DescribeProducersRequest>::facts();
-template const MessageFacts& MessageCodec<DescribeProducersResponse>::facts();
 template const MessageFacts& MessageCodec<CreateDelegationTokenRequest>::facts();
 template const MessageFacts& MessageCodec<CreateDelegationTokenResponse>::facts();
 template const MessageFacts& MessageCodec<RenewDelegationTokenRequest>::facts();

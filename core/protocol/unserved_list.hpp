@@ -32,18 +32,14 @@
 #include "core/protocol/messages/tokens/describe_delegation_token.hpp"
 #include "core/protocol/messages/tokens/expire_delegation_token.hpp"
 #include "core/protocol/messages/tokens/renew_delegation_token.hpp"
-#include "core/protocol/messages/transactions/describe_producers.hpp"
 #include "core/protocol/messages/transactions/records.hpp"
-#include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "core/protocol/messages/unregister_controller.hpp"
 
 #include <variant>
 
 namespace glasslog::protocol {
 
-using UnservedApis = ApiList<TxnOffsetCommitRequest,
-                             DescribeProducersRequest,
-                             CreateDelegationTokenRequest,
+using UnservedApis = ApiList<CreateDelegationTokenRequest,
                              RenewDelegationTokenRequest,
                              ExpireDelegationTokenRequest,
                              DescribeDelegationTokenRequest,

@@ -341,7 +341,11 @@ void handle_offset_fetch(Reactor& reactor, Call<protocol::OffsetFetchRequest> ca
     std::erase_if(groups, [&](const auto& group) { return !seen.insert(group.group_id).second; });
     std::vector<Owned<GroupPart>> parts;
     for (const auto& group : groups)
-        parts.push_back(group_part(reactor, {group.group_id, {.version = call.version}, group}));
+        parts.push_back(
+            group_part(reactor,
+                       {group.group_id,
+                        {.version = call.version, .requires_stable = call.body.require_stable},
+                        group}));
     ask_groups(reactor, call, std::move(parts));
 }
 

@@ -8,6 +8,7 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/scatter.hpp"
+#include "core/broker/verifier.hpp"
 #include "core/protocol/record_batch.hpp"
 
 #include <algorithm>
@@ -23,6 +24,7 @@ using replication::AppendRequest;
 using replication::AppendResult;
 
 constexpr Version produce_with_topic_ids{13};
+constexpr Version adds_partitions_from{12};
 constexpr Version abortable_error_from{11};
 constexpr Version leader_hints_from{10};
 constexpr std::string_view admin_client_id = "__admin_client";
@@ -32,11 +34,11 @@ bool is_acks(std::int16_t acks) {
 }
 
 // Bit 4 of the attributes (bytes 21 and 22) of a batch of magic 2.
-bool is_transactional(const std::optional<Payload>& records) {
+bool is_transactional(const Payload& records) {
     constexpr std::size_t magic = 16;
     constexpr std::size_t attributes_low = 22;
-    if (!records || records->empty()) return false;
-    const Bytes& first = records->parts().front();
+    if (records.empty()) return false;
+    const Bytes& first = records.parts().front();
     return first.size() > attributes_low && first.data()[magic] == 2 &&
            (first.data()[attributes_low] & 0x10) != 0;
 }
@@ -61,11 +63,17 @@ std::int64_t stated_record_count(const Payload& records) {
     return batch ? batch->record_count() : 0;
 }
 
+// transactional_id: of the request, if the batch is transactional.
+struct ProducePart {
+    AppendRequest append;
+    std::optional<Bytes> transactional_id;
+};
+
 // The response with all errors that are known before the logs are accessed, and the parts to
 // append.
 struct ProducePlan {
     ProduceResponse response;
-    std::vector<Owned<AppendRequest>> parts;
+    std::vector<Owned<ProducePart>> parts;
     std::vector<ProducedPart> produced;  // by part
 };
 
@@ -120,15 +128,7 @@ private:
         const bool is_admin = call_.client_id == admin_client_id;
         if (metadata::is_internal_topic(topic->name) && !is_admin)
             return WireError::invalid_topic_exception;
-        if (is_transactional(partition.records)) return not_in_transaction();
         return WireError::none;
-    }
-
-    // Transactions are not supported yet, so no partition is part of one. If the batch was stored,
-    // its transaction would never end, and read_committed consumers would wait for it forever.
-    WireError not_in_transaction() const {
-        return call_.version >= abortable_error_from ? WireError::transaction_abortable
-                                                     : WireError::invalid_txn_state;
     }
 
     void add_part(const metadata::Topic& topic, ProduceRequest::Partition& partition) {
@@ -146,13 +146,18 @@ private:
                                   .topic = topic.id,
                                   .record_count = stated_record_count(part.records),
                                   .size_bytes = static_cast<std::int64_t>(part.records.size())});
-        plan_.parts.push_back({owner, std::move(part)});
+        const bool is_in_transaction = is_transactional(part.records);
+        if (is_in_transaction && !transactional_id_)
+            transactional_id_ = Bytes::copy_of(as_bytes(*call_.body.transactional_id));
+        plan_.parts.push_back(
+            {owner, {std::move(part), is_in_transaction ? transactional_id_ : std::nullopt}});
     }
 
     Reactor& reactor_;
     Call<ProduceRequest>& call_;
     DuplicatePartitions repeats_;
     std::size_t next_ = 0;  // number of the next entry
+    std::optional<Bytes> transactional_id_;
     ProducePlan plan_;
 };
 
@@ -167,8 +172,39 @@ void fill(ProduceResponse::Partition& out, AppendResult&& result) {
     }
 }
 
-void append_part(Reactor& there, AppendRequest part, AnswerDone<AppendResult> done) {
-    there.replicas().append(std::move(part), std::move(done));
+// Producers retry after NOT_ENOUGH_REPLICAS; they do not expect the errors of coordinators here.
+AppendResult unverified(WireError error, Version version) {
+    if (error == WireError::transaction_abortable) {
+        return {.error = version >= abortable_error_from ? error : WireError::invalid_txn_state,
+                .message = "the partition was not added to the transaction"};
+    }
+    const bool is_passing =
+        error == WireError::coordinator_load_in_progress ||
+        (error == WireError::concurrent_transactions && version < adds_partitions_from);
+    if (!is_passing) return {.error = error};
+    return {.error = WireError::not_enough_replicas,
+            .message = "the transaction coordinator cannot verify the partition now"};
+}
+
+void append_part(Reactor& there, ProducePart part, AnswerDone<AppendResult> done) {
+    AppendRequest& append = part.append;
+    if (!part.transactional_id) return there.replicas().append(std::move(append), std::move(done));
+    const auto batch = protocol::BatchView::read(append.records.parts().front().view());
+    if (!batch) return there.replicas().append(std::move(append), std::move(done));  // rejects it
+    TransactionalWrite write{.partition = append.partition,
+                             .transactional_id = *part.transactional_id,
+                             .producer_id = batch->producer_id(),
+                             .producer_epoch = batch->producer_epoch(),
+                             .base_sequence = batch->base_sequence(),
+                             .adds_partition = append.version >= adds_partitions_from};
+    there.verifier().verify(std::move(write),
+                            [&there, request = std::move(append), done = std::move(done)](
+                                replication::VerifyReply reply) mutable {
+                                if (reply.error != WireError::none)
+                                    return done(unverified(reply.error, request.version));
+                                request.guard = reply.guard;
+                                there.replicas().append(std::move(request), std::move(done));
+                            });
 }
 
 // If a transactional batch has no transactional id, the whole request is rejected.
@@ -176,7 +212,7 @@ bool lacks_transactional_id(const ProduceRequest& request) {
     if (request.transactional_id) return false;
     return std::ranges::any_of(request.topic_data, [](const ProduceRequest::Topic& topic) {
         return std::ranges::any_of(topic.partition_data, [](const auto& partition) {
-            return is_transactional(partition.records);
+            return partition.records && is_transactional(*partition.records);
         });
     });
 }
@@ -244,7 +280,7 @@ void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {
         return finish(call, refuse_all(call.body, error));
     }
     ProducePlan plan = ProducePlanner(reactor, call).make();
-    scatter<AppendRequest, AppendResult>(
+    scatter<ProducePart, AppendResult>(
         reactor,
         std::move(plan.parts),
         append_part,

@@ -30,6 +30,7 @@ Routes group_routes();
 Routes transaction_routes();
 Routes find_coordinator_routes();
 Routes api_versions_routes();
+Routes marker_routes();
 Routes topics_routes();
 Routes configs_routes();
 Routes describe_quotas_routes();

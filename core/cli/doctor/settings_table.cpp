@@ -124,6 +124,11 @@ constexpr DescribedSetting transaction_setting_rows[] = {
     {"transaction.state.log.replication.factor", "Its replicas.", "3; for a single node 1"},
     {"transaction.state.log.min.isr", "Its min.insync.replicas.", "2; for a single node 1"},
     {"transaction.state.log.segment.bytes", "Its segment.bytes."},
+    {"transaction.partition.verification.enable",
+     "A leader asks the coordinator whether a partition belongs to a transaction."},
+    {"add.partitions.to.txn.retry.backoff.ms",
+     "How often a leader asks again while the previous transaction ends."},
+    {"add.partitions.to.txn.retry.backoff.max.ms", "For how long it does so."},
 };
 
 constexpr DescribedSetting quorum_setting_rows[] = {

@@ -10,8 +10,9 @@ namespace {
 
 using protocol::WireError;
 
-// Its transaction could never end, and would hide all later records from read_committed consumers.
-TEST(ProduceTest, RejectsTransactionalBatches) {
+// There is no coordinator. A transaction that never ends would hide all later records from
+// read_committed consumers.
+TEST(ProduceTest, RejectsTransactionalBatchesThatItCannotVerify) {
     BrokerLab lab;
     rpc::Client& client = lab.connect();
     lab.create(client, "orders", 1);
@@ -30,19 +31,17 @@ TEST(ProduceTest, RejectsTransactionalBatches) {
         {.index = PartitionIndex(0), .records = builder.build()});
 
     const auto answer = lab.ask<protocol::ProduceResponse>(client, request);
-    const auto old = lab.ask<protocol::ProduceResponse>(client, request, protocol::Version(10));
     EXPECT_EQ(lab.produce(client, "orders", 0, 10), WireError::none);
     protocol::FetchRequest fetch = fetch_request({.topic = "orders", .partitions = {0}});
     fetch.isolation_level = protocol::IsolationLevel::read_committed;
     fetch.max_wait_ms = 1000;
     const auto fetched = lab.ask<protocol::FetchResponse>(client, fetch);
 
-    ASSERT_TRUE(answer && old && fetched);
+    ASSERT_TRUE(answer && fetched);
     const auto error_of = [](const protocol::ProduceResponse& response) {
         return response.responses.at(0).partition_responses.at(0).error_code;
     };
-    EXPECT_EQ(error_of(*answer), WireError::transaction_abortable);
-    EXPECT_EQ(error_of(*old), WireError::invalid_txn_state);
+    EXPECT_EQ(error_of(*answer), WireError::not_enough_replicas);
     EXPECT_GT(record_bytes(*fetched), 0U);
 }
 

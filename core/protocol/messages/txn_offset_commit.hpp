@@ -15,7 +15,6 @@ struct TxnOffsetCommitRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{28};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct TxnOffsetCommitResponse;
     static constexpr VersionRange versions{0, 6};
     static constexpr VersionRange advertised{0, 5};  // version 6 is from Kafka 4.4

@@ -14,7 +14,6 @@ struct DescribeProducersRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{61};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct DescribeProducersResponse;
     static constexpr VersionRange versions{0, 0};
     static constexpr Version flexible_from{0};
