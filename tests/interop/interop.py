@@ -24,7 +24,7 @@ def tests():
                        case_group_chaos, case_group_directory, case_group_size, case_group_tools,
                        case_groups, case_guides, case_hostile, case_hostile_peer, case_judge,
                        case_kill9, case_mixed, case_quorum, case_replica_tools, case_replication,
-                       case_restarts, case_storage, case_suites)
+                       case_restarts, case_storage, case_suites, case_transactions)
     return {
         "kcat": lambda s: case_clients.run_client(s, "kcat"),
         "confluent": lambda s: case_clients.run_client(s, "confluent"),
@@ -57,6 +57,8 @@ def tests():
         "group-directory": case_group_directory.run,
         "group-chaos": case_group_chaos.run,
         "group-size": case_group_size.run,
+        "transactions": case_transactions.run,
+        "transaction-directory": case_transactions.run_directory,
         "first-steps": case_guides.run_first_steps,
         "own-tests": case_guides.run_own_tests,
         "librdkafka-suite": case_suites.run_librdkafka,
@@ -78,8 +80,8 @@ def parse(arguments):
     parser.add_argument("--count", type=int, metavar="N",
                         help="number of records, rounds, connections or seconds")
     parser.add_argument("--only", metavar="NAME,...", type=lambda text: text.split(","),
-                        help="groups: these clients; the suites of clients: these tests; "
-                             "hostile-peer: these listeners")
+                        help="groups, transactions: these clients; the suites of clients: these "
+                             "tests; hostile-peer: these listeners")
     parser.add_argument("--faults", metavar="KIND,...",
                         help="chaos, replication: any of kill, pause, cut; cut needs root")
     parser.add_argument("--kafka", action="store_true",

@@ -27,6 +27,8 @@ CLASSES = {
     "configs": "kafka.admin.ConfigCommand",
     "acls": "org.apache.kafka.tools.AclCommand",
     "delete-records": "org.apache.kafka.tools.DeleteRecordsCommand",
+    "transactions": "org.apache.kafka.tools.TransactionsCommand",
+    "copier": "org.apache.kafka.tools.TransactionalMessageCopier",
     "log-dirs": "org.apache.kafka.tools.LogDirsCommand",
 }
 SECONDS = 90
