@@ -213,8 +213,9 @@ def take_turns(session, first, *changes):
     with cluster:
         with session.admin(servers) as admin:
             topic = create(admin, session.topic_name(first), 1, {"segment.ms": "1000"})
-        producer = transactional_producer(servers, topic)
         for turn, (how, broker) in enumerate(changes):
+            # A new one: librdkafka can hang when it sends offsets after a restart (its issue 5511).
+            producer = transactional_producer(servers, topic)
             with session.admin(servers) as admin:
                 check_client("java", servers, create(admin, f"{topic}-{turn}", 2))
             for value, end in enumerate((producer.commit_transaction, producer.abort_transaction,
