@@ -2,19 +2,15 @@
 
 #include "core/coordinator/group/log_format.hpp"
 #include "core/coordinator/group_shard.hpp"
+#include "core/coordinator/log_loader.hpp"
 #include "core/replication/partition.hpp"
 #include "core/replication/replica_manager.hpp"
-#include "core/trace/log.hpp"
 
 #include <algorithm>
 #include <bit>
 
 namespace glasslog::coordinator {
 namespace {
-
-// Each read is replayed in a task of its own, which takes a few milliseconds.
-constexpr std::int32_t load_bytes = 256 << 10;
-constexpr Duration load_retry = Duration::milliseconds(20);
 
 // Responses that copy the state of groups.
 constexpr std::int64_t small_copy_bytes_max = 8 << 10;
@@ -118,12 +114,21 @@ public:
 
     void on_leader(LeaderEpoch epoch) override {
         shard_.begin_load(epoch);
-        load_ = std::make_unique<Load>();
-        read();
+        loaded_ = {};
+        loader_.emplace(
+            surroundings_.runtime,
+            LogLoader::Source{replicas_, *log_, offsets_topic, id_, shard_.epoch()},
+            [this](const protocol::BatchView& batch) { return loaded_.add(batch); },
+            [this] {
+                shard_.finish_load(
+                    shard_.epoch(),
+                    GroupShard(surroundings_, std::exchange(loaded_, {}).take_groups()));
+            });
     }
 
     void on_resigned(LeaderEpoch epoch) override {
-        load_.reset();
+        loader_.reset();
+        loaded_ = {};
         shard_.unload(epoch);
     }
 
@@ -143,67 +148,13 @@ public:
     shard::Shard<GroupShard>& shard() { return shard_; }
 
 private:
-    struct Load {
-        LogReplay replay;
-        Offset next{0};
-        runtime::Timer timer;
-        runtime::Gate gate;
-    };
-
-    // Reads to the log end: the leader will commit these records, or resign. Replies wait for it.
-    void read() {
-        if (log_->leader_epoch() != shard_.epoch()) return;
-        load_->next = std::max(load_->next, replicas_.find(id_)->log_start);
-        if (load_->next >= log_->end()) {
-            const std::unique_ptr<Load> loaded = std::move(load_);
-            shard_.finish_load(shard_.epoch(),
-                               GroupShard(surroundings_, loaded->replay.take_groups()));
-            return;
-        }
-        replication::FetchRequest request{.reader = {.node = NodeId(-2)}};
-        request.partitions.push_back({.partition = id_,
-                                      .offset = load_->next,
-                                      .current_leader_epoch = shard_.epoch(),
-                                      .max_bytes = load_bytes});
-        replicas_.fetch(std::move(request),
-                        load_->gate.wrap([this](std::vector<replication::ReadResult> results) {
-                            replay(results.front().records.flatten());
-                        }));
-    }
-
-    // A read returns nothing while the last records of the follower are still being written.
-    void replay(const Bytes& batches) {
-        const Offset before = load_->next;
-        ByteView rest = batches.view();
-        while (const auto batch = protocol::BatchView::read(rest)) {
-            if (const auto added = load_->replay.add(*batch); !added) report(*batch, added.error());
-            load_->next = std::max(load_->next, batch->next_offset());
-            rest = rest.subspan(batch->size());
-        }
-        const runtime::Runtime& runtime = surroundings_.runtime;
-        const Duration pause = load_->next == before ? load_retry : Duration();
-        load_->timer =
-            runtime.executor.at(runtime.clock.now() + pause, load_->gate.wrap([this] { read(); }));
-    }
-
-    void report(const protocol::BatchView& batch, const DecodeError& error) {
-        trace::log(surroundings_.runtime.trace,
-                   trace::LogLevel::error,
-                   "coordinator",
-                   fmt::format("skipping the batch at offset {} of {}-{}: {}; a group may continue "
-                               "from older offsets",
-                               batch.base_offset(),
-                               offsets_topic,
-                               id_.index,
-                               error.what));
-    }
-
     Surroundings& surroundings_;
     replication::ReplicaManager& replicas_;
     replication::PartitionId id_;
     std::unique_ptr<replication::ShardLog> log_;
     shard::Shard<GroupShard> shard_;
-    std::unique_ptr<Load> load_;
+    LogReplay loaded_;
+    std::optional<LogLoader> loader_;
 };
 
 Service::Service(const runtime::Runtime& runtime,
