@@ -42,7 +42,8 @@ TEST(ServiceTest, BeginsAnEmptyLogLikeKafka) {
               (std::map<std::string, std::int16_t>{{"eligible.leader.replicas.version", 1},
                                                    {"group.version", 1},
                                                    {"kraft.version", 1},
-                                                   {"metadata.version", 30}}));
+                                                   {"metadata.version", 30},
+                                                   {"transaction.version", 2}}));
     EXPECT_EQ(lab.image().configs_of({ConfigResourceType::broker, ""}).at("min.insync.replicas"),
               "1");
     const Bytes quorum = lab.lab().image().contents(quorum_path).value_or(Bytes());
@@ -93,8 +94,8 @@ TEST(ServiceTest, WritesTheFeatureLevelsBeforeTheFirstRegistration) {
 
     lab.lab().run_until([&] { return epoch.has_value(); }, Duration::seconds(10));
 
-    // 0 to 2: control records. 3 to 5: feature levels. 6: min.insync.replicas for the ELR.
-    EXPECT_EQ(epoch, BrokerEpoch(7));
+    // 0 to 2: control records. 3 to 6: feature levels. 7: min.insync.replicas for the ELR.
+    EXPECT_EQ(epoch, BrokerEpoch(8));
 }
 
 // Upgrades of kraft.version from 0 to 1, with other updates in the same request.

@@ -1,6 +1,5 @@
 """Edge cases recorded from Apache Kafka, which the tool kafka-behaviour repeats with the broker."""
 import json
-import re
 import subprocess
 import sys
 
@@ -9,10 +8,7 @@ from suite.outcome import Failure, check, say
 
 AREAS = ("produce", "idempotence", "fetch", "list-offsets", "metadata", "topics", "delete-records",
          "wire", "controller", "configs", "admin", "fetch-session", "find-coordinator",
-         "groups-classic", "groups-consumer", "offsets")
-# Steps of set-ups that prepare a transaction. The cases that they block are in EXCEPTIONS.
-TRANSACTION_STEPS = {"find-coordinator": r"coordinator of t0-",
-                     "offsets": r"coordinator of tx-|producer id:"}
+         "groups-classic", "groups-consumer", "offsets", "transactions")
 # The cases that need a controller's listener; each must be in the report.
 AT_CONTROLLER = {("admin", 641), ("wire", 707), ("wire", 708)}
 EXCEPTIONS = place.HERE / "judge_exceptions.txt"
@@ -42,11 +38,6 @@ def run(session):
     check(report["summary"].get("equal", 0) > 0, "the judge compared nothing")
 
 
-def prepares_transaction(failure):
-    pattern = TRANSACTION_STEPS.get(failure["area"])
-    return bool(pattern and re.match(pattern, failure["step"]))
-
-
 def problems_of(report, allowed):
     """What of the judge's report may not be. A blocked case was not compared: that counts as a
     difference, or a step that fails would hide every case that builds on it."""
@@ -56,7 +47,7 @@ def problems_of(report, allowed):
                                   else f"expected {c['expected']}; got {c['got']}")
                 for key, c in judged.items() if key not in allowed]
     problems += [f"{f['area']}, set-up: {f['step']}: expected to work; got {f['got']}"
-                 for f in report["setupFailures"] if not prepares_transaction(f)]
+                 for f in report["setupFailures"]]
     problems += [f"{area} {n} is listed in {EXCEPTIONS.name} and does not differ: remove the line"
                  for area, n in sorted(set(allowed) - set(judged))]
     return problems

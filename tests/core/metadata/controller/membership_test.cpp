@@ -61,7 +61,7 @@ TEST(MembershipTest, RejectsRegistrationsLikeKafka) {
          },
          WireError::invalid_registration},
         {"a feature below the finalized level",
-         [](Request& r) { r.features.back().max_supported_version = 29; },
+         [](Request& r) { r.features.back().max_supported_version = 1; },
          WireError::unsupported_version},
         {"a feature that it does not name",
          [](Request& r) { r.features.clear(); },
