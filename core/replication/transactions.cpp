@@ -4,6 +4,7 @@
 #include "core/replication/stepper.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::replication {
 

@@ -6,6 +6,7 @@
 #include "core/storage/recovery_job.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::storage {
 
