@@ -4,6 +4,7 @@
 #include "core/protocol/reader.hpp"
 #include "core/protocol/writer.hpp"
 #include "core/trace/json.hpp"
+#include "core/trace/kinds/compaction.hpp"
 #include "core/trace/kinds/fencing.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/lesson.hpp"
@@ -75,6 +76,7 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::LeaderChanged,
                           kinds::PartitionDeleted,
                           kinds::IsrChanged,
+                          kinds::SegmentsCompacted,
                           kinds::TopicCreated,
                           kinds::TopicDeleted,
                           kinds::BrokerRegistered,

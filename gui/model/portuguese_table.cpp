@@ -802,6 +802,8 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts() {
              "{topic}-{partition} grava {base} a {last}"},
         Text{"{topic}-{partition} commit of offset {offset} ends, error {error}",
              "{topic}-{partition} commit do offset {offset} termina, erro {error}"},
+        Text{"{topic}-{partition} compacted below {upto}, {removed_records} records removed",
+             "{topic}-{partition} compactado antes de {upto}: {removed_records} removidos"},
         Text{"{topic}-{partition} deleted", "{topic}-{partition} excluído"},
         Text{"{topic}-{partition} group {group} commits offset {offset}",
              "{topic}-{partition} grupo {group} commita o offset {offset}"},

@@ -44,6 +44,8 @@ const std::map<std::string_view, const char*> sentences = {
     {"log_truncated", tr_later("{topic}-{partition} truncated: records from {to} on are removed")},
     {"segment_rolled", tr_later("{topic}-{partition} new segment from {base}")},
     {"segment_deleted", tr_later("{topic}-{partition} segment {base} deleted")},
+    {"segments_compacted",
+     tr_later("{topic}-{partition} compacted below {upto}, {removed_records} records removed")},
     {"partition_deleted", tr_later("{topic}-{partition} deleted")},
     {"leader_changed", tr_later("{topic}-{partition} leader {leader}, epoch {leader_epoch}")},
     {"isr_changed", tr_later("{topic}-{partition} in-sync replicas {isr}, epoch {leader_epoch}")},

@@ -1,6 +1,7 @@
 // The log of one partition on one node: appends, high watermark, syncs, recovery, truncation.
 
 #include "core/trace/fold/rule.hpp"
+#include "core/trace/kinds/compaction.hpp"
 
 #include <algorithm>
 #include <array>
@@ -134,6 +135,11 @@ void segment_deleted(const Step& step, const kinds::SegmentDeleted& k) {
     log.segments = std::max(1, log.segments - 1);
 }
 
+void segments_compacted(const Step& step, const kinds::SegmentsCompacted& k) {
+    ReplicaPicture& log = replica(step, k);
+    log.segments = std::max(1, log.segments - std::max(k.segments, 1) + 1);
+}
+
 void leader_changed(const Step& step, const kinds::LeaderChanged& k) {
     ReplicaPicture& log = replica(step, k);
     log.leader = k.leader;
@@ -164,6 +170,7 @@ std::span<const Rule> partition_rules() {
                                       rule<log_truncated>,
                                       rule<segment_rolled>,
                                       rule<segment_deleted>,
+                                      rule<segments_compacted>,
                                       rule<leader_changed>,
                                       rule<partition_deleted>,
                                       rule<isr_changed>};
