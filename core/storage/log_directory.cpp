@@ -26,15 +26,12 @@ constexpr std::size_t small_file_bytes_max = 64U << 20;
 constexpr std::size_t few_partitions = 4;
 
 std::string_view file_of(CheckpointKind kind) {
-    switch (kind) {
-        case CheckpointKind::recovery_point:
-            return "recovery-point-offset-checkpoint";
-        case CheckpointKind::log_start:
-            return "log-start-offset-checkpoint";
-        case CheckpointKind::high_watermark:
-            return "replication-offset-checkpoint";
-    }
-    UNREACHABLE();
+    constexpr std::array<std::string_view, checkpoint_kind_count> names{
+        "recovery-point-offset-checkpoint",
+        "log-start-offset-checkpoint",
+        "replication-offset-checkpoint",
+        "cleaner-offset-checkpoint"};
+    return names.at(static_cast<std::size_t>(kind));
 }
 
 // Creates the folder, then syncs its parent and, for a relative path, every folder up to the node's
@@ -164,7 +161,7 @@ private:
     JobRunner runner_;
     std::deque<Queued> queue_;
     std::vector<NewPartition> to_create_;
-    std::array<std::unique_ptr<AtomicFile>, 3> checkpoints_;
+    std::array<std::unique_ptr<AtomicFile>, checkpoint_kind_count> checkpoints_;
 
     struct Removal {
         Instant deleted_at;
@@ -178,9 +175,9 @@ private:
 
 LogDirectory::State::State(const runtime::Runtime& runtime, std::string path)
     : path_(std::move(path)), runtime_(runtime), runner_(runtime.executor, runtime.disk) {
-    for (const CheckpointKind kind : checkpoint_kinds) {
-        checkpoints_[static_cast<std::size_t>(kind)] =
-            std::make_unique<AtomicFile>(runtime.executor, runtime.disk, in(file_of(kind)));
+    for (std::size_t i = 0; i < checkpoint_kind_count; ++i) {
+        const std::string file = in(file_of(static_cast<CheckpointKind>(i)));
+        checkpoints_[i] = std::make_unique<AtomicFile>(runtime.executor, runtime.disk, file);
     }
 }
 
@@ -328,9 +325,12 @@ void LogDirectory::State::read_checkpoint(CheckpointKind kind) {
             if (offsets)
                 opening_->result.checkpoints[static_cast<std::size_t>(kind)] = std::move(*offsets);
         }
-        if (kind == CheckpointKind::high_watermark) return sort_folders();
-        read_checkpoint(kind == CheckpointKind::recovery_point ? CheckpointKind::log_start
-                                                               : CheckpointKind::high_watermark);
+        if (kind == CheckpointKind::clean_end) return sort_folders();
+        const auto next = static_cast<CheckpointKind>(static_cast<int>(kind) + 1);
+        const auto is_next = [&](const auto& entry) { return entry.name == file_of(next); };
+        const bool is_missing = std::ranges::none_of(opening_->entries, is_next);
+        if (next == CheckpointKind::clean_end && is_missing) return sort_folders();
+        read_checkpoint(next);
     });
 }
 
@@ -351,16 +351,14 @@ void LogDirectory::State::sort_folders() {
         } else if (folder->kind != DirectoryKind::partition) {
             opening_->result.stray.push_back(in(entry.name));
         } else {
-            FoundPartition found{.name = folder->name,
-                                 .path = in(entry.name),
-                                 .topic_id = std::nullopt,
-                                 .recovery_point = Offset(0),
-                                 .log_start = Offset(0),
-                                 .high_watermark = std::nullopt};
+            FoundPartition found;
+            found.name = folder->name;
+            found.path = in(entry.name);
             found.recovery_point =
                 at(CheckpointKind::recovery_point, found.name).value_or(Offset(0));
             found.log_start = at(CheckpointKind::log_start, found.name).value_or(Offset(0));
             found.high_watermark = at(CheckpointKind::high_watermark, found.name);
+            found.clean_end = at(CheckpointKind::clean_end, found.name).value_or(Offset(0));
             opening_->result.partitions.push_back(std::move(found));
         }
     }

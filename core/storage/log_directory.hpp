@@ -47,10 +47,14 @@ struct FoundPartition {
     Offset recovery_point{0};      // from the checkpoint; 0 when it has no line for the partition
     Offset log_start{0};
     std::optional<Offset> high_watermark;
+    Offset clean_end{0};
 };
 
-enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark };
+enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark, clean_end };
 
+inline constexpr std::size_t checkpoint_kind_count = 4;
+
+// Those that every broker writes. The fourth file exists only after a compaction.
 inline constexpr std::array checkpoint_kinds{
     CheckpointKind::recovery_point, CheckpointKind::log_start, CheckpointKind::high_watermark};
 
@@ -60,7 +64,7 @@ struct OpenedDirectory {
     std::vector<FoundPartition> partitions;     // sorted by name
     std::vector<std::string> stray;             // folders that belong to no partition
     // Contents of the files, by CheckpointKind; they may name deleted partitions.
-    std::array<OffsetCheckpoint, 3> checkpoints;
+    std::array<OffsetCheckpoint, checkpoint_kind_count> checkpoints;
 };
 
 class LogDirectory {

@@ -20,6 +20,8 @@
 #include "core/log/producer_state.hpp"
 #include "core/runtime/disk.hpp"
 #include "core/runtime/runtime.hpp"
+#include "core/storage/compaction/policy.hpp"
+#include "core/storage/compaction/rule.hpp"
 #include "core/storage/recovery.hpp"
 #include "core/storage/retention.hpp"
 #include "core/storage/segment.hpp"
@@ -64,6 +66,8 @@ struct StorageRules {
         before_answer,     // sync() completes when the data is on the disk
         answer_unwritten,  // sync() completes at once, so a power loss loses acknowledged records
     } sync = Sync::before_answer;
+
+    CompactionRule compaction = CompactionRule::correct;
 };
 
 struct Loaded {
@@ -173,6 +177,19 @@ public:
                          Offset high_watermark,
                          runtime::IoDone<RetentionResult> done);
 
+    // Empty if compact() has nothing to do. Otherwise the dirty ratio, in millionths.
+    std::optional<std::uint32_t> compaction_need(const CompactionRequest& request) const;
+
+    // Runs one pass of compaction if it is due (docs/compaction.md). All other calls are allowed
+    // meanwhile; a truncation, the deletion of a segment and close() end the pass early, without an
+    // error. Only an error during a swap makes the log fail.
+    void compact(const CompactionRequest& request, runtime::IoDone<void> done);
+
+    // For cleaner-offset-checkpoint: compaction has covered the records below it.
+    Offset clean_end() const;
+
+    bool has_sealed_segment() const;
+
     // Called every producer.id.expiration.check.interval.ms.
     std::size_t expire_producers(WallTime now);
 
@@ -202,6 +219,7 @@ public:
     const LogConfig& config() const;
 
 private:
+    class Cleaner;
     class State;
     std::unique_ptr<State> state_;
 };

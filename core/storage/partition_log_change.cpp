@@ -213,7 +213,7 @@ void PartitionLog::State::when_settled(Action action) {
 }
 
 void PartitionLog::State::check_settled() {
-    if (on_settled_.empty()) return;
+    if (on_settled_.empty() || cleaner_.is_busy()) return;
     const bool is_busy = writes_in_flight_ > 0 || !flushes_.empty() || flusher_.is_running() ||
                          syncing_ || next_sync_ || epoch_writes_ > 0;
     if (is_busy && !failure_) return;
@@ -276,6 +276,7 @@ void PartitionLog::State::restart_at(Offset start, runtime::IoDone<void> done) {
 // Truncation runs the recovery job, which treats the first removed batch like a torn one.
 void PartitionLog::State::rebuild(RecoveryPlan plan, runtime::IoDone<void> done) {
     is_rebuilding_ = true;
+    cleaner_.cancel();
     in_order([this, plan = std::move(plan), done = std::move(done)]() mutable {
         is_exclusive_ = true;
         when_settled([this, plan = std::move(plan), done = std::move(done)]() mutable {
@@ -323,6 +324,7 @@ void PartitionLog::State::rebuilt(RecoveredLog& recovered) {
     // A checkpoint with the recovery point from before the truncation may be being written.
     saved_recovery_point_ = std::max(saved_recovery_point_, recovery_point_);
     adopt(recovered);
+    cleaner_.set_clean_end(std::min(cleaner_.clean_end(), active().base));
     trace::emit(
         runtime_.trace,
         kinds::LogTruncated{.topic = name_.topic, .partition = name_.index, .to = log_end_});
@@ -343,6 +345,9 @@ void PartitionLog::State::apply_retention(WallTime now,
         });
         return;
     }
+    // The next call deletes the segments.
+    if (cleaner_.is_swapping())
+        return answer<RetentionResult>(std::move(done), RetentionResult{{}, log_start_});
     const std::vector<SegmentSummary> all = summaries();
     const RetentionVerdict verdict =
         judge_retention(config_.retention,
@@ -358,6 +363,7 @@ void PartitionLog::State::apply_retention(WallTime now,
 
 void PartitionLog::State::delete_oldest(std::size_t count) {
     CHECK(count < segments_.size());
+    cleaner_.cancel();
     std::vector<Offset> bases;
     for (std::size_t i = 0; i < count; ++i) {
         bases.push_back(segments_.front().base);
@@ -451,6 +457,7 @@ void PartitionLog::State::close(runtime::IoDone<void> done) {
         return;
     }
     is_closed_ = true;
+    cleaner_.cancel();
     remove_timer_.cancel();
     in_order([this, done = std::move(done)]() mutable {
         is_exclusive_ = true;

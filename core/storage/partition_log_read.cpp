@@ -51,7 +51,8 @@ std::optional<RecordPosition> find_record(ByteView bytes, Offset from, WallTime 
 
 // The largest timestamp of the batch's records at or after `from`; -1 without such a record.
 WallTime largest_timestamp(const ScannedBatch& batch, ByteView bytes, Offset from) {
-    if (batch.facts.base_offset >= from) return batch.facts.max_timestamp;
+    const bool is_empty = bytes.size() == protocol::batch_header_size;
+    if (batch.facts.base_offset >= from && !is_empty) return batch.facts.max_timestamp;
     WallTime largest = no_timestamp;
     visit_records(bytes, from, [&](const RecordPosition& record) {
         largest = std::max(largest, record.timestamp);
@@ -491,17 +492,24 @@ void PartitionLog::State::offset_of_max_timestamp(RecordDone done) {
     }
     const std::size_t first = segment_holding(log_start_);
     const Segment& segment = segment_of_max_timestamp(first);
-    const bool is_complete = segment.base >= log_start_;
-    if (is_complete) return search_max(segment.base, segment.largest, std::move(done));
+    search_max_or_scan(segment, segments_[first].base, {no_timestamp, log_start_}, std::move(done));
+}
 
-    // DeleteRecords may have removed the record that has the largest timestamp.
+// DeleteRecords or compaction may have removed the record that has the largest timestamp of the
+// segment. Then the log is scanned from the segment `scan_from` on.
+void PartitionLog::State::search_max_or_scan(const Segment& segment,
+                                             Offset scan_from,
+                                             TimestampOffset before,
+                                             RecordDone done) {
+    if (segment.largest.timestamp <= no_timestamp)
+        return search_max(segment.base, segment.largest, std::move(done));
     if (segment.largest.offset < log_start_)
-        return search_remaining_max(segment.base, std::move(done));
-    auto next = [this, base = segment.base, done = std::move(done)](
+        return search_remaining_max(scan_from, before, std::move(done));
+    auto next = [this, scan_from, before, done = std::move(done)](
                     Expected<std::optional<RecordPosition>, IoError> found) mutable {
         const bool is_over = !found || found->has_value();
         if (is_over) return done(std::move(found));
-        search_remaining_max(base, std::move(done));
+        search_remaining_max(scan_from, before, std::move(done));
     };
     search_max(segment.base, segment.largest, std::move(next));
 }
@@ -535,15 +543,17 @@ void PartitionLog::State::search_max(Offset base, TimestampOffset largest, Recor
     locate(base, {largest.offset, std::nullopt}, std::move(search));
 }
 
-// Reads the segment that contains the log start from there on, because its largest timestamp
-// belongs to a deleted record. Then compares the result with the later segments.
-void PartitionLog::State::search_remaining_max(Offset base, RecordDone done) {
-    auto search = [this, base, from = log_start_, done = std::move(done)](
+// Reads a segment from the log start on. Then compares the result with the later segments.
+// before: the largest timestamp of the earlier ones.
+void PartitionLog::State::search_remaining_max(Offset base,
+                                               TimestampOffset before,
+                                               RecordDone done) {
+    auto search = [this, base, before, from = log_start_, done = std::move(done)](
                       Expected<Located, IoError> located) mutable {
         if (!located)
             return answer<std::optional<RecordPosition>>(std::move(done),
                                                          Unexpected{located.error()});
-        const auto largest = std::make_shared<TimestampOffset>(no_timestamp, from);
+        const auto largest = std::make_shared<TimestampOffset>(before);
         auto visit = [largest, from](const ScannedBatch& batch,
                                      ByteView bytes) -> std::optional<RecordPosition> {
             const WallTime timestamp = largest_timestamp(batch, bytes, from);
@@ -557,9 +567,12 @@ void PartitionLog::State::search_remaining_max(Offset base, RecordDone done) {
             if (later < segments_.size()) {
                 const Segment& other = segment_of_max_timestamp(later);
                 if (other.largest.timestamp > largest->timestamp)
-                    return search_max(other.base, other.largest, std::move(done));
+                    return search_max_or_scan(other,
+                                              segments_[later].base,
+                                              *largest,
+                                              std::move(done));
             }
-            search_max(base, *largest, std::move(done));
+            search_max(segments_[segment_holding(largest->offset)].base, *largest, std::move(done));
         };
         std::make_shared<Searcher>(*this, std::move(*located), std::move(visit), std::move(next))
             ->go_on();

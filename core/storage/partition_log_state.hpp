@@ -12,7 +12,7 @@
 
 #include "core/runtime/gate.hpp"
 #include "core/storage/atomic_file.hpp"
-#include "core/storage/job.hpp"
+#include "core/storage/compaction/cleaner.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/partition_log.hpp"
 #include "core/trace/kinds/partition.hpp"
@@ -21,7 +21,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -86,8 +85,10 @@ public:
     log::EpochCache epochs_;
     log::ProducerState producers_;
     std::optional<IoError> failure_;
+    Cleaner cleaner_{*this};
 
 private:
+    friend class Cleaner;
     using Action = UniqueFunction<void()>;
 
     struct TailBatch {
@@ -228,7 +229,8 @@ private:
     void search_time(std::size_t segment, WallTime timestamp, RecordDone done);
     const Segment& segment_of_max_timestamp(std::size_t first) const;
     void search_max(Offset base, TimestampOffset largest, RecordDone done);
-    void search_remaining_max(Offset base, RecordDone done);
+    void search_max_or_scan(const Segment& segment, Offset scan_from, TimestampOffset, RecordDone);
+    void search_remaining_max(Offset base, TimestampOffset before, RecordDone done);
     std::optional<std::uint64_t> hinted(Offset segment, Offset from) const;
     void remember(const Hint& hint);
     Segment* find_segment(Offset base);

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/compaction/swap.hpp"
 #include "core/storage/recovery_job.hpp"
 
 #include <algorithm>
@@ -16,7 +17,7 @@ constexpr std::size_t small_file_bytes_max = 256U << 20;
 
 bool is_junk(std::string_view name) {
     return name.ends_with(deleted_suffix) || name.ends_with(temporary_suffix) ||
-           name.ends_with(".cleaned");
+           name.ends_with(cleaned_suffix);
 }
 
 }  // namespace
@@ -141,6 +142,14 @@ std::string RecoveryJob::segment_path(Offset base, SegmentFile kind) const {
 }
 
 Step RecoveryJob::sort_entries(const Completion& completion) {
+    const auto is_swap = [](const runtime::DirectoryEntry& entry) {
+        return !entry.is_directory && entry.name.ends_with(swap_suffix);
+    };
+    if (std::ranges::any_of(completion.entries, is_swap)) {
+        phase_ = Phase::list;
+        reading_ = recover_swaps(plan_.directory, completion.entries);
+        return reading_({});
+    }
     // Sorted by name, so a segment's .index comes before its .log.
     std::map<Offset, Found> found;
     std::vector<std::pair<SegmentFileName, std::uint64_t>> files;
@@ -148,10 +157,6 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
     const bool is_opening = !plan_.cut_at && !plan_.restart_at;
     for (const runtime::DirectoryEntry& entry : completion.entries) {
         if (entry.is_directory) continue;
-        if (entry.name.ends_with(".swap"))
-            return fail(
-                "the directory has .swap files of an interrupted log compaction by Apache Kafka; "
-                "start Kafka with this directory once to complete it");
         if (is_opening && is_junk(entry.name))
             queue_.emplace_back(RemovePath{path(entry.name), {}});
         if (entry.name == epoch_file) has_epochs_ = true;

@@ -38,6 +38,7 @@ struct OpenLog {
     Offset log_start{0};                    // from the checkpoint, or 0
     std::size_t producer_count_max = 20'000;
     bool is_compacted = false;  // cleanup.policy: Kafka can have removed the ends of segments
+    Offset clean_end{0};        // from cleaner-offset-checkpoint, or 0
 };
 
 // The result of recovery, for the log message, the trace and the tests.

@@ -121,7 +121,7 @@ private:
     std::shared_ptr<RecoveredLog> result_;
     Phase phase_ = Phase::list;
     std::deque<DiskOp> queue_;  // runs before the next phase
-    Job reading_;               // a whole small file
+    Job reading_;               // a whole small file, or interrupted swaps
     std::shared_ptr<std::vector<std::uint8_t>> content_;
     bool is_missing_ = false;
 

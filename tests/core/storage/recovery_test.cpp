@@ -328,14 +328,14 @@ TEST_F(RecoveryTest, RemovesOldProducerSnapshotsOfCleanStops) {
         << "the snapshots of segments, and the newest one";
 }
 
-TEST_F(RecoveryTest, RejectsAnInterruptedCompaction) {
+TEST_F(RecoveryTest, RejectsACorruptSwapFile) {
     lab_.put_file(std::string(log_folder) + "/00000000000000000000.log.swap", as_bytes("x"));
 
     const auto loaded = lab_.open(unclean);
 
     ASSERT_TRUE(loaded.has_value());
     ASSERT_FALSE(loaded->has_value());
-    EXPECT_THAT(loaded->error().text(), HasSubstr("start Kafka with this directory once"));
+    EXPECT_THAT(loaded->error().text(), HasSubstr("restore the partition from a backup"));
 }
 
 TEST_F(RecoveryTest, StartsEmptyWhenAllRecordsAreBelowTheLogStart) {

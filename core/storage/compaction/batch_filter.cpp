@@ -1,0 +1,177 @@
+#include "core/storage/compaction/batch_filter.hpp"
+
+#include "core/storage/compaction/rewritten_batch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::storage {
+
+using protocol::BatchView;
+using protocol::RecordView;
+
+namespace {
+
+constexpr std::size_t record_bytes_max = 128U << 20;  // of one batch, decompressed
+
+}  // namespace
+
+BatchFilter::BatchFilter(const CompactionPlan& plan)
+    : plan_(plan), map_(plan.request.limits, plan.secret), end_(plan.dirty.end) {}
+
+void BatchFilter::set_survey(TransactionSurvey survey) {
+    end_ = std::min(end_, survey.decided_end());
+    survey_ = std::move(survey);
+}
+
+bool BatchFilter::is_aborted(const log::BatchFacts& facts) const {
+    if (plan_.rule == CompactionRule::aborted_records_count) return false;
+    return survey_ && survey_->is_aborted(facts);
+}
+
+Expected<void, std::string> BatchFilter::decode(const BatchView& batch) {
+    records_.clear();
+    if (batch.record_count() == 0) return {};
+    auto section = protocol::RecordSection::open(batch, record_bytes_max);
+    if (!section) return Unexpected{std::string("the records cannot be decompressed")};
+    section_ = std::move(*section);
+    decoded_bytes_ += section_->bytes().size();
+    protocol::RecordIterator records = section_->records();
+    std::int32_t previous = -1;
+    while (records.next()) {
+        const std::int32_t delta = records.record().offset_delta;
+        if (delta <= std::exchange(previous, delta) || delta > batch.last_offset_delta())
+            return Unexpected{std::string("the offsets of the records are not in order")};
+        records_.push_back(records.record());
+    }
+    if (records.error()) return Unexpected{records.error()->text()};
+    return {};
+}
+
+Expected<bool, std::string> BatchFilter::map(const log::BatchFacts& facts, ByteView bytes) {
+    if (facts.base_offset >= end_) return false;
+    if (facts.is_control || is_aborted(facts)) return true;
+    TRY(decode(*BatchView::read(bytes)));
+    for (const RecordView& record : records_) {
+        const Offset offset = facts.base_offset + record.offset_delta;
+        if (offset < plan_.dirty.start || !record.key || map_.put(*record.key, offset)) continue;
+        end_ = offset;
+        return false;
+    }
+    return true;
+}
+
+WallTime BatchFilter::new_horizon() const {
+    const std::int64_t now = std::max<std::int64_t>(plan_.request.now.milliseconds(), 0);
+    const std::int64_t delay = std::min(plan_.request.policy.delete_retention_ms, INT64_MAX - now);
+    return WallTime::from_milliseconds(now + delay);
+}
+
+// Removes records from records_, and returns the delete horizon that the batch has afterwards.
+std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts,
+                                                    std::optional<WallTime> horizon) {
+    const bool drops_all = is_aborted(facts);
+    const bool drops_tombstones = (horizon && *horizon <= plan_.request.now) ||
+                                  plan_.rule == CompactionRule::tombstone_dropped_early;
+    std::erase_if(records_, [&](const RecordView& record) {
+        const Offset offset = facts.base_offset + record.offset_delta;
+        if (offset >= end_) return false;
+        const bool is_removed = drops_all || !record.key || (drops_tombstones && !record.value) ||
+                                map_.find(*record.key) > offset;
+        if (is_removed) removed_.push_back(offset);
+        return is_removed;
+    });
+    const auto is_tombstone = [](const RecordView& record) { return !record.value; };
+    if (facts.last_offset >= end_ || std::ranges::none_of(records_, is_tombstone)) return horizon;
+    if (!horizon && facts.last_offset < plan_.dirty.start) {
+        // The checkpoint was too high, so older values of the key may exist. Without the tombstone
+        // they would count again: the next pass removes them first.
+        if (facts.last_offset >= plan_.log_start)
+            unmapped_tombstone_ = std::min(unmapped_tombstone_, facts.base_offset);
+        return std::nullopt;
+    }
+    if (!horizon) horizon = new_horizon();
+    latest_horizon_ = std::max(latest_horizon_, horizon);
+    return horizon;
+}
+
+// The same for a marker. Its horizon begins when no batch of its transaction is left.
+std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
+                                                   std::optional<WallTime> horizon) {
+    const auto transaction = transactions_.find(facts.producer_id);
+    const bool had_batch =
+        transaction != transactions_.end() && plan_.rule != CompactionRule::marker_dropped_early;
+    if (had_batch && transaction->second.has_kept_batch) return horizon;
+    if (is_last_of_producer(facts)) return horizon;  // it has the epoch that fences older ones
+    if (horizon && *horizon <= plan_.request.now && !had_batch &&
+        facts.last_offset < plan_.replay_start) {
+        records_.clear();
+        removed_.push_back(facts.base_offset);
+        return std::nullopt;
+    }
+    if (!horizon) horizon = new_horizon();
+    latest_horizon_ = std::max(latest_horizon_, horizon);
+    return horizon;
+}
+
+bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
+    const auto found = plan_.producers.find(facts.producer_id);
+    if (found == plan_.producers.end() || plan_.rule == CompactionRule::producer_batch_dropped)
+        return false;
+    const LastBatch& last = found->second;
+    if (last.last_offset != no_offset) return facts.last_offset == last.last_offset;
+    return facts.is_control && facts.producer_epoch == last.epoch;
+}
+
+// An aborted transaction stays in the index for one more pass than its records: a Fetch may have
+// read them just before the swap.
+std::optional<log::AbortedTransaction> BatchFilter::follow_transaction(const log::BatchFacts& facts,
+                                                                       const FilteredBatch& kept) {
+    if (facts.is_transactional && !facts.is_control) {
+        const auto at =
+            transactions_.try_emplace(facts.producer_id, Transaction{facts.base_offset}).first;
+        at->second.has_kept_batch |= !kept.bytes.empty();
+    }
+    if (!facts.marker) return std::nullopt;
+    const auto ended = transactions_.extract(facts.producer_id);
+    if (ended.empty() || facts.marker->kind != log::EndMarker::Kind::abort) return std::nullopt;
+    Offset stable = facts.last_offset + 1;
+    for (const auto& [producer, open] : transactions_)
+        stable = std::min(stable, open.first_offset);
+    return log::AbortedTransaction{facts.producer_id,
+                                   ended.mapped().first_offset,
+                                   facts.last_offset,
+                                   stable};
+}
+
+Expected<FilteredBatch, std::string> BatchFilter::filter(const log::BatchFacts& facts,
+                                                         ByteView bytes,
+                                                         Place place) {
+    const bool begins_epoch =
+        std::exchange(leader_epoch_, facts.leader_epoch) != facts.leader_epoch;
+    FilteredBatch kept{.bytes = bytes, .removed = {}, .aborted = {}};
+    if (facts.base_offset < end_) {
+        const BatchView batch = *BatchView::read(bytes);
+        TRY(decode(batch));
+        removed_.clear();
+        std::optional<WallTime> before;
+        if (batch.has_delete_horizon())
+            before = WallTime::from_milliseconds(batch.base_timestamp());
+        std::optional<WallTime> horizon = before;
+        if (facts.marker) horizon = select_marker(facts, before);
+        if (!facts.is_control) horizon = select_records(facts, before);
+        kept.removed = removed_;
+        const bool needs_header = begins_epoch || place == Place::ends_segment ||
+                                  facts.last_offset + 1 >= end_ || is_last_of_producer(facts);
+        if (records_.empty() && !needs_header) {
+            kept.bytes = {};
+        } else if (!removed_.empty() || horizon != before) {
+            rewritten_ = rewritten_batch(batch, records_, horizon);
+            kept.bytes = rewritten_;
+        }
+    }
+    kept.aborted = follow_transaction(facts, kept);
+    return kept;
+}
+
+}  // namespace glasslog::storage

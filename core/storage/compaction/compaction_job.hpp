@@ -1,0 +1,121 @@
+#pragma once
+
+// CompactionJob: one pass of compaction, as a disk job that pauses. It reads the dirty segments
+// into the offset map, then copies what remains of each group of segments into `.cleaned` files.
+// It changes no other file: the caller swaps them in.
+//
+// step() returns Finished at each pause. The caller keeps the files of `slots` open, and calls
+// step() again after resume().
+
+#include "core/storage/batch_scan.hpp"
+#include "core/storage/compaction/batch_filter.hpp"
+#include "core/storage/compaction/plan.hpp"
+#include "core/storage/job.hpp"
+#include "core/storage/names.hpp"
+
+#include <array>
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace glasslog::storage {
+
+// A new segment, and the old ones that it replaces.
+struct CleanedSegment {
+    Segment segment;
+    std::vector<Offset> bases;
+    Offset end;  // of the last old segment
+    std::uint64_t bytes_before = 0;
+    std::int64_t removed_count = 0;                  // records
+    std::vector<std::pair<Offset, Offset>> removed;  // the first closed ranges of their offsets
+};
+
+class CompactionJob {
+public:
+    enum class Pause : std::uint8_t {
+        slice,    // slice_bytes are processed
+        cleaned,  // the files of cleaned() are complete and synced
+        over,
+        corrupt,  // see complaint()
+    };
+
+    static constexpr std::array slots{FileSlot(0), FileSlot(1)};
+
+    explicit CompactionJob(CompactionPlan plan);
+    CompactionJob(const CompactionJob&) = delete;
+    CompactionJob& operator=(const CompactionJob&) = delete;
+
+    Step step(const Completion& completion);
+    void resume();
+
+    // After Finished without an error.
+    Pause pause() const { return *pause_; }
+
+    // The bytes that were read and written since resume().
+    std::uint64_t io_bytes() const { return io_bytes_; }
+
+    // Set while `.cleaned` files may exist.
+    const std::optional<CleanedSegment>& cleaned() const { return cleaned_; }
+
+    const std::string& complaint() const { return complaint_; }
+
+    // True if the pass ends at a transaction whose marker it must not read yet.
+    bool is_blocked() const { return is_blocked_; }
+
+    const BatchFilter& filter() const { return filter_; }
+
+    const CompactionPlan& plan() const { return plan_; }
+
+private:
+    enum class Phase : std::uint8_t { map, survey, copy };
+
+    // A position in the segments of the plan.
+    struct Place {
+        std::size_t segment = 0;
+        std::uint64_t position = 0;
+    };
+
+    void advance();
+    void move_to(Place place);
+    void segment_ended();
+    void map(const ScannedBatch& batch);
+    void end_survey();
+    void end_map();
+    void begin_group();
+    void copy(const ScannedBatch& batch);
+    void note_removed(std::span<const Offset> offsets);
+    void write_batches();
+    void end_group();
+    void write_index(SegmentFile kind, Bytes entries);
+    void create(SegmentFile kind);
+    void sync_and_close();
+    void reject(std::uint64_t position, const std::string& reason);
+
+    const CompactionPlan plan_;
+    BatchFilter filter_;
+    Phase phase_ = Phase::map;
+    std::optional<Pause> pause_;  // begins when the queue is empty
+    std::deque<DiskOp> queue_;
+    bool is_reading_ = false;
+    std::uint64_t io_bytes_ = 0;
+    std::uint64_t scanned_bytes_ = 0;
+    std::uint64_t slice_start_ = 0;  // scanned and decoded bytes at resume()
+    std::string complaint_;
+
+    Place place_;  // where the scanner began
+    std::optional<BatchScanner> scanner_;
+
+    std::optional<TransactionSurvey> survey_;  // in its phase
+    std::optional<Place> survey_start_;
+    bool is_blocked_ = false;
+
+    std::optional<CleanedSegment> cleaned_;
+    std::size_t group_end_ = 0;   // the segment after the group
+    std::size_t group_last_ = 0;  // its last segment that has batches
+    std::optional<SegmentIndexes> indexes_;
+    std::vector<std::uint8_t> batches_;  // not written yet
+};
+
+}  // namespace glasslog::storage

@@ -1,0 +1,40 @@
+#pragma once
+
+// CompactionPlan: all that one pass of compaction needs from its log, copied when it begins.
+
+#include "core/base/ids.hpp"
+#include "core/storage/compaction/offset_map.hpp"
+#include "core/storage/compaction/policy.hpp"
+#include "core/storage/compaction/rule.hpp"
+#include "core/storage/segment.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace glasslog::storage {
+
+// The batch from which a replica that copies the log gets the state of a producer.
+struct LastBatch {
+    ProducerEpoch epoch;
+    Offset last_offset = no_offset;  // no_offset: this epoch has only markers
+};
+
+struct CompactionPlan {
+    std::string directory;
+    std::vector<SegmentSummary> segments;  // sealed and durable, from the first one on
+    CompactionRequest request;
+    Offset log_start;
+    DirtyRange dirty;
+    bool has_expired_horizon = false;  // the pass is useful even if no record is dirty
+    // Recovery can replay the log from here on, after a snapshot in which a transaction is open.
+    // So the markers from here on are kept.
+    Offset replay_start;
+    std::map<ProducerId, LastBatch> producers;
+    std::uint64_t segment_bytes = 0;
+    IndexLimits indexes;
+    Hash128 secret{};
+    CompactionRule rule = CompactionRule::correct;
+};
+
+}  // namespace glasslog::storage

@@ -1,0 +1,56 @@
+#pragma once
+
+// Selects the part of a log that compaction may clean, and decides whether it is due, as a pure
+// function. docs/compaction.md, "When a log is compacted".
+
+#include "core/base/ids.hpp"
+#include "core/base/time.hpp"
+#include "core/storage/retention.hpp"
+
+#include <cstdint>
+#include <span>
+
+namespace glasslog::storage {
+
+// Ratios are counted in millionths.
+inline constexpr std::uint32_t million = 1'000'000;
+
+// The settings of a topic.
+struct CompactionPolicy {
+    std::int64_t lag_ms_min = 0;                    // min.compaction.lag.ms
+    std::int64_t lag_ms_max = INT64_MAX;            // max.compaction.lag.ms
+    std::int64_t delete_retention_ms = 86'400'000;  // delete.retention.ms
+    std::uint32_t dirty_ratio_min = million / 2;    // min.cleanable.dirty.ratio
+};
+
+// The share of one compaction in the settings of the broker.
+struct CleanerLimits {
+    std::size_t map_bytes_max = 128 << 20;          // log.cleaner.dedupe.buffer.size
+    std::uint32_t load_factor = million / 10 * 9;   // log.cleaner.io.buffer.load.factor
+    std::int64_t bytes_per_second_max = INT64_MAX;  // log.cleaner.io.max.bytes.per.second
+    std::size_t slice_bytes = 512 << 10;            // log.cleaner.io.buffer.size
+};
+
+// The arguments of PartitionLog::compact.
+struct CompactionRequest {
+    WallTime now;
+    Offset high_watermark;
+    CompactionPolicy policy = {};
+    CleanerLimits limits = {};
+};
+
+// The dirty segments of a log that may be cleaned now.
+struct DirtyRange {
+    Offset start;
+    Offset end;               // the end of a segment; `start` if there is no such segment
+    std::uint32_t ratio = 0;  // their share of the bytes below `end`
+};
+
+// segments: sealed and durable. bounds.start: the first offset that no compaction has covered;
+// bounds.end: the first record that is uncommitted, or in an open transaction. The range ends
+// before the first segment that reaches beyond bounds.end, or is younger than lag_ms_min.
+DirtyRange dirty_range(std::span<const SegmentSummary> segments,
+                       DirtyRange bounds,
+                       const CompactionRequest& request);
+
+}  // namespace glasslog::storage

@@ -1,0 +1,268 @@
+#include "core/storage/compaction/offset_map.hpp"
+#include "tests/core/storage/compaction/compaction_lab.hpp"
+
+#include <gmock/gmock.h>
+
+namespace glasslog::storage::test {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+using Kind = log::EndMarker::Kind;
+
+class CleanerTest : public testing::Test {
+protected:
+    // Each word is a batch.
+    void segment(const std::vector<std::string>& words) {
+        for (const std::string& word : words)
+            lab_.write({.words = {word}});
+        lab_.roll();
+    }
+
+    void compact_after(std::int64_t ms) {
+        lab_.request.now = lab_.request.now + Duration::milliseconds(ms);
+        lab_.compact();
+        EXPECT_FALSE(lab_.error.has_value());
+    }
+
+    std::string file_names() { return testing::PrintToString(lab_.files()); }
+
+    CompactionLab lab_;
+};
+
+// The first test vector of the reference implementation.
+TEST(OffsetMapTest, HashesAsSipHashDoes) {
+    const Hash128 secret{0x0706050403020100, 0x0f0e0d0c0b0a0908};
+
+    EXPECT_EQ(sip_hash(secret, {}), (Hash128{0xe6a825ba047f81a3, 0x930255c71472f66d}));
+}
+
+TEST(OffsetMapTest, FillsItsMemoryAndThenOnlyUpdatesKeys) {
+    OffsetMap map({.map_bytes_max = 3 << 20}, {1, 2});
+    const std::size_t empty_bytes = map.memory_bytes();
+    std::int64_t count = 0;
+
+    while (map.put(as_bytes(std::to_string(count)), Offset(count)))
+        ++count;
+
+    EXPECT_LT(empty_bytes, 2000U);
+    EXPECT_LE(map.memory_bytes(), 3U << 20);
+    EXPECT_GT(count, (3 << 20) / 24 * 85 / 100);
+    for (std::int64_t i = 0; i < count; ++i)
+        ASSERT_EQ(map.find(as_bytes(std::to_string(i))), Offset(i));
+    EXPECT_EQ(map.find(as_bytes(std::to_string(count))), no_offset);
+    EXPECT_TRUE(map.put(as_bytes("0"), Offset(count)));
+}
+
+TEST_F(CleanerTest, KeepsTheLastValueOfEachKeyAndMergesSegments) {
+    segment({"a=1", "b=1", "=keyless"});
+    segment({"a=2", "c=1", "a=3"});
+    lab_.write({.words = {"b=active"}});
+
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "(0) 1:b=1 4:c=1 5:a=3 6:b=active");
+    EXPECT_EQ(lab_.log().segments().size(), 2U);
+    EXPECT_EQ(lab_.log().clean_end(), Offset(6));
+    EXPECT_THAT(file_names(), Not(HasSubstr("00003.")));
+}
+
+TEST_F(CleanerTest, RemovesATombstoneAtItsHorizonEvenIfNothingIsAppended) {
+    segment({"a=1", "a", "b=1"});
+    compact_after(5000);
+    compact_after(999);
+    EXPECT_EQ(lab_.text(), "(0) 1:a 2:b=1");
+
+    compact_after(1);
+
+    EXPECT_EQ(lab_.text(), "(0) 2:b=1");
+    EXPECT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
+}
+
+TEST_F(CleanerTest, RemovesAbortedRecordsAndLaterTheirMarker) {
+    lab_.write({.words = {"a=1"}});
+    lab_.write({.words = {"a=2"}, .producer = 10});
+    lab_.write({.producer = 10, .marker = Kind::abort});
+    lab_.write({.words = {"b=1"}, .producer = 10});
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    lab_.roll();
+    compact_after(0);
+    EXPECT_EQ(lab_.text(), "0:a=1 2:abort 3:b=1 4:commit");
+    EXPECT_EQ(lab_.contents(Offset(0), SegmentFile::txn_index).size(), 34U);
+
+    compact_after(1000);
+
+    EXPECT_EQ(lab_.text(), "0:a=1 3:b=1 4:commit");
+    EXPECT_THAT(file_names(), Not(HasSubstr(".txnindex")));
+}
+
+TEST_F(CleanerTest, StopsAtATransactionWhoseMarkerIsNotCommitted) {
+    lab_.write({.words = {"a=1", "a=2"}});
+    lab_.write({.words = {"a=3"}, .producer = 10});
+    lab_.roll();
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    lab_.roll();
+    lab_.high_watermark = Offset(3);
+
+    compact_after(0);
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "1:a=2 2:a=3 3:commit");
+    EXPECT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
+}
+
+TEST_F(CleanerTest, NeedsSeveralPassesIfTheKeysDoNotFitIntoTheMap) {
+    lab_.write({.words = {"a=1", "b=1", "c=1", "a=2", "b=2", "c=2", "a=3"}});
+    lab_.roll();
+    lab_.request.limits.map_bytes_max = 72;
+    int pass_count = 0;
+
+    for (; lab_.log().clean_end() < Offset(7) && pass_count < 10; ++pass_count)
+        compact_after(0);
+
+    EXPECT_EQ(pass_count, 4);
+    EXPECT_EQ(lab_.text(), "4:b=2 5:c=2 6:a=3");
+}
+
+TEST_F(CleanerTest, WaitsForTheMinimumLagAndTheDirtyRatio) {
+    lab_.request.policy.lag_ms_min = 100;
+    lab_.request.policy.dirty_ratio_min = million / 2;
+    segment({"a=1", "b=1", "c=1", "b=2"});
+    compact_after(99);
+    EXPECT_EQ(lab_.log().clean_end(), Offset(0));
+    compact_after(1);
+    segment({"c=2"});
+
+    compact_after(100);
+
+    EXPECT_EQ(lab_.text(), "0:a=1 2:c=1 3:b=2 4:c=2");
+}
+
+TEST_F(CleanerTest, RollsAndCompactsAfterTheMaximumLag) {
+    lab_.request.policy.lag_ms_max = 100;
+    lab_.request.policy.dirty_ratio_min = million;
+    lab_.write({.words = {"a=1", "a=2"}});
+    compact_after(100);
+    EXPECT_FALSE(lab_.log().has_sealed_segment());
+
+    compact_after(1);
+    ASSERT_TRUE(lab_.sync());
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "1:a=2");
+}
+
+TEST_F(CleanerTest, DoesNotBringBackADeletedValueIfTheCheckpointIsTooHigh) {
+    segment({"b=1", "a=1", "a"});
+    segment({"c=1"});
+    ASSERT_TRUE(lab_.close());
+    lab_.checkpoints.clean_end = Offset(3);
+    lab_.reopen(Shutdown::clean);
+
+    for (int i = 0; i < 3; ++i)
+        compact_after(1000);
+
+    EXPECT_EQ(lab_.text(), "0:b=1 3:c=1");
+}
+
+TEST_F(CleanerTest, FindsTheLargestTimestampAmongTheRemainingRecords) {
+    const WallTime now = lab_.request.now;
+    lab_.request.now = now + Duration::seconds(5);
+    lab_.write({.words = {"a=1"}});
+    lab_.request.now = now;
+    segment({"a=2", "b=1"});
+    compact_after(0);
+
+    const auto found = lab_.await<std::optional<RecordPosition>>(
+        [&](auto done) { lab_.log().offset_of_max_timestamp(std::move(done)); });
+
+    EXPECT_EQ(**found, (RecordPosition{Offset(1), now, LeaderEpoch(0)}));
+}
+
+TEST_F(CleanerTest, RetentionDeletesSegmentsAtAnyMomentOfAPass) {
+    for (int event_count = 0; event_count < 120; ++event_count) {
+        CompactionLab lab;
+        for (const char* word : {"a=1", "a=2", "a=3"}) {
+            lab.write({.words = {word}});
+            lab.roll();
+        }
+        lab.begin_compaction();
+        lab.lab().run_until([&, left = event_count]() mutable { return left-- == 0; });
+
+        lab.log().advance_log_start(Offset(2));
+        lab.log().apply_retention(lab.request.now, Offset(3), [](const auto&) {});
+        lab.lab().run();
+
+        ASSERT_FALSE(lab.is_compacting() || lab.error || lab.log().failure()) << event_count;
+        ASSERT_EQ(lab.text(), "2:a=3") << event_count;
+        ASSERT_THAT(testing::PrintToString(lab.files()), Not(HasSubstr(".cleaned")));
+    }
+}
+
+TEST_F(CleanerTest, KeepsToTheRateLimit) {
+    segment({"a=1", "b=1", "c=1", "d=1", "e=1", "f=1"});
+    lab_.request.limits.bytes_per_second_max = 100;
+    const Instant before = lab_.lab().runtime().clock.now();
+    const auto bytes = static_cast<std::int64_t>(lab_.log().size_bytes());
+
+    compact_after(0);
+
+    EXPECT_GE(lab_.lab().runtime().clock.now() - before, Duration::milliseconds(3 * bytes * 10));
+}
+
+TEST_F(CleanerTest, LeavesACorruptLogAsItIs) {
+    segment({"a=1", "a=2"});
+    std::string bytes(as_text(lab_.contents(Offset(0), SegmentFile::log).view()));
+    bytes.back() ^= 1;
+    lab_.put_file(lab_.path(Offset(0), SegmentFile::log), as_bytes(bytes));
+
+    compact_after(0);
+
+    EXPECT_EQ(as_text(lab_.contents(Offset(0), SegmentFile::log).view()), bytes);
+    EXPECT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
+    EXPECT_FALSE(lab_.log().failure().has_value());
+}
+
+// Kafka renames the log before its indexes, and renames the old segments to `.deleted`. Its new
+// segment can end before the last old one.
+class SwapOfKafkaTest : public CleanerTest {
+protected:
+    void SetUp() override {
+        segment({"a=1"});
+        segment({"a=2"});
+        segment({"=keyless"});
+        cleaned_ = lab_.contents(Offset(1), SegmentFile::log);
+        lab_.crash(std::nullopt);
+        lab_.checkpoints.is_compacted = true;
+        lab_.put_file(name(".log.swap"), cleaned_.view());
+        lab_.put_file(name(".index.swap"), {});
+    }
+
+    static std::string name(const std::string& ending) {
+        return std::string(log_folder) + "/00000000000000000000" + ending;
+    }
+
+    Bytes cleaned_;
+};
+
+TEST_F(SwapOfKafkaTest, IsUndoneIfACleanedFileIsLeft) {
+    lab_.put_file(name(".timeindex.cleaned"), {});
+
+    lab_.reopen(Shutdown::unclean);
+
+    EXPECT_EQ(lab_.text(), "0:a=1 1:a=2 2:=keyless");
+    EXPECT_THAT(file_names(), Not(HasSubstr(".swap")));
+}
+
+TEST_F(SwapOfKafkaTest, IsCompletedOtherwise) {
+    lab_.put_file(name(".timeindex.swap"), {});
+    ASSERT_TRUE(lab_.lab().image().rename(name(".log"), name(".log.deleted")).has_value());
+
+    lab_.reopen(Shutdown::unclean);
+
+    EXPECT_EQ(lab_.text(), "1:a=2 2:=keyless");
+    EXPECT_THAT(file_names(), Not(HasSubstr(".swap")));
+}
+
+}  // namespace
+}  // namespace glasslog::storage::test
