@@ -39,7 +39,7 @@ void warn_of_ignored(const std::string& verb,
                      protocol::ConfigResourceType type,
                      const std::map<std::string, std::string>& settings) {
     for (const auto& [key, value] : settings) {
-        if (const auto warning = dynamic_setting_warning(type, key, value))
+        if (const auto warning = dynamic_setting_warning(type, key))
             fmt::print(stderr, "glasslog {}: warning: {}\n", verb, *warning);
     }
 }

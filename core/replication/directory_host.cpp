@@ -23,13 +23,13 @@ DirectoryHost::DirectoryHost(const runtime::Runtime& runtime,
         // Until its reactor reports, a partition keeps the offsets of the files.
         of(storage::CheckpointKind::recovery_point)[at_start][found.name] = found.recovery_point;
         of(storage::CheckpointKind::log_start)[at_start][found.name] = found.log_start;
+        if (found.clean_end > Offset(0))
+            of(storage::CheckpointKind::clean_end)[at_start][found.name] = found.clean_end;
         if (!found.high_watermark) continue;
         of(storage::CheckpointKind::high_watermark)[at_start][found.name] = *found.high_watermark;
     }
-    for (const storage::CheckpointKind kind : storage::checkpoint_kinds) {
-        const auto at = static_cast<std::size_t>(kind);
+    for (std::size_t at = 0; at < storage::checkpoint_kind_count; ++at)
         in_files_.at(at).push_back(opened.checkpoints.at(at));
-    }
 }
 
 DirectoryHost::ByReactor& DirectoryHost::of(storage::CheckpointKind kind) {
@@ -72,8 +72,8 @@ void DirectoryHost::create(const storage::PartitionName& name,
 
 // Writes one file after another, then makes the calls that waited.
 void DirectoryHost::clean_files(std::size_t kind) {
-    if (kind < storage::checkpoint_kinds.size()) {
-        return write(storage::checkpoint_kinds.at(kind),
+    if (kind < storage::checkpoint_kind_count) {
+        return write(static_cast<storage::CheckpointKind>(kind),
                      gate_.wrap([this, kind](Expected<void, IoError> written) {
                          if (!written) failure_ = written.error();
                          clean_files(kind + 1);
@@ -167,6 +167,8 @@ void DirectoryHost::write(storage::CheckpointKind kind, runtime::IoDone<void> do
     if (kind == storage::CheckpointKind::log_start)
         std::erase_if(all, [](const auto& entry) { return entry.second == Offset(0); });
     auto& contents = in_files_.at(static_cast<std::size_t>(kind));
+    const bool stays_empty = all.empty() && contents.size() == 1 && contents.front().empty();
+    if (kind == storage::CheckpointKind::clean_end && stays_empty) return done({});
     contents.push_back(all);
     // Writes of one file finish in the order of issue.
     directory_.write_checkpoint(

@@ -82,9 +82,9 @@ private:
     storage::LogDirectory& directory_;
     const std::string path_;
     std::map<storage::PartitionName, Folder> folders_;
-    std::array<ByReactor, 3> reported_;
+    std::array<ByReactor, storage::checkpoint_kind_count> reported_;
     // Possible contents of the files: last written, and being written.
-    std::array<std::vector<storage::OffsetCheckpoint>, 3> in_files_;
+    std::array<std::vector<storage::OffsetCheckpoint>, storage::checkpoint_kind_count> in_files_;
     bool is_cleaning_ = false;                 // lines of a deleted topic are being removed
     std::deque<UniqueFunction<void()>> held_;  // calls that wait for that, in order
     std::optional<IoError> failure_;           // of the cleaning: every create() returns it

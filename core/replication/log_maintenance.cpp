@@ -19,6 +19,23 @@ constexpr PartitionId before_all{Uuid{}, PartitionIndex(-1)};
 
 }  // namespace
 
+LogMaintenance::LogMaintenance(const runtime::Runtime& runtime,
+                               DirectoryClient& directory,
+                               ReplicaSet& replicas,
+                               ReplicaListener& listener)
+    : runtime_(runtime),
+      directory_(directory),
+      replicas_(replicas),
+      options_(replicas.options()),
+      listener_(listener),
+      cleaner_(runtime,
+               replicas,
+               {.read_clock = [this] { return read_clock(); },
+                .save =
+                    [this](UniqueFunction<void()> done) {
+                        write(CheckpointKind::clean_end, std::move(done));
+                    }}) {}
+
 void LogMaintenance::start() {
     for (const CheckpointKind kind : storage::checkpoint_kinds)
         arm_checkpoint(kind);
@@ -30,6 +47,7 @@ void LogMaintenance::stop() {
     for (runtime::Timer& timer : checkpoint_timers_)
         timer.cancel();
     retention_timer_.cancel();
+    cleaner_.stop();
     gate_.close();
 }
 
@@ -41,6 +59,8 @@ Duration LogMaintenance::interval_of(CheckpointKind kind) const {
             return options_.log_start_checkpoint_interval;
         case CheckpointKind::high_watermark:
             return options_.high_watermark_checkpoint_interval;
+        case CheckpointKind::clean_end:
+            break;
     }
     UNREACHABLE("checkpoint kind {}", static_cast<int>(kind));
 }
@@ -53,6 +73,7 @@ void LogMaintenance::arm_checkpoint(CheckpointKind kind) {
 }
 
 storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
+    if (kind == CheckpointKind::clean_end) return cleaner_.clean_ends();
     storage::OffsetCheckpoint offsets;
     replicas_.for_each([&](const Replica& replica) {
         const State* state = replica.state();
@@ -66,6 +87,8 @@ storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
                 break;
             case CheckpointKind::log_start:
                 offsets[replica.name()] = replica.log_start_to_save();
+                break;
+            case CheckpointKind::clean_end:
                 break;
         }
     });

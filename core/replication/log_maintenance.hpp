@@ -1,10 +1,11 @@
 #pragma once
 
-// LogMaintenance: periodic work for the replicas of a reactor: retention, expiry of producer state,
-// and the checkpoints of high watermarks, recovery points and log starts. Retention handles one
-// replica per task, so that requests are answered in between.
+// LogMaintenance: periodic work for the replicas of a reactor: retention, compaction, expiry of
+// producer state, and the checkpoints of high watermarks, recovery points and log starts. Retention
+// handles one replica per task, so that requests are answered in between.
 
 #include "core/replication/directory_host.hpp"
+#include "core/replication/log_cleaner.hpp"
 #include "core/replication/replica_set.hpp"
 #include "core/replication/retention_clock.hpp"
 #include "core/runtime/gate.hpp"
@@ -20,12 +21,7 @@ public:
     LogMaintenance(const runtime::Runtime& runtime,
                    DirectoryClient& directory,
                    ReplicaSet& replicas,
-                   ReplicaListener& listener)
-        : runtime_(runtime),
-          directory_(directory),
-          replicas_(replicas),
-          options_(replicas.options()),
-          listener_(listener) {}
+                   ReplicaListener& listener);
 
     // Starts the timers.
     void start();
@@ -34,8 +30,10 @@ public:
     // Writes one checkpoint now. An error goes to the listener, and `done` is not called.
     void write(storage::CheckpointKind kind, UniqueFunction<void()> done);
 
-    // Writes all three checkpoints now. Called after stop().
+    // Writes the three periodic checkpoints now. Called after stop().
     void write_all(UniqueFunction<void(bool is_written)> done);
+
+    LogCleaner& cleaner() { return cleaner_; }
 
 private:
     void arm_checkpoint(storage::CheckpointKind kind);
@@ -53,6 +51,7 @@ private:
     std::array<runtime::Timer, 3> checkpoint_timers_;
     runtime::Timer retention_timer_;
     RetentionClock clock_;
+    LogCleaner cleaner_;
     runtime::Gate gate_;
 };
 

@@ -125,6 +125,7 @@ void Replica::configure(const metadata::TopicSettings& settings) {
     setup_.settings = settings;
     log_.set_config(log_config(settings, setup_.options));
     if (partition_) run({Configure{partition_config(settings, setup_.options.replica_lag_max)}});
+    if (may_compact()) listener_.on_readable(*this);
 }
 
 LeaderEpoch Replica::leader_epoch() const {

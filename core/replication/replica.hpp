@@ -148,6 +148,20 @@ public:
     void apply_retention(WallTime now, UniqueFunction<void()> done);
     void expire_producers(WallTime now);
 
+    bool may_compact() const {
+        return setup_.settings.is_compacting && partition_ && !has_failed_ && !is_closing_;
+    }
+
+    // Must only be called if may_compact().
+    void compact(const storage::CompactionRequest& request, runtime::IoDone<void> done) {
+        log_.compact(request, std::move(done));
+    }
+
+    // True if cleaner-offset-checkpoint had a line for this partition at the start.
+    bool had_clean_end() const { return setup_.how.clean_end > Offset(0); }
+
+    const storage::PartitionLog& log() const { return log_; }
+
     // Responds to all waiting requests, then closes the log. Afterwards only recovery_point() can
     // be called. is_clean: the next start does not need to recover this log.
     void close(UniqueFunction<void(bool is_clean)> done);

@@ -209,6 +209,7 @@ public:
 
     void on_readable(const Replica& replica) override {
         feeds_.on_readable(replica);
+        if (replica.may_compact()) maintenance_.cleaner().notice(replica);
         if (!shards_.empty()) report_to_shard(replica);
     }
 

@@ -192,6 +192,7 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.recovery_point = folder->recovery_point;
         setup.how.log_start = folder->log_start;
         setup.how.is_compacted = settings.is_compacting;
+        setup.how.clean_end = folder->clean_end;
         setup.high_watermark = folder->high_watermark;
     }
     auto replica = std::make_unique<Replica>(runtime_, listener_, std::move(setup));

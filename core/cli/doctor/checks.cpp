@@ -152,8 +152,6 @@ void diagnose_unused_settings(const broker::Config& config, Diagnoses& out) {
         const bool is_of_kafka =
             metadata::find_broker_config(key) != nullptr || key.starts_with("listener.name.");
         if (is_of_kafka && !has_effect(key)) unused.push_back(key);
-        if (key == "log.cleanup.policy" && value.find("compact") != std::string::npos)
-            unused.emplace_back("compaction (log.cleanup.policy)");
     }
     if (unused.empty()) return;
     out.push_back({Severity::warning,

@@ -56,6 +56,15 @@ constexpr DescribedSetting log_setting_rows[] = {
     {"producer.id.expiration.ms",
      "How long a partition keeps the sequence numbers of an idle producer."},
     {"log.retention.check.interval.ms", "How often old segments are deleted."},
+    {"log.cleaner.enable", "false: logs are not compacted."},
+    {"log.cleaner.threads", "0: logs are not compacted. Otherwise each reactor compacts its logs."},
+    {"log.cleaner.backoff.ms", "How often a reactor checks whether a log must be compacted."},
+    {"log.cleaner.dedupe.buffer.size",
+     "Memory for the keys of a compaction, 24 bytes each. Divided among the reactors."},
+    {"log.cleaner.io.buffer.load.factor", "The share of this memory that keys fill; at most 0.95."},
+    {"log.cleaner.io.buffer.size", "Bytes that a compaction processes between other tasks."},
+    {"log.cleaner.io.max.bytes.per.second",
+     "Limits the reads and writes of compactions. Divided among the reactors."},
     {"log.flush.offset.checkpoint.interval.ms", "How often recovery points are saved."},
     {"log.flush.start.offset.checkpoint.interval.ms", "How often log start offsets are saved."},
 };
@@ -180,7 +189,11 @@ constexpr DescribedSetting glasslog_setting_rows[] = {
 
 constexpr DescribedSetting topic_setting_rows[] = {
     {"cleanup.policy",
-     "delete: retention applies. compact: records need keys; logs are not compacted yet."},
+     "delete: retention applies. compact: keeps the last record of each key; records need keys."},
+    {"min.cleanable.dirty.ratio", "Compacts a log when a larger share of it is not compacted yet."},
+    {"min.compaction.lag.ms", "Segments with a younger record are not compacted."},
+    {"max.compaction.lag.ms", "Compacts a log with an older record, whatever that share is."},
+    {"delete.retention.ms", "How long a tombstone or a marker stays after its first compaction."},
     {"retention.ms", "Deletes segments whose records are older; -1: never."},
     {"retention.bytes", "Deletes the oldest segments of a larger partition; -1: never."},
     {"segment.bytes", "Begins a new segment at this size."},
@@ -221,6 +234,12 @@ constexpr SettingSection setting_sections[] = {
 // Besides the defaults of topics.
 constexpr std::string_view dynamic_broker_keys[] = {"max.connections",
                                                     "max.connections.per.ip",
+                                                    "log.cleaner.threads",
+                                                    "log.cleaner.backoff.ms",
+                                                    "log.cleaner.dedupe.buffer.size",
+                                                    "log.cleaner.io.buffer.load.factor",
+                                                    "log.cleaner.io.buffer.size",
+                                                    "log.cleaner.io.max.bytes.per.second",
                                                     "leader.replication.throttled.rate",
                                                     "follower.replication.throttled.rate"};
 
@@ -270,18 +289,9 @@ std::optional<std::string> topic_setting_warning(const std::string& key) {
 }
 
 std::optional<std::string> dynamic_setting_warning(protocol::ConfigResourceType type,
-                                                   const std::string& key,
-                                                   std::string_view value) {
+                                                   const std::string& key) {
     if (type == protocol::ConfigResourceType::broker) {
         if (auto warning = topic_setting_warning(key)) return warning;
-    }
-    if (key.ends_with("cleanup.policy") && value.find("compact") != std::string_view::npos) {
-        const bool has_retention = value.find("delete") != std::string_view::npos;
-        return fmt::format(
-            "Glasslog brokers do not compact logs yet; with {:.200}={:.200}, {}",
-            key,
-            value,
-            has_retention ? "only retention removes records" : "logs grow without limit");
     }
     if (applies_at_once(type, key)) return std::nullopt;
     const bool is_static = type == protocol::ConfigResourceType::broker && has_effect(key);

@@ -40,7 +40,6 @@ std::optional<std::string> topic_setting_warning(const std::string& key);
 
 // A warning if a running cluster stores this setting, but does not apply it.
 std::optional<std::string> dynamic_setting_warning(protocol::ConfigResourceType type,
-                                                   const std::string& key,
-                                                   std::string_view value);
+                                                   const std::string& key);
 
 }  // namespace glasslog::cli

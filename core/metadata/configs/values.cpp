@@ -201,6 +201,23 @@ std::optional<std::int64_t> parse_integer(std::string_view text) {
     return is_whole && !text.empty() ? std::optional(value) : std::nullopt;
 }
 
+std::int64_t parse_scaled(std::string_view text, int decimal_count) {
+    if (text.starts_with('-')) return 0;
+    if (text.ends_with("Infinity")) return INT64_MAX;
+    const std::size_t mark = std::min(text.find_first_of("eE"), text.size());
+    const std::string_view exponent = text.substr(std::min(mark + 1, text.size()));
+    std::string digits(text.substr(0, mark));
+    std::erase_if(digits, [](char c) { return c != '.' && (c < '0' || c > '9'); });
+    const std::size_t point = std::min(digits.find('.'), digits.size());
+    digits.erase(point, 1);
+    const std::int64_t count =
+        static_cast<std::int64_t>(point) + decimal_count +
+        std::clamp<std::int64_t>(parse_integer(exponent).value_or(0), -999, 999);
+    if (count <= 0) return 0;
+    digits.resize(static_cast<std::size_t>(count), '0');
+    return parse_integer(digits).value_or(INT64_MAX);
+}
+
 bool is_true(std::string_view text) {
     return equals_ignoring_case(trimmed(text), "true");
 }

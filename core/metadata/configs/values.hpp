@@ -18,6 +18,10 @@ std::vector<std::string_view> words_of(std::string_view list);
 
 std::optional<std::int64_t> parse_integer(std::string_view text);
 
+// A valid value of a setting of type double, times 10^decimal_count, rounded down and limited to
+// [0, INT64_MAX]: 250 for "2.5E-1" with three decimals.
+std::int64_t parse_scaled(std::string_view text, int decimal_count);
+
 // In upper or lower case.
 bool is_true(std::string_view text);
 

@@ -118,9 +118,8 @@ mistakes() {
     says request_percentage
     expect 1 client config unset --client importer consumer_byte_rate
     expect 0 client topic create table --config cleanup.policy=compact
-    says 'logs grow without limit'
-    expect 0 client config set --topic table cleanup.policy=compact,delete
-    says 'do not compact logs yet'
+    expect 0 client config set --topic table cleanup.policy=compact,delete preallocate=true
+    says 'has no effect in Glasslog'
     expect 1 glasslog topic list -b 127.0.0.1:1,127.0.0.1:2 --request-timeout 200
     says 'restart the brokers that are down'
 }

@@ -547,7 +547,7 @@ class SingleNodeTest(unittest.TestCase):
         node.logged('of client "console-consumer" joined group "shop"')
         node.logged(r'group "shop" is Stable \(generation \d+, members: 1\)')
         node.logged('removed member .* from group "shop"')
-        self.assertNotIn("do not compact", node.log.read_text())
+        self.assertNotIn("has no effect", node.log.read_text())
 
 
 if __name__ == "__main__":

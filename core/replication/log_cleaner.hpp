@@ -1,0 +1,61 @@
+#pragma once
+
+// LogCleaner: compacts the replicas of a reactor, one at a time, the dirtiest first. Leaders and
+// followers compact their logs independently. Its timer runs only while a replica of a compacted
+// topic can become due. The settings are read from the image, so changes apply to the next pass.
+
+#include "core/replication/replica_set.hpp"
+#include "core/runtime/gate.hpp"
+#include "core/runtime/runtime.hpp"
+#include "core/storage/checkpoints.hpp"
+#include "core/storage/compaction/policy.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+
+namespace glasslog::replication {
+
+class LogCleaner {
+public:
+    // What the cleaner needs from LogMaintenance.
+    struct Hooks {
+        UniqueFunction<WallTime()> read_clock;
+        // Writes cleaner-offset-checkpoint; the argument is not called after an error.
+        UniqueFunction<void(UniqueFunction<void()>)> save;
+    };
+
+    LogCleaner(const runtime::Runtime& runtime, ReplicaSet& replicas, Hooks hooks)
+        : runtime_(runtime), replicas_(replicas), hooks_(std::move(hooks)) {}
+
+    // Called when a replica of a compacted topic has new records, a new role or new settings.
+    void notice(const Replica& replica);
+
+    void stop();
+
+    // The content of cleaner-offset-checkpoint for this reactor.
+    storage::OffsetCheckpoint clean_ends() const;
+
+private:
+    metadata::ConfigLayers layers() const;
+    const storage::CompactionPolicy& policy_of(const std::string& topic);
+    bool can_become_due(const Replica& replica);
+    void arm();
+    void save_then_compact();
+    void compact_dirtiest();
+    void compacted(const PartitionId& id, Offset before, const Expected<void, IoError>& outcome);
+
+    const runtime::Runtime& runtime_;
+    ReplicaSet& replicas_;
+    Hooks hooks_;
+    metadata::ImagePtr image_;  // of policies_
+    std::map<std::string, storage::CompactionPolicy> policies_;
+    storage::OffsetCheckpoint saved_;
+    std::set<PartitionId> resting_;  // their last pass made no progress; until the timer fires
+    bool is_running_ = false;        // the timer is armed, or a pass runs
+    bool is_stopped_ = false;
+    runtime::Timer timer_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::replication
