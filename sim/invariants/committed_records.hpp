@@ -64,6 +64,14 @@ public:
                            end_);
     }
 
+    // A replica compacts the records below `end`.
+    std::optional<std::string> see_compacted(Offset end) const {
+        if (end <= end_) return std::nullopt;
+        return fmt::format("offset {} is compacted, but only offsets below {} are committed",
+                           end - 1,
+                           end_);
+    }
+
     // The offset after the last committed batch.
     Offset end() const { return end_; }
 

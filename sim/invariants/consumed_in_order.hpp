@@ -49,7 +49,8 @@ inline std::optional<std::string> consumed_is_in_log(const History& history) {
             const auto& records = log == history.log().end() ? empty : log->second;
             // Every consumer begins at the earliest record, and the log start never decreases.
             const bool deletes = history.may_be_deleted(partition, Offset(-1));
-            if (!deletes && !records.empty() && records.front().offset < seen.front().offset) {
+            if (!deletes && !records.empty() && records.front().offset < seen.front().offset &&
+                !history.is_compacted(partition.topic)) {
                 return fmt::format("{} started at {} offset {}, but the log starts at {}",
                                    name,
                                    partition.text(),
@@ -58,7 +59,8 @@ inline std::optional<std::string> consumed_is_in_log(const History& history) {
             }
             std::vector<SeenRecord> kept;
             std::ranges::copy_if(seen, std::back_inserter(kept), [&](const SeenRecord& record) {
-                return !history.may_be_deleted(partition, record.offset);
+                return !history.may_be_deleted(partition, record.offset) &&
+                       !history.is_replaced(partition, record);
             });
             const SeenRecord* const unknown = first_unknown(kept, records);
             if (unknown == nullptr) continue;

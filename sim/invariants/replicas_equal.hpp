@@ -13,9 +13,12 @@
 
 namespace glasslog::sim {
 
-inline std::optional<std::string> replicas_equal(const ReplicaLog& a, const ReplicaLog& b) {
+// compacted_end: the replicas may have compacted the batches below it differently.
+inline std::optional<std::string> replicas_equal(const ReplicaLog& a,
+                                                 const ReplicaLog& b,
+                                                 Offset compacted_end = Offset(0)) {
     if (a.end != b.end) return fmt::format("one log ends at {}, the other at {}", a.end, b.end);
-    const Offset start = std::max(a.start, b.start);
+    const Offset start = std::max({a.start, b.start, compacted_end});
     auto mine = a.from(start);
     auto theirs = b.from(start);
     for (; mine != a.batches.end() && theirs != b.batches.end(); ++mine, ++theirs) {

@@ -30,6 +30,7 @@ void ScenarioCluster::configure(const SetTopicStep& step) {
         return world_.at(later, [this, step] { configure(step); });
     }
     if (has_retention(step.configs)) history_.topic_deletes(step.topic);
+    if (has_compaction(step.configs)) history_.topic_compacts(step.topic);
     operator_client().configure(step);
 }
 

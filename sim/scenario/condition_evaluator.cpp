@@ -1,5 +1,6 @@
 #include "sim/scenario/condition_evaluator.hpp"
 
+#include "core/trace/kinds/compaction.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "sim/scenario/step_parser.hpp"
 
@@ -28,7 +29,8 @@ constexpr std::array relevant{
     kinds::MemberRemoved::kind.number,      kinds::OffsetCommitted::kind.number,
     kinds::CommitRefused::kind.number,      kinds::PartitionsChanged::kind.number,
     kinds::ReadingResumed::kind.number,     kinds::RecordProcessed::kind.number,
-    kinds::CommitAnswered::kind.number,     kinds::LogLine::kind.number};
+    kinds::CommitAnswered::kind.number,     kinds::LogLine::kind.number,
+    kinds::SegmentsCompacted::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {

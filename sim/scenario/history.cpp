@@ -49,13 +49,18 @@ std::int64_t History::produced(const std::string& name) {
     return std::ssize(producer.records) - 1;
 }
 
+void History::set_key(const std::string& name,
+                      std::int64_t number,
+                      const std::optional<Bytes>& key) {
+    producers_[name].records[static_cast<std::size_t>(number)].key_hash = hash_of(key);
+}
+
 void History::acked(const std::string& name,
                     std::int64_t number,
                     const client::RecordPlace& place) {
     ProducerHistory& producer = producers_[name];
-    producer.records[static_cast<std::size_t>(number)] = {Outcome::acked,
-                                                          place.partition,
-                                                          place.offset};
+    ProducedRecord& record = producer.records[static_cast<std::size_t>(number)];
+    record = {Outcome::acked, place.partition, place.offset, record.key_hash};
     ++producer.acked;
     notify();
 }
@@ -71,8 +76,9 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
     ConsumerHistory& consumer = consumers_[name];
     const auto [next, is_new] = consumer.next.try_emplace(record.partition, record.offset);
     if (record.offset != next->second) {
-        const bool is_gap =
-            record.offset > next->second && !deleting_.contains(record.partition.topic);
+        const std::string& topic = record.partition.topic;
+        const bool is_gap = record.offset > next->second && !deleting_.contains(topic) &&
+                            !compacting_.contains(topic);
         if (is_gap) ++consumer.gaps;
         if (consumer.first_fault.empty()) {
             consumer.first_fault = fmt::format("{}: received offset {}, expected {}",
@@ -90,7 +96,8 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
     next->second = record.offset + 1;
     furthest = std::max(furthest, next->second);
     ++consumer.consumed;
-    consumer.seen[record.partition].push_back({record.offset, found.value_hash});
+    consumer.seen[record.partition].push_back(
+        {record.offset, found.value_hash, hash_of(record.key)});
     notify();
 }
 
@@ -136,6 +143,11 @@ bool History::may_be_deleted(const TopicPartition& partition, Offset offset) con
     return log == log_.end() || offset < log->second.front().offset;
 }
 
+bool History::is_replaced(const TopicPartition& partition, const SeenRecord& record) const {
+    const auto latest = latest_.find({partition, record.key_hash});
+    return latest != latest_.end() && latest->second > record.offset;
+}
+
 void History::audited(const client::ConsumedRecord& record) {
     AuditedRecord found = identify(record);
     std::vector<AuditedRecord>& log = log_[record.partition];
@@ -143,6 +155,8 @@ void History::audited(const client::ConsumedRecord& record) {
     const bool is_gap = !log.empty() && record.offset != log.back().offset + 1;
     if (is_gap && deleting_.contains(record.partition.topic)) log.clear();
     log.push_back(std::move(found));
+    if (compacting_.contains(record.partition.topic))
+        latest_[{record.partition, hash_of(record.key)}] = record.offset;
 }
 
 // Old records can be deleted while the audit reads the last ones: then nothing is left.
@@ -210,6 +224,8 @@ ProducerAudit audit_producer(const History& history, const std::string& name) {
         const bool is_there = has_offset ? gathered.in_place[i] != 0 : gathered.copies[i] > 0;
         if (records[i].outcome != Outcome::acked || is_there) continue;
         if (history.may_be_deleted(records[i].partition, records[i].offset)) continue;
+        const SeenRecord acked{.offset = records[i].offset, .key_hash = records[i].key_hash};
+        if (history.is_replaced(records[i].partition, acked)) continue;
         if (out.lost++ > 0) continue;
         out.first_loss = fmt::format("record {}, acked at {} offset {}",
                                      i,

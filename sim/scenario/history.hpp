@@ -24,6 +24,7 @@ struct ProducedRecord {
     Outcome outcome = Outcome::unknown;
     TopicPartition partition;
     Offset offset = no_offset;  // as acked
+    std::uint64_t key_hash = 0;
 };
 
 // The records of one producer, by their number.
@@ -39,6 +40,7 @@ struct ProducerHistory {
 struct SeenRecord {
     Offset offset;
     std::uint64_t value_hash = 0;
+    std::uint64_t key_hash = 0;
 };
 
 // The records that one consumer received, by partition. next: the offset after the last one.
@@ -84,6 +86,7 @@ public:
     ProducerHistory& producer(const std::string& name) { return producers_[name]; }
 
     std::int64_t produced(const std::string& name);
+    void set_key(const std::string& name, std::int64_t number, const std::optional<Bytes>& key);
     void acked(const std::string& name, std::int64_t number, const client::RecordPlace& place);
     void failed(const std::string& name, std::int64_t number);
 
@@ -110,6 +113,14 @@ public:
     void topic_deletes(const std::string& topic) { deleting_.insert(topic); }
 
     bool may_be_deleted(const TopicPartition& partition, Offset offset) const;
+
+    // The topic is compacted, so its offsets can have gaps.
+    void topic_compacts(const std::string& topic) { compacting_.insert(topic); }
+
+    bool is_compacted(const std::string& topic) const { return compacting_.contains(topic); }
+
+    // True if the topic is compacted, and the audit has found a later record with the same key.
+    bool is_replaced(const TopicPartition& partition, const SeenRecord& record) const;
 
     // --- the end
     void audited(const client::ConsumedRecord& record);
@@ -139,6 +150,8 @@ private:
     std::map<std::string, std::int64_t> changes_;
     std::map<TopicPartition, std::vector<AuditedRecord>> log_;
     std::set<std::string> deleting_;
+    std::set<std::string> compacting_;
+    std::map<std::pair<TopicPartition, std::uint64_t>, Offset> latest_;  // audited, by key_hash
     bool is_audited_ = false;
     UniqueFunction<void()> changed_;
 };

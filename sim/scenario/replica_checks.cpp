@@ -1,6 +1,7 @@
 #include "sim/scenario/replica_checks.hpp"
 
 #include "core/protocol/record_batch.hpp"
+#include "core/trace/kinds/compaction.hpp"
 #include "sim/invariants/committed_records_recovered.hpp"
 #include "sim/invariants/leader_candidate_complete.hpp"
 #include "sim/invariants/replicas_equal.hpp"
@@ -91,6 +92,11 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::BatchAppended& e) { log(node, e).append(e); },
         [&](const kinds::LogTruncated& e) { log(node, e).cut_to(e.to); },
         [&](const kinds::LogStartMoved& e) { log(node, e).start_at(e.to); },
+        [&](const kinds::SegmentsCompacted& e) {
+            Partition& where = partition(e.topic, e.partition);
+            where.compacted_end = std::max(where.compacted_end, e.upto);
+            note(committed_same, where, where.committed.see_compacted(e.upto));
+        },
         [&](const kinds::LeaderChanged& e) {
             ReplicaLog& changed = log(node, e);
             changed.leader = e.leader;
@@ -108,7 +114,8 @@ void ReplicaChecks::see_high_watermark(NodeId node, const kinds::HighWatermarkMo
     Partition& where = partition(moved.topic, moved.partition);
     ReplicaLog& log = where.logs[node];
     const Offset before = std::exchange(log.high_watermark, moved.to);
-    note(committed_same, where, where.committed.see(log, before, log.leader == node));
+    const Offset from = std::max(before, where.compacted_end);
+    note(committed_same, where, where.committed.see(log, from, log.leader == node));
     if (log.leader == node) check_candidates(where, before);
 }
 
@@ -149,7 +156,7 @@ void ReplicaChecks::check_candidates(Partition& partition, Offset from) {
              leader_candidate_complete(cluster_.world().name_of(node),
                                        log->second,
                                        partition.committed,
-                                       from));
+                                       std::max(from, partition.compacted_end)));
     }
 }
 
@@ -165,7 +172,8 @@ void ReplicaChecks::conclude() {
         for (const NodeId node : state->replicas) {
             const auto log = partition.logs.find(node);
             if (log == partition.logs.end() || leader == partition.logs.end()) continue;
-            const auto difference = replicas_equal(leader->second, log->second);
+            const auto difference =
+                replicas_equal(leader->second, log->second, partition.compacted_end);
             if (!difference) continue;
             note(all_equal,
                  partition,

@@ -34,6 +34,7 @@ private:
         PartitionIndex index;
         std::map<NodeId, ReplicaLog> logs;
         CommittedRecords committed;
+        Offset compacted_end{0};  // below it, a replica can have copied cleaned batches
     };
 
     Partition& partition(const std::string& topic, PartitionIndex index);

@@ -113,6 +113,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     }
     for (const TopicSpec& topic : scenario.topics) {
         if (has_retention(topic.configs)) parts.history.topic_deletes(topic.name);
+        if (has_compaction(topic.configs)) parts.history.topic_compacts(topic.name);
     }
     for (const LoadSpec& load : scenario.loads) {
         if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;

@@ -221,6 +221,7 @@ std::vector<std::string> server_names(const Scenario& scenario);
 
 // True if these configurations of a topic set a limit for its old records.
 bool has_retention(const Settings& configs);
+bool has_compaction(const Settings& configs);
 
 // The scenario as a file that parses to the same value.
 std::string print(const Scenario& scenario);

@@ -258,6 +258,7 @@ void ProducerProgram::produce_one() {
     record.topic = load_.topic;
     if (work_.is_keyed) record.key = Bytes::copy_of(as_bytes(std::to_string(number)));
     if (!work_.key.empty()) record.key = Bytes::copy_of(as_bytes(work_.key));
+    history_.set_key(load_.client, number, record.key);
     record.value = record_value(load_.client, number, static_cast<std::size_t>(work_.size_bytes));
     ++outstanding_;
     const auto taken = producers_.back()->produce(
