@@ -19,6 +19,7 @@ from suite.outcome import Failure, Skip, say
 
 def tests():
     """{name: function of a session}; imported late, since the clients may be absent."""
+    from suite import case_compaction
     from suite import (case_admin, case_advertised, case_chaos, case_clients, case_controller,
                        case_digest, case_directory, case_disk, case_dump, case_failover,
                        case_group_chaos, case_group_directory, case_group_size, case_group_tools,
@@ -43,6 +44,8 @@ def tests():
         "directory": case_directory.run,
         "storage": case_storage.run,
         "disk": case_disk.run,
+        "compaction": case_compaction.run,
+        "compaction-cost": case_compaction.measure,
         "chaos": case_chaos.run,
         "chaos-cut": lambda s: case_chaos.run(s, ("cut",)),
         "controller": case_controller.run,

@@ -18,6 +18,8 @@ COMPLAINTS = re.compile(
 # The tool expects every file to start at offset 0, so it prints this for all later segments.
 SECOND_SEGMENT = re.compile(
     r"Non-consecutive offsets in \S+/0*(\d+)\.log\n\s+-1 is followed by \1\n")
+# It also lists the gaps of a compacted log.
+GAPS = re.compile(r"Non-consecutive offsets in \S+\n(\s+-?\d+ is followed by \d+\n)+")
 
 
 def run(session):
@@ -91,12 +93,14 @@ def inspect_metadata(files):
         dump(indexes, "--index-sanity-check")
 
 
-def dump(files, *options):
+def dump(files, *options, has_gaps=False):
     """The tool's output, checked line by line. One Java process for all files."""
     command = place.java_command(DUMP, "--files", ",".join(map(str, files)), *options)
     done = subprocess.run(command, capture_output=True, check=False, timeout=150)
     text = done.stdout.decode("utf-8", errors="replace")
     errors = SECOND_SEGMENT.sub("", done.stderr.decode("utf-8", errors="replace"))
+    if has_gaps:
+        errors = GAPS.sub("", errors)
     check(done.returncode == 0 and not errors.strip(),
           lambda: f"the dump with {' '.join(options)} ended with status {done.returncode}: "
                   f"{errors[-3000:]}")
