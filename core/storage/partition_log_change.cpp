@@ -95,12 +95,14 @@ void PartitionLog::State::begin_segment(Offset base) {
 // After a crash, a new segment may exist whose predecessor lost its tail. Recovery detects this gap
 // if it scans both. If the saved recovery point can be in the new segment, as after a truncation,
 // the old one, its indexes and its epochs are made durable before the new one is created. So is the
-// old one before a gap of offsets, which recovery accepts.
+// old one before a gap of offsets, which recovery accepts; and the first segment of a new log,
+// whose loss would look like retention.
 void PartitionLog::State::create_segment(Offset base, std::shared_ptr<Flush> sealed) {
     if (failure_) return;
     sealed->file = active_file_;
     const bool must_wait = std::max(saved_recovery_point_, recovery_point_) >= base ||
-                           sealed->ends_with_gap || flushes_.size() >= flush_count_max;
+                           sealed->ends_with_gap || !is_named_ ||
+                           flushes_.size() >= flush_count_max;
     if (!must_wait) return create_files(base, std::move(sealed), {});
     is_exclusive_ = true;
     save_epochs();
@@ -133,6 +135,7 @@ void PartitionLog::State::create_files(Offset base,
                         return exclusive_over();
                     }
                     active_file_ = runner_.keep(active_slot);
+                    if (is_flushed) is_named_ = true;
                     // A sync that begins now syncs the new file, and must wait for the old one.
                     ++flushes_issued_;
                     auto begin = [this, base, sealed, is_flushed] {

@@ -81,8 +81,7 @@ bool work(StorageLab& lab, Offset& saved) {
         saved = lab.log().recovery_point();
         lab.log().recovery_point_saved(saved);
     };
-    // Until the first sync, a power loss can remove the first segment and keep the second.
-    if (!succeeds(lab.open({})) || !lab.sync()) return false;
+    if (!succeeds(lab.open({}))) return false;
     if (!append_upto(lab, Offset(30), 0) || !lab.sync()) return false;
     save();
     const auto truncate = [&](auto done) { lab.log().truncate_to(Offset(21), std::move(done)); };
