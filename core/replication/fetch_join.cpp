@@ -1,5 +1,6 @@
 #include "core/replication/fetch_join.hpp"
 
+#include "core/replication/aborted_in_response.hpp"
 #include "core/replication/isr.hpp"
 
 #include <algorithm>
@@ -11,9 +12,7 @@ namespace {
 
 void add_records(ReadResult& result, storage::ReadResult read) {
     result.records = std::move(read.batches);
-    std::erase_if(result.aborted, [&](const log::AbortedTransaction& aborted) {
-        return result.records.empty() || aborted.first_offset >= read.next;
-    });
+    if (!result.aborted.empty()) keep_those_of(result.records.flatten().view(), result.aborted);
 }
 
 }  // namespace

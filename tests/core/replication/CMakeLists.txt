@@ -1,5 +1,5 @@
 glasslog_test(partition_test LABEL fast
-    SOURCES partition_oracle_test.cpp partition_script.cpp partition_test.cpp
+    SOURCES partition_oracle_test.cpp partition_script.cpp partition_test.cpp aborted_in_response_test.cpp
     DEPENDS glasslog_replication rapidcheck)
 glasslog_test(replica_manager_test LABEL fast
     SOURCES replica_lab.cpp replica_manager_test.cpp replica_test.cpp retention_clock_test.cpp
