@@ -165,6 +165,8 @@ Expected<FilteredBatch, std::string> BatchFilter::filter(const log::BatchFacts& 
                                   facts.last_offset + 1 >= end_ || is_last_of_producer(facts);
         if (records_.empty() && !needs_header) {
             kept.bytes = {};
+        } else if (records_.empty() && facts.marker) {
+            kept.removed = {};  // some clients cannot read a control batch without its record
         } else if (!removed_.empty() || horizon != before) {
             rewritten_ = rewritten_batch(batch, records_, horizon);
             kept.bytes = rewritten_;

@@ -141,7 +141,8 @@ void CompactionJob::end_map() {
 }
 
 // A group is as many segments as fit into one, even if no record is removed. Segments below the log
-// start are not merged with others, so that retention can delete them.
+// start are not merged with others, so that retention can delete them. The segment at which
+// recovery would begin keeps its base, because markers before it can be missing.
 void CompactionJob::begin_group() {
     const SegmentSummary& first = plan_.segments[place_.segment];
     cleaned_.emplace();
@@ -149,6 +150,7 @@ void CompactionJob::begin_group() {
     for (group_end_ = place_.segment; group_end_ < plan_.segments.size(); ++group_end_) {
         const SegmentSummary& next = plan_.segments[group_end_];
         const bool fits = next.base < filter_.end() && next.base > plan_.log_start &&
+                          next.base != plan_.replay_start &&
                           cleaned_->bytes_before + next.size_bytes <= plan_.segment_bytes &&
                           next.end - first.base <= INT32_MAX;
         if (!fits && group_end_ > place_.segment) break;

@@ -96,6 +96,30 @@ TEST_F(CleanerTest, RemovesAbortedRecordsAndLaterTheirMarker) {
     EXPECT_THAT(file_names(), Not(HasSubstr(".txnindex")));
 }
 
+TEST_F(CleanerTest, NeverLeavesAMarkerWithoutItsRecord) {
+    lab_.write({.words = {"a=1"}, .producer = 10});
+    lab_.epoch = LeaderEpoch(1);
+    lab_.write({.producer = 10, .marker = Kind::abort});
+    lab_.write({.words = {"b=1"}, .producer = 10});
+    lab_.write({.producer = 10, .marker = Kind::commit});
+    lab_.roll();
+
+    for (int pass = 0; pass < 3; ++pass)
+        compact_after(1000);
+
+    EXPECT_EQ(lab_.text(), "(0) 1:abort 2:b=1 3:commit");
+}
+
+TEST_F(CleanerTest, DoesNotMergeTheSegmentAtWhichRecoveryWouldBegin) {
+    segment({"a=1"});
+    segment({"b=1"});
+    lab_.log().recovery_point_saved(Offset(1));
+
+    compact_after(0);
+
+    EXPECT_THAT(file_names(), HasSubstr("00000000000000000001.log"));
+}
+
 TEST_F(CleanerTest, StopsAtATransactionWhoseMarkerIsNotCommitted) {
     lab_.write({.words = {"a=1", "a=2"}});
     lab_.write({.words = {"a=3"}, .producer = 10});
