@@ -40,6 +40,7 @@ void Batch::stamp(const ProducerIdentity& identity, Sequence sequence) {
 Batch& PartitionQueue::open_batch(Instant now) {
     protocol::BatchOptions options;
     options.compression = config_->compression;
+    options.is_transactional = config_->is_transactional;
     options.producer_id = identity_.id;
     options.producer_epoch = identity_.epoch;
     if (identity_.is_known()) options.base_sequence = next_sequence_;

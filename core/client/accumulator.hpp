@@ -27,6 +27,8 @@ struct ProducerIdentity {
     ProducerEpoch epoch = no_producer_epoch;
 
     bool is_known() const { return id != no_producer_id; }
+
+    friend bool operator==(const ProducerIdentity&, const ProducerIdentity&) = default;
 };
 
 // Callback and timestamp of a record in a batch.
@@ -66,6 +68,7 @@ struct AccumulatorConfig {
     Duration delivery_timeout = Duration::seconds(120);
     protocol::Compression compression = protocol::Compression::none;
     std::size_t in_flight_count_max = 5;  // of one partition
+    bool is_transactional = false;
 };
 
 // The batches of one partition: waiting and in flight. After a failure the failed batch returns to

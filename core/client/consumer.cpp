@@ -47,6 +47,10 @@ std::optional<Offset> Consumer::high_watermark(const TopicPartition& partition) 
     return fetcher_->high_watermark(partition);
 }
 
+std::optional<Offset> Consumer::last_stable_offset(const TopicPartition& partition) const {
+    return fetcher_->last_stable_offset(partition);
+}
+
 std::optional<std::string> Consumer::outage() const {
     return fetcher_->outage();
 }

@@ -6,6 +6,7 @@
 #include "core/client/client_error.hpp"
 #include "core/client/cluster.hpp"
 #include "core/client/records.hpp"
+#include "core/protocol/isolation_level.hpp"
 #include "core/runtime/runtime.hpp"
 
 #include <cstdint>
@@ -20,8 +21,12 @@ namespace glasslog::client {
 // auto.offset.reset: what to do when the position is not in the log.
 enum class OutOfRange : std::uint8_t { earliest, latest, fail };
 
+// isolation.level. read_committed: without aborted records, and only up to the last stable offset.
+using Isolation = protocol::IsolationLevel;
+
 struct ConsumerConfig {
     OutOfRange out_of_range = OutOfRange::earliest;
+    Isolation isolation = Isolation::read_uncommitted;
     Duration fetch_wait_max = Duration::milliseconds(500);
     std::int32_t fetch_bytes_min = 1;
     std::int32_t fetch_bytes_max = 50 * 1024 * 1024;
@@ -86,6 +91,7 @@ public:
 
     // From the last Fetch response.
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
+    std::optional<Offset> last_stable_offset(const TopicPartition& partition) const;
 
     // Cluster::outage_of the first assigned partition that has one; poll() only retries.
     std::optional<std::string> outage() const;

@@ -1,6 +1,8 @@
 #include "core/client/fetcher.hpp"
 #include "core/protocol/record_batch.hpp"
 
+#include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace glasslog::client {
@@ -43,6 +45,22 @@ ClientError corrupt(const TopicPartition& partition, Offset offset, std::string_
 
 }  // namespace
 
+FetchedBatches::FetchedBatches(Bytes bytes, std::vector<Aborted> aborted)
+    : bytes_(std::move(bytes)), aborted_(std::move(aborted)) {
+    std::ranges::stable_sort(aborted_, std::greater{}, &Aborted::first_offset);
+}
+
+bool FetchedBatches::is_skipped(const protocol::BatchView& batch) {
+    while (!aborted_.empty() && aborted_.back().first_offset < batch.next_offset()) {
+        aborting_.insert(aborted_.back().producer_id);
+        aborted_.pop_back();
+    }
+    if (!batch.is_control())
+        return batch.is_transactional() && aborting_.contains(batch.producer_id());
+    aborting_.erase(batch.producer_id());
+    return true;
+}
+
 std::optional<Offset> FetchedBatches::next_offset() const {
     std::optional<Offset> next;
     ByteView rest = bytes_.view().subspan(at_);
@@ -66,7 +84,7 @@ Expected<bool, ClientError> FetchedBatches::decode_next(const TopicPartition& pa
     const Bytes whole = bytes_.slice(at_, batch->size());
     at_ += batch->size();
     if (!batch->is_crc_right()) return Unexpected{corrupt(partition, position, "wrong checksum")};
-    if (batch->is_control()) {
+    if (is_skipped(*batch)) {
         position = std::max(position, batch->next_offset());
         return true;
     }

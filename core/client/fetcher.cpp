@@ -83,6 +83,11 @@ std::optional<Offset> Consumer::Fetcher::high_watermark(const TopicPartition& pa
     return found == positions_.end() ? std::nullopt : found->second.high_watermark;
 }
 
+std::optional<Offset> Consumer::Fetcher::last_stable_offset(const TopicPartition& partition) const {
+    const auto found = positions_.find(partition);
+    return found == positions_.end() ? std::nullopt : found->second.last_stable_offset;
+}
+
 std::optional<std::string> Consumer::Fetcher::outage() const {
     for (const auto& entry : positions_) {
         if (auto text = cluster_.outage_of(entry.first)) return text;
@@ -177,6 +182,7 @@ void Consumer::Fetcher::look_up(NodeId leader,
                                 Position& position) {
     protocol::ListOffsetsRequest request;
     request.replica_id = no_node;
+    request.isolation_level = config_.isolation;
     request.timeout_ms =
         static_cast<std::int32_t>(cluster_.config().request_timeout.milliseconds());
     protocol::ListOffsetsRequest::Partition asked_for;
@@ -218,6 +224,7 @@ void Consumer::Fetcher::looked_up(const Asked& asked, const OffsetsAnswer& answe
 void Consumer::Fetcher::fetch(NodeId leader, const std::vector<Positions::iterator>& partitions) {
     protocol::FetchRequest request;
     request.max_wait_ms = static_cast<std::int32_t>(config_.fetch_wait_max.milliseconds());
+    request.isolation_level = config_.isolation;
     request.min_bytes = config_.fetch_bytes_min;
     request.max_bytes = config_.fetch_bytes_max;
     rpc::SendOptions options{.timeout = cluster_.config().request_timeout + config_.fetch_wait_max};
@@ -305,8 +312,12 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     }
     position->start_epoch = no_leader_epoch;
     position->high_watermark = answer.high_watermark;
+    position->last_stable_offset = answer.last_stable_offset;
     if (!answer.records.has_value() || answer.records->empty()) return;
-    FetchedBatches chunk(answer.records->flatten());
+    std::vector<FetchedBatches::Aborted> aborted;
+    if (config_.isolation == Isolation::read_committed && answer.aborted_transactions)
+        aborted = *answer.aborted_transactions;
+    FetchedBatches chunk(answer.records->flatten(), std::move(aborted));
     counters_.received_bytes += answer.records->size();
     const std::optional<Offset> next = chunk.next_offset();
     if (!next.has_value() || *next <= position->fetched) {
@@ -365,12 +376,17 @@ void Consumer::Fetcher::cancel_poll() {
 void Consumer::Fetcher::serve_poll() {
     if (!poll_.has_value()) return;
     std::vector<ConsumedRecord> records;
+    // Chunks with only markers and aborted records also make room for the next Fetch.
+    const bool was_full = std::ranges::any_of(positions_, [](const auto& entry) {
+        return entry.second.chunks.size() >= chunks_max;
+    });
     const bool has_records = gather(records, poll_->records_max);
     if (has_records) {
         finish_poll(std::move(records));
         return pump_soon();
     }
-    if (error_.has_value()) finish_poll(Unexpected{*std::exchange(error_, std::nullopt)});
+    if (error_.has_value()) return finish_poll(Unexpected{*std::exchange(error_, std::nullopt)});
+    if (was_full) pump_soon();
 }
 
 void Consumer::Fetcher::finish_poll(Expected<std::vector<ConsumedRecord>, ClientError> result) {

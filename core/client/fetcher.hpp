@@ -21,8 +21,10 @@ namespace glasslog::client {
 // Fetched batches of one partition, decoded one at a time.
 class FetchedBatches {
 public:
-    // A partial batch at the end is ignored.
-    explicit FetchedBatches(Bytes bytes) : bytes_(std::move(bytes)) {}
+    using Aborted = protocol::FetchResponse::AbortedTransaction;
+
+    // A partial batch at the end is ignored, and so are the batches of `aborted`.
+    FetchedBatches(Bytes bytes, std::vector<Aborted> aborted);
 
     // The offset after the last complete batch; empty without a complete batch.
     std::optional<Offset> next_offset() const;
@@ -35,8 +37,12 @@ public:
                                             std::deque<ConsumedRecord>& records);
 
 private:
+    bool is_skipped(const protocol::BatchView& batch);
+
     Bytes bytes_;
     std::size_t at_ = 0;
+    std::vector<Aborted> aborted_;   // not reached yet; the next one is the last
+    std::set<ProducerId> aborting_;  // between the first batch of such a transaction and its marker
 };
 
 class Consumer::Fetcher {
@@ -57,6 +63,7 @@ public:
     std::optional<Offset> position(const TopicPartition& partition) const;
     LeaderEpoch leader_epoch(const TopicPartition& partition) const;
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
+    std::optional<Offset> last_stable_offset(const TopicPartition& partition) const;
     std::optional<std::string> outage() const;
 
     const std::optional<ClientError>& last_refusal() const { return last_refusal_; }
@@ -77,6 +84,7 @@ private:
         LeaderEpoch consumed_epoch = no_leader_epoch;
         LeaderEpoch start_epoch = no_leader_epoch;  // until the first Fetch succeeds
         std::optional<Offset> high_watermark;
+        std::optional<Offset> last_stable_offset;
         std::deque<ConsumedRecord> records;
         std::deque<FetchedBatches> chunks;
         Instant not_before;

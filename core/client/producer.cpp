@@ -21,6 +21,26 @@ void Producer::flush(UniqueFunction<void()> done) {
     sender_->flush(std::move(done));
 }
 
+void Producer::init_transactions(ClientDone<void> done) {
+    sender_->transaction().init(std::move(done));
+}
+
+void Producer::send_offsets(const GroupCommit& commit, ClientDone<void> done) {
+    sender_->transaction().send_offsets(commit, std::move(done));
+}
+
+void Producer::commit_transaction(ClientDone<void> done) {
+    sender_->transaction().commit(std::move(done));
+}
+
+void Producer::abort_transaction(ClientDone<void> done) {
+    sender_->transaction().abort(std::move(done));
+}
+
+TransactionState Producer::transaction_state() const {
+    return sender_->transaction().state();
+}
+
 std::size_t Producer::buffered_bytes() const {
     return sender_->buffered_bytes();
 }

@@ -5,12 +5,15 @@
 #include "core/base/expected.hpp"
 #include "core/client/client_error.hpp"
 #include "core/client/cluster.hpp"
+#include "core/client/group/group_config.hpp"
 #include "core/client/records.hpp"
 #include "core/protocol/compression.hpp"
 #include "core/runtime/runtime.hpp"
 
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <string>
 
 namespace glasslog::client {
 
@@ -27,6 +30,20 @@ struct ProducerConfig {
     std::size_t buffer_bytes_max = 32 * 1024 * 1024;  // buffer.memory
     std::size_t request_bytes_max = 1024 * 1024;      // max.request.size
     Duration delivery_timeout = Duration::seconds(120);
+
+    // With an id, all records belong to transactions; it implies idempotence and Acks::all.
+    std::optional<std::string> transactional_id;
+    Duration transaction_timeout = Duration::seconds(60);  // then the coordinator aborts
+    Duration blocking_time_max = Duration::seconds(60);    // max.block.ms: retries at coordinators
+};
+
+// What a transactional producer can do next.
+enum class TransactionState : std::uint8_t {
+    uninitialized,  // init_transactions
+    ready,          // produce, send_offsets, commit_transaction, abort_transaction
+    must_abort,     // abort_transaction; the transaction will never commit
+    in_doubt,       // commit_transaction, or init_transactions, which does not reveal the outcome
+    fenced,         // nothing: another producer has the transactional id
 };
 
 struct ProducerCounters {
@@ -51,13 +68,32 @@ public:
     Producer(const Producer&) = delete;
     Producer& operator=(const Producer&) = delete;
 
-    // Accepts the record, or returns an error at once (full, too_large) without calling `done`.
-    // `done` is called once: when the brokers have acknowledged the record, or when delivery
-    // failed.
+    // Accepts the record, or returns an error at once (full, too_large, or that of a transaction)
+    // without calling `done`. `done` is called once: when the brokers have acknowledged the record,
+    // or when delivery failed.
     Expected<void, ClientError> produce(NewRecord record, ClientDone<RecordPlace> done);
 
     // Sends without lingering; calls `done` when all records accepted so far are settled.
     void flush(UniqueFunction<void()> done);
+
+    // The following functions need a transactional_id, and run one at a time; produce() fails
+    // meanwhile. After an error, transaction_state() determines the next call. Source: KIP-98.
+
+    // Fences earlier producers with this id, and ends their transaction. The first record or offset
+    // then begins a transaction.
+    void init_transactions(ClientDone<void> done);
+
+    // The offsets are committed if the transaction is.
+    void send_offsets(const GroupCommit& commit, ClientDone<void> done);
+
+    // Flushes, and commits if all records were delivered.
+    void commit_transaction(ClientDone<void> done);
+
+    // Records that were not sent yet fail. Also recovers from a timeout of the transaction, if the
+    // coordinator allows that.
+    void abort_transaction(ClientDone<void> done);
+
+    TransactionState transaction_state() const;
 
     std::size_t buffered_bytes() const;
     const ProducerCounters& counters() const;

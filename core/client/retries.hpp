@@ -1,7 +1,7 @@
 #pragma once
 
-// Retries: repeats the calls of an admin client until they succeed, fail with an error that does
-// not pass by itself, or reach ClusterConfig::request_timeout. They fail with the last error.
+// Retries: repeats the calls of a client until they succeed, fail with an error that does
+// not pass by itself, or reach a time limit. They fail with the last error.
 
 #include "core/client/client_error.hpp"
 #include "core/client/cluster.hpp"
@@ -16,7 +16,10 @@ namespace glasslog::client {
 
 class Retries {
 public:
-    explicit Retries(Cluster& cluster) : cluster_(cluster) {}
+    explicit Retries(Cluster& cluster) : Retries(cluster, cluster.config().request_timeout) {}
+
+    // No attempt begins later than `time_max` after the first.
+    Retries(Cluster& cluster, Duration time_max) : cluster_(cluster), time_max_(time_max) {}
 
     Retries(const Retries&) = delete;
     Retries& operator=(const Retries&) = delete;
@@ -27,7 +30,7 @@ public:
         auto call = std::make_unique<Call<Out>>();
         call->attempt = std::move(attempt);
         call->done = std::move(done);
-        call->deadline = cluster_.runtime().clock.now() + cluster_.config().request_timeout;
+        call->deadline = cluster_.runtime().clock.now() + time_max_;
         call->number = ++last_number_;
         take(std::move(call));
     }
@@ -105,6 +108,7 @@ private:
     }
 
     Cluster& cluster_;
+    Duration time_max_;
     std::map<std::uint64_t, runtime::Timer> timers_;  // of calls that wait for their next attempt
     std::uint64_t last_number_ = 0;
     runtime::Gate gate_;

@@ -5,6 +5,7 @@
 
 #include "core/client/accumulator.hpp"
 #include "core/client/producer.hpp"
+#include "core/client/transaction/transaction.hpp"
 #include "core/protocol/messages/init_producer_id.hpp"
 #include "core/protocol/messages/produce.hpp"
 #include "core/runtime/gate.hpp"
@@ -32,6 +33,8 @@ public:
     const ProducerCounters& counters() const { return counters_; }
 
     Cluster& cluster() { return cluster_; }
+
+    Transaction& transaction();
 
 private:
     // An accepted record that waits for metadata or for the producer id.
@@ -96,7 +99,9 @@ private:
     void complete(const Sent& sent, Offset base, std::int64_t append_time);
     void fail(const Sent& sent, const ClientError& error, Stored stored);
     void fail_records(const TopicPartition& partition, Batch& batch, ClientError error);
+    void fail_held(Held held, const ClientError& error);
     void expire(Instant now);
+    void discard_waiting(const ClientError& error);
     ClientError unanswered(const TopicPartition& partition, const rpc::RpcError& failure) const;
     ClientError delivery_timeout_of(const TopicPartition& partition) const;
     void begin_epochs();
@@ -122,6 +127,7 @@ private:
 
     ProducerIdentity identity_;
     bool is_identity_asked_ = false;
+    std::optional<Transaction> transaction_;
 
     bool needs_metadata_ = false;
     bool is_metadata_asked_ = false;

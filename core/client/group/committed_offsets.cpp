@@ -23,7 +23,7 @@ Expected<void, ClientError> check_partitions(CoordinatorLink& link,
             if (partition.error_code == protocol::WireError::none) continue;
             return link.check(partition.error_code,
                               fmt::format("offset of group {} for {}-{}",
-                                          link.group_id(),
+                                          link.key(),
                                           topic.name,
                                           partition.partition_index));
         }
@@ -64,7 +64,7 @@ void commit_offsets(CoordinatorLink& link,
                     const CommittedOffsets& offsets,
                     Duration timeout,
                     ClientDone<void> done) {
-    protocol::OffsetCommitRequest request{.group_id = link.group_id(),
+    protocol::OffsetCommitRequest request{.group_id = link.key(),
                                           .generation_id_or_member_epoch = committer.generation,
                                           .member_id = committer.member_id,
                                           .group_instance_id = committer.instance_id};
@@ -88,11 +88,11 @@ void fetch_offsets(CoordinatorLink& link,
                    Duration timeout,
                    ClientDone<CommittedOffsets> done) {
     // Versions 8 and later have a list of groups in place of the fields at the top.
-    OffsetFetchRequest request{.group_id = link.group_id(),
+    OffsetFetchRequest request{.group_id = link.key(),
                                .topics = topics_to_fetch<OffsetFetchRequest::Topic>(partitions),
                                .require_stable = !partitions.empty()};
     request.groups.push_back(
-        {.group_id = link.group_id(),
+        {.group_id = link.key(),
          .topics = topics_to_fetch<OffsetFetchRequest::GroupTopic>(partitions)});
     link.send(std::move(request),
               {.timeout = timeout, .version_max = last_version_with_names},

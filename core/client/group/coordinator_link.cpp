@@ -12,9 +12,9 @@ using protocol::FindCoordinatorResponse;
 
 template <typename Found>
 Expected<CoordinatorAddress, ClientError> coordinator_in(const Found& found,
-                                                         const std::string& group_id) {
+                                                         const std::string& subject) {
     if (found.error_code != protocol::WireError::none)
-        return Unexpected{refused(found.error_code, "group " + group_id)};
+        return Unexpected{refused(found.error_code, subject)};
     return CoordinatorAddress{found.node_id,
                               {.host = found.host, .port = static_cast<std::uint16_t>(found.port)}};
 }
@@ -28,7 +28,11 @@ Expected<void, ClientError> CoordinatorLink::check(protocol::WireError code,
         code == protocol::WireError::coordinator_not_available) {
         discard_coordinator();
     }
-    return Unexpected{refused(code, message.value_or("group " + group_id_))};
+    return Unexpected{refused(code, message.value_or(subject()))};
+}
+
+std::string CoordinatorLink::subject() const {
+    return (type_ == CoordinatorType::group ? "group " : "transactional id ") + key_;
 }
 
 void CoordinatorLink::cancel_requests() {
@@ -63,15 +67,16 @@ void CoordinatorLink::find_coordinator() {
     const auto turn = static_cast<std::ptrdiff_t>(search_count_++ % (brokers.size() + 1));
     cluster_.send<FindCoordinatorResponse>(
         turn == 0 ? no_node : std::next(brokers.begin(), turn - 1)->first,
-        protocol::FindCoordinatorRequest{.coordinator_key = group_id_,
-                                         .coordinator_keys = {group_id_}},
+        protocol::FindCoordinatorRequest{.coordinator_key = key_,
+                                         .key_type = static_cast<std::int8_t>(type_),
+                                         .coordinator_keys = {key_}},
         rpc::SendOptions{.timeout = cluster_.config().request_timeout},
         gate_.wrap(
             [this](const Expected<rpc::Answered<FindCoordinatorResponse>, rpc::RpcError>& answer) {
                 if (!answer) return finish_search(Unexpected{from_rpc(answer.error())});
                 const auto& listed = answer->response.coordinators;  // from version 4 on
-                finish_search(listed.empty() ? coordinator_in(answer->response, group_id_)
-                                             : coordinator_in(listed.front(), group_id_));
+                finish_search(listed.empty() ? coordinator_in(answer->response, subject())
+                                             : coordinator_in(listed.front(), subject()));
             }));
 }
 

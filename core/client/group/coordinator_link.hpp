@@ -1,7 +1,7 @@
 #pragma once
 
-// Finds the coordinator of one group, and sends requests to it. Uses connections of its own,
-// because a waiting JoinGroup delays all requests behind it.
+// Finds the coordinator of one group or transactional id, and sends requests to it. Uses
+// connections of its own, because a waiting JoinGroup delays all requests behind it.
 
 #include "core/client/cluster.hpp"
 #include "core/runtime/gate.hpp"
@@ -21,10 +21,15 @@ struct CoordinatorAddress {
     runtime::Endpoint endpoint;
 };
 
+// The key_type of FindCoordinator.
+enum class CoordinatorType : std::int8_t { group = 0, transaction = 1 };
+
 class CoordinatorLink {
 public:
-    CoordinatorLink(Cluster& cluster, std::string group_id)
-        : cluster_(cluster), group_id_(std::move(group_id)) {}
+    CoordinatorLink(Cluster& cluster,
+                    std::string key,
+                    CoordinatorType type = CoordinatorType::group)
+        : cluster_(cluster), key_(std::move(key)), type_(type) {}
 
     ~CoordinatorLink() { cancel_requests(); }
 
@@ -75,7 +80,11 @@ public:
 
     const std::optional<CoordinatorAddress>& coordinator() const { return coordinator_; }
 
-    const std::string& group_id() const { return group_id_; }
+    // The group id or the transactional id.
+    const std::string& key() const { return key_; }
+
+    // For messages: "group billing".
+    std::string subject() const;
 
 private:
     void connect(ClientDone<rpc::Client*> done);
@@ -84,7 +93,8 @@ private:
     void discard_coordinator();
 
     Cluster& cluster_;
-    std::string group_id_;
+    std::string key_;
+    CoordinatorType type_;
     std::optional<CoordinatorAddress> coordinator_;
     bool is_confirmed_ = false;
     std::size_t search_count_ = 0;

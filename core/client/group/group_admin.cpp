@@ -17,9 +17,9 @@ using protocol::WireError;
 template <typename Group>
 Expected<void, ClientError> check_single(CoordinatorLink& link, const std::vector<Group>& groups) {
     if (groups.size() == 1) return link.check(groups.front().error_code);
-    return Unexpected{ClientError{
-        .cause = Cause::corrupt,
-        .detail = fmt::format("{} results for group {}", groups.size(), link.group_id())}};
+    return Unexpected{
+        ClientError{.cause = Cause::corrupt,
+                    .detail = fmt::format("{} results for group {}", groups.size(), link.key())}};
 }
 
 Expected<GroupDescription, ClientError> group_result(
@@ -110,12 +110,12 @@ void GroupAdmin::ask(const Request& request, ClientDone<Out> done) {
 // Each of the two requests finds only the groups of its own protocol.
 void GroupAdmin::describe(ClientDone<GroupDescription> done) {
     ask<GroupDescription>(
-        protocol::ConsumerGroupDescribeRequest{.group_ids = {link_.group_id()}},
+        protocol::ConsumerGroupDescribeRequest{.group_ids = {link_.key()}},
         [this, done = std::move(done)](Expected<GroupDescription, ClientError> found) mutable {
             const WireError code = found ? WireError::none : found.error().code;
             if (code != WireError::group_id_not_found && code != WireError::unsupported_version)
                 return done(std::move(found));
-            ask<GroupDescription>(protocol::DescribeGroupsRequest{.groups = {link_.group_id()}},
+            ask<GroupDescription>(protocol::DescribeGroupsRequest{.groups = {link_.key()}},
                                   std::move(done));
         });
 }
@@ -137,7 +137,7 @@ void GroupAdmin::alter_offsets(const CommittedOffsets& offsets, ClientDone<void>
 }
 
 void GroupAdmin::delete_offsets(const PartitionSet& partitions, ClientDone<void> done) {
-    protocol::OffsetDeleteRequest request{.group_id = link_.group_id()};
+    protocol::OffsetDeleteRequest request{.group_id = link_.key()};
     for (const auto& [topic, index] : partitions) {
         if (request.topics.empty() || request.topics.back().name != topic)
             request.topics.push_back({.name = topic});
@@ -147,7 +147,7 @@ void GroupAdmin::delete_offsets(const PartitionSet& partitions, ClientDone<void>
 }
 
 void GroupAdmin::delete_group(ClientDone<void> done) {
-    ask<void>(protocol::DeleteGroupsRequest{.groups_names = {link_.group_id()}}, std::move(done));
+    ask<void>(protocol::DeleteGroupsRequest{.groups_names = {link_.key()}}, std::move(done));
 }
 
 }  // namespace glasslog::client

@@ -21,6 +21,27 @@ using PartitionSet = std::set<TopicPartition>;
 // For each partition, the offset of the next record to process.
 using GroupOffsets = std::map<TopicPartition, Offset>;
 
+struct CommittedOffset {
+    Offset offset;
+    LeaderEpoch leader_epoch = no_leader_epoch;  // of the record before `offset`
+};
+
+using CommittedOffsets = std::map<TopicPartition, CommittedOffset>;
+
+// Who commits. The default is a tool, whose commits only a group without members accepts.
+struct Committer {
+    std::string member_id;
+    std::optional<std::string> instance_id;
+    std::int32_t generation = -1;
+};
+
+// Offsets that a transaction commits for a group.
+struct GroupCommit {
+    std::string group_id;
+    Committer committer;
+    CommittedOffsets offsets;
+};
+
 // group.protocol. classic: one member assigns the partitions. consumer: the coordinator (KIP-848).
 enum class GroupProtocol : std::uint8_t { classic, consumer };
 

@@ -261,6 +261,17 @@ void GroupConsumer::seek(const TopicPartition& partition, StartAt start) {
     if (assignment().contains(partition)) member_->offsets.start_at({partition, start});
 }
 
+Expected<GroupCommit, ClientError> GroupConsumer::prepare_commit(
+    const GroupOffsets& offsets) const {
+    return member_->offsets.prepare_commit(offsets);
+}
+
+void GroupConsumer::seek_to_committed(const GroupOffsets& lowest) {
+    for (const auto& [partition, offset] : lowest) {
+        if (assignment().contains(partition)) member_->offsets.rewind(partition, offset);
+    }
+}
+
 void GroupConsumer::close(ClientDone<void> done) {
     member_->close(std::move(done));
 }

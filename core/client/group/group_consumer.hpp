@@ -63,8 +63,16 @@ public:
     // Commits positions().
     void commit(ClientDone<void> done);
 
+    // The argument of Producer::send_offsets, which commits the offsets in a transaction. Error:
+    // ILLEGAL_GENERATION if a partition is not ours now.
+    Expected<GroupCommit, ClientError> prepare_commit(const GroupOffsets& offsets) const;
+
     // Has no effect on a partition that is not assigned.
     void seek(const TopicPartition& partition, StartAt start);
+
+    // Reads each of these partitions again from its committed offset, but not from below the given
+    // one. Waits for transactions that have sent an offset.
+    void seek_to_committed(const GroupOffsets& lowest);
 
     // Ends a waiting poll with Cause::closed, revokes all partitions and leaves the group; a static
     // member keeps its place until its session expires. Returns the error of the last automatic

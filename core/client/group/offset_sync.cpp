@@ -19,15 +19,35 @@ void OffsetSync::advance() {
 void OffsetSync::commit(const GroupOffsets& offsets, ClientDone<void> done) {
     const auto admitted = admit(offsets);
     if (!admitted || offsets.empty()) return report(admitted, std::move(done));
-    Commit queued{.deadline = group_.now() + group_.request_timeout, .done = std::move(done)};
+    commits_.push_back(
+        {with_leader_epochs(offsets), group_.now() + group_.request_timeout, std::move(done)});
+    group_.wake();
+}
+
+Expected<GroupCommit, ClientError> OffsetSync::prepare_commit(const GroupOffsets& offsets) const {
+    TRY(admit(offsets));
+    // Without a member id, the coordinator would accept the offsets unchecked.
+    const bool is_member = group_.state.standing == Standing::active &&
+                           group_.state.generation >= 0 && !group_.state.member_id.empty();
+    if (!is_member && !offsets.empty()) {
+        return Unexpected{refused(WireError::illegal_generation,
+                                  "this member was removed from " + group_.link.subject())};
+    }
+    return GroupCommit{group_.config.group_id, committer(), with_leader_epochs(offsets)};
+}
+
+CommittedOffsets OffsetSync::with_leader_epochs(const GroupOffsets& offsets) const {
+    CommittedOffsets result;
     for (const auto& [partition, offset] : offsets) {
         const bool was_read = offset <= consumer_.position(partition).value_or(no_offset);
-        queued.offsets[partition] = {
-            offset,
-            was_read ? consumer_.leader_epoch(partition) : no_leader_epoch};
+        result[partition] = {offset,
+                             was_read ? consumer_.leader_epoch(partition) : no_leader_epoch};
     }
-    commits_.push_back(std::move(queued));
-    group_.wake();
+    return result;
+}
+
+Committer OffsetSync::committer() const {
+    return {group_.state.member_id, group_.config.instance_id, group_.state.generation};
 }
 
 // The coordinator checks only the generation, so it would let us overwrite another member's offset.
@@ -53,7 +73,7 @@ void OffsetSync::send_commit() {
     is_waiting_ = true;
     commit_offsets(
         group_.link,
-        {group_.state.member_id, group_.config.instance_id, group_.state.generation},
+        committer(),
         commits_.front().offsets,
         group_.short_timeout(),
         gate_.wrap([this](const Expected<void, ClientError>& result) { committed(result); }));
@@ -91,10 +111,19 @@ void OffsetSync::start_at_committed(const TopicPartition& partition) {
 
 void OffsetSync::start_at(const Assignment& assignment) {
     unstarted_.erase(assignment.partition);
+    lowest_.erase(assignment.partition);
     consumer_.add(assignment);
 }
 
+void OffsetSync::rewind(const TopicPartition& partition, Offset lowest) {
+    stop(partition);
+    start_at_committed(partition);
+    lowest_[partition] = lowest;
+    group_.wake();
+}
+
 void OffsetSync::stop(const TopicPartition& partition) {
+    lowest_.erase(partition);
     unstarted_.erase(partition);
     consumer_.remove(partition);
 }
@@ -117,7 +146,13 @@ void OffsetSync::look_up() {
 }
 
 void OffsetSync::start_with(const TopicPartition& partition, const CommittedOffsets& offsets) {
-    if (const auto found = offsets.find(partition); found != offsets.end())
+    const auto found = offsets.find(partition);
+    // A former coordinator lacks the latest commits, and `latest` would skip an aborted first poll.
+    if (const auto lowest = lowest_.find(partition); lowest != lowest_.end()) {
+        if (found == offsets.end() || found->second.offset < lowest->second)
+            return start_at({partition, lowest->second});
+    }
+    if (found != offsets.end())
         return start_at({partition, found->second.offset, found->second.leader_epoch});
     switch (group_.config.fetching.out_of_range) {
         case OutOfRange::earliest:

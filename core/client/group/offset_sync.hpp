@@ -20,9 +20,12 @@ public:
     // See GroupConsumer::commit. Owned partitions are not released before is_idle().
     void commit(const GroupOffsets& offsets, ClientDone<void> done);
 
+    Expected<GroupCommit, ClientError> prepare_commit(const GroupOffsets& offsets) const;
+
     // Begin and end the fetching of a partition.
     void start_at_committed(const TopicPartition& partition);
     void start_at(const Assignment& assignment);
+    void rewind(const TopicPartition& partition, Offset lowest);
     void stop(const TopicPartition& partition);
 
     void advance();
@@ -37,6 +40,8 @@ private:
     };
 
     Expected<void, ClientError> admit(const GroupOffsets& offsets) const;
+    CommittedOffsets with_leader_epochs(const GroupOffsets& offsets) const;
+    Committer committer() const;
     void report(Expected<void, ClientError> result, ClientDone<void> done);
     void send_commit();
     void committed(const Expected<void, ClientError>& result);
@@ -48,6 +53,7 @@ private:
     Consumer& consumer_;
     std::deque<Commit> commits_;
     PartitionSet unstarted_;
+    GroupOffsets lowest_;      // of those in unstarted_ that were read before
     bool is_waiting_ = false;  // for a response
     Instant commit_not_before_;
     Instant look_up_not_before_;
