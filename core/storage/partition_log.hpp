@@ -65,6 +65,7 @@ struct StorageRules {
     enum class Sync : std::uint8_t {
         before_answer,     // sync() completes when the data is on the disk
         answer_unwritten,  // sync() completes at once, so a power loss loses acknowledged records
+        ignore_failure,    // a failed sync counts as success, as Linux reports it for a retry
     } sync = Sync::before_answer;
 
     CompactionRule compaction = CompactionRule::correct;

@@ -26,9 +26,12 @@
 
 namespace glasslog::storage {
 
-// keep_torn_tail is a planted mistake, for the simulator: bytes after the last complete batch stay
-// in the file, and new batches are appended after them.
-enum class RecoveryRule : std::uint8_t { cut_torn_tail, keep_torn_tail };
+// All but the first value are planted mistakes, for the simulator.
+enum class RecoveryRule : std::uint8_t {
+    cut_torn_tail,
+    keep_torn_tail,  // bytes after the last complete batch stay, and new batches follow them
+    trust_length,    // checksums are not verified, so a batch with a lost middle stays
+};
 
 enum class Shutdown : std::uint8_t { clean, unclean };
 

@@ -126,7 +126,8 @@ Step RecoveryJob::tail_opened(const Completion& completion) {
 
 Step RecoveryJob::scan_opened(const Completion& completion) {
     segment_.size_bytes = completion.size;
-    scanner_.emplace(0, completion.size, pass_ == Pass::recover ? CheckCrc::yes : CheckCrc::no);
+    const bool checks_crc = pass_ == Pass::recover && plan_.rule != RecoveryRule::trust_length;
+    scanner_.emplace(0, completion.size, checks_crc ? CheckCrc::yes : CheckCrc::no);
     // After a failed sync, the page cache can contain batches that the disk does not have.
     const bool is_opening = !plan_.cut_at && !plan_.restart_at;
     if (is_opening && pass_ == Pass::recover)
@@ -197,7 +198,7 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
                                 broken.reason,
                                 broken.position);
     drop_segments_from(current_ + 1);
-    if (plan_.rule == RecoveryRule::cut_torn_tail || plan_.cut_at) {
+    if (plan_.rule != RecoveryRule::keep_torn_tail || plan_.cut_at) {
         report.cut_bytes = segment_.size_bytes - broken.position;
         segment_.size_bytes = broken.position;
         queue_.emplace_back(TruncateFile{active_slot, broken.position});

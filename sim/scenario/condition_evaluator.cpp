@@ -30,7 +30,8 @@ constexpr std::array relevant{
     kinds::CommitRefused::kind.number,      kinds::PartitionsChanged::kind.number,
     kinds::ReadingResumed::kind.number,     kinds::RecordProcessed::kind.number,
     kinds::CommitAnswered::kind.number,     kinds::LogLine::kind.number,
-    kinds::SegmentsCompacted::kind.number};
+    kinds::SegmentsCompacted::kind.number,  kinds::DiskFailed::kind.number,
+    kinds::PartitionDeleted::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {
@@ -58,6 +59,13 @@ bool compare(std::int64_t left, Relation relation, std::int64_t right) {
     return false;
 }
 
+std::int64_t key_count(const ConsumerHistory& consumer) {
+    std::int64_t sum = 0;
+    for (const auto& [partition, table] : consumer.tables)
+        sum += std::ssize(table);
+    return sum;
+}
+
 }  // namespace
 
 const std::vector<ConditionFunction>& condition_functions() {
@@ -71,6 +79,8 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"recoveries", Subject::partition},
                                                      {"recovery-cuts", Subject::partition},
                                                      {"cut-bytes", Subject::partition},
+                                                     {"compactions", Subject::partition},
+                                                     {"compacted", Subject::partition},
                                                      {"produced", Subject::producer},
                                                      {"acked", Subject::producer},
                                                      {"failed", Subject::producer},
@@ -82,6 +92,7 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"repeats", Subject::consumer},
                                                      {"reordered", Subject::consumer},
                                                      {"behind", Subject::consumer},
+                                                     {"keys", Subject::consumer},
                                                      {"assigned", Subject::member},
                                                      {"processed-by", Subject::member},
                                                      {"coordinator", Subject::group},
@@ -153,6 +164,11 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
             PartitionValues& values = partitions_[partition_text(e)].replicas[node];
             values.log_end = e.to.value();
             values.synced = e.to.value();
+        },
+        [&](const kinds::SegmentsCompacted& e) {
+            PartitionValues& values = partitions_[partition_text(e)].replicas[node];
+            ++values.compactions;
+            values.compacted += e.removed_records;
         },
         [&](const kinds::LeaderChanged& e) { partitions_[partition_text(e)].see_leader(e); },
         [&](const kinds::IsrChanged& e) { partitions_[partition_text(e)].isr = e.isr; },
@@ -237,6 +253,8 @@ std::int64_t ConditionEvaluator::of_partition(const std::string& function,
     if (function == "isr") return values.isr;
     if (function == "recoveries") return values.recoveries;
     if (function == "recovery-cuts") return values.cuts;
+    if (function == "compactions") return values.compactions;
+    if (function == "compacted") return values.compacted;
     CHECK(function == "cut-bytes", "{}", function);
     return values.cut_bytes;
 }
@@ -339,6 +357,7 @@ std::int64_t ConditionEvaluator::call(const Call& call,
         if (call.function == "reordered") return consumer->second.reordered;
         if (call.function == "gaps") return consumer->second.gaps;
         if (call.function == "repeats") return consumer->second.repeats;
+        if (call.function == "keys") return key_count(consumer->second);
     }
     return 0;
 }

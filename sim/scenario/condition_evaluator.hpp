@@ -26,8 +26,10 @@ struct PartitionValues {
     std::int64_t follower = -1;  // the first of them
     std::int64_t isr = 0;        // in-sync replicas
     std::int64_t recoveries = 0;
-    std::int64_t cuts = 0;       // torn tails that recoveries cut off
-    std::int64_t cut_bytes = 0;  // in all of them
+    std::int64_t cuts = 0;         // torn tails that recoveries cut off
+    std::int64_t cut_bytes = 0;    // in all of them
+    std::int64_t compactions = 0;  // cleaned segments that have replaced others
+    std::int64_t compacted = 0;    // records that they have removed
 };
 
 // The latest values of a partition on each of its brokers, its leader and its ISR.

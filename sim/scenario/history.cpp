@@ -7,19 +7,23 @@
 #include <algorithm>
 #include <charconv>
 #include <iterator>
+#include <utility>
 
 namespace glasslog::sim {
-namespace {
 
-std::uint64_t hash_of(const std::optional<Bytes>& value) {
-    return value ? StableHash().add(value->view()).value() : 0;
+std::uint64_t hash_of(const std::optional<Bytes>& bytes) {
+    return bytes ? StableHash().add(bytes->view()).value() : 0;
 }
 
-// Reads what record_value() has written.
+namespace {
+
+// Reads what record_value() has written. A tombstone has it in a header.
 AuditedRecord identify(const client::ConsumedRecord& record) {
     AuditedRecord found{record.offset, hash_of(record.value), {}, -1};
-    if (!record.value) return found;
-    const std::string_view text = as_text(record.value->view());
+    const auto& name =
+        record.value || record.headers.empty() ? record.value : record.headers.front().value;
+    if (!name) return found;
+    const std::string_view text = as_text(name->view());
     const std::size_t slash = text.find('/');
     const std::size_t blank = text.find(' ');
     if (slash != std::string_view::npos && blank != std::string_view::npos && slash < blank) {
@@ -51,8 +55,10 @@ std::int64_t History::produced(const std::string& name) {
 
 void History::set_key(const std::string& name,
                       std::int64_t number,
-                      const std::optional<Bytes>& key) {
-    producers_[name].records[static_cast<std::size_t>(number)].key_hash = hash_of(key);
+                      const client::NewRecord& record) {
+    const std::uint64_t key_hash = hash_of(record.key);
+    producers_[name].records[static_cast<std::size_t>(number)].key_hash = key_hash;
+    if (!record.value) tombstones_.insert({{record.topic, key_hash}, {name, number}});
 }
 
 void History::acked(const std::string& name,
@@ -98,7 +104,14 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
     ++consumer.consumed;
     consumer.seen[record.partition].push_back(
         {record.offset, found.value_hash, hash_of(record.key)});
+    KeyTable& table = consumer.tables[record.partition];
+    if (record.key && record.value) table[hash_of(record.key)] = found.value_hash;
+    if (!record.value) table.erase(hash_of(record.key));
     notify();
+}
+
+void History::clear_table(const std::string& name) {
+    if (!std::exchange(consumers_[name].tables, {}).empty()) notify();
 }
 
 std::string topic_name(const std::string& creator, std::int64_t number) {
@@ -145,7 +158,14 @@ bool History::may_be_deleted(const TopicPartition& partition, Offset offset) con
 
 bool History::is_replaced(const TopicPartition& partition, const SeenRecord& record) const {
     const auto latest = latest_.find({partition, record.key_hash});
-    return latest != latest_.end() && latest->second > record.offset;
+    if (latest != latest_.end() && latest->second > record.offset) return true;
+    if (!is_compacted(partition.topic)) return false;
+    const auto [first, end] = tombstones_.equal_range({partition.topic, record.key_hash});
+    return std::any_of(first, end, [&](const auto& entry) {
+        const auto& [name, number] = entry.second;
+        const Offset offset = producers_.at(name).records[static_cast<std::size_t>(number)].offset;
+        return offset == no_offset || offset >= record.offset;
+    });
 }
 
 void History::audited(const client::ConsumedRecord& record) {

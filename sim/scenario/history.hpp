@@ -27,6 +27,12 @@ struct ProducedRecord {
     std::uint64_t key_hash = 0;
 };
 
+// The hash of the last value of each key, by the hash of the key. A tombstone removes its key.
+using KeyTable = std::map<std::uint64_t, std::uint64_t>;
+
+// Of a key or a value; 0 without one.
+std::uint64_t hash_of(const std::optional<Bytes>& bytes);
+
 // The records of one producer, by their number.
 struct ProducerHistory {
     std::vector<ProducedRecord> records;
@@ -54,6 +60,7 @@ struct ConsumerHistory {
     std::map<std::string, std::int64_t> newest;  // the highest number from each producer
     std::int64_t reordered = 0;  // new records that came after a later one of their producer
     std::string first_fault;     // "orders-0: 17 after 12"
+    std::map<TopicPartition, KeyTable> tables;
 };
 
 // A record that was in the log at the end.
@@ -86,7 +93,7 @@ public:
     ProducerHistory& producer(const std::string& name) { return producers_[name]; }
 
     std::int64_t produced(const std::string& name);
-    void set_key(const std::string& name, std::int64_t number, const std::optional<Bytes>& key);
+    void set_key(const std::string& name, std::int64_t number, const client::NewRecord& record);
     void acked(const std::string& name, std::int64_t number, const client::RecordPlace& place);
     void failed(const std::string& name, std::int64_t number);
 
@@ -94,6 +101,7 @@ public:
     ConsumerHistory& consumer(const std::string& name) { return consumers_[name]; }
 
     void consumed(const std::string& name, const client::ConsumedRecord& record);
+    void clear_table(const std::string& name);
 
     // --- clients that create topics; a number counts from 0
     std::int64_t asked_topic(const std::string& name);
@@ -119,7 +127,8 @@ public:
 
     bool is_compacted(const std::string& topic) const { return compacting_.contains(topic); }
 
-    // True if the topic is compacted, and the audit has found a later record with the same key.
+    // True if the topic is compacted, and the audit has found a later record with the same key,
+    // or a tombstone for the key may be at this offset or a later one.
     bool is_replaced(const TopicPartition& partition, const SeenRecord& record) const;
 
     // --- the end
@@ -152,6 +161,9 @@ private:
     std::set<std::string> deleting_;
     std::set<std::string> compacting_;
     std::map<std::pair<TopicPartition, std::uint64_t>, Offset> latest_;  // audited, by key_hash
+    // By topic and key_hash: the producer and the number of each tombstone.
+    std::multimap<std::pair<std::string, std::uint64_t>, std::pair<std::string, std::int64_t>>
+        tombstones_;
     bool is_audited_ = false;
     UniqueFunction<void()> changed_;
 };

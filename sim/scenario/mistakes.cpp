@@ -13,6 +13,11 @@ struct Mistake {
     void (*make)(BrokerRules& rules);
 };
 
+template <storage::CompactionRule rule>
+void compact_with(BrokerRules& rules) {
+    rules.storage.compaction = rule;
+}
+
 constexpr std::array mistakes{
     Mistake{
         "keep-torn-tail",
@@ -21,6 +26,23 @@ constexpr std::array mistakes{
             [](BrokerRules& rules) {
                 rules.storage.sync = storage::StorageRules::Sync::answer_unwritten;
             }},
+    Mistake{"fsync-gate",
+            [](BrokerRules& rules) {
+                rules.storage.sync = storage::StorageRules::Sync::ignore_failure;
+            }},
+    Mistake{
+        "torn-write-no-crc",
+        [](BrokerRules& rules) { rules.storage.recovery = storage::RecoveryRule::trust_length; }},
+    Mistake{"tombstone-dropped-early",
+            compact_with<storage::CompactionRule::tombstone_dropped_early>},
+    Mistake{"txn-marker-dropped-early",
+            compact_with<storage::CompactionRule::marker_dropped_early>},
+    Mistake{"aborted-records-count", compact_with<storage::CompactionRule::aborted_records_count>},
+    Mistake{"compact-beyond-high-watermark",
+            compact_with<storage::CompactionRule::beyond_high_watermark>},
+    Mistake{"producer-batch-dropped",
+            compact_with<storage::CompactionRule::producer_batch_dropped>},
+    Mistake{"swap-without-sync", compact_with<storage::CompactionRule::swap_without_sync>},
     Mistake{"high-watermark-ahead",
             [](BrokerRules& rules) {
                 rules.replication.high_watermark = replication::HighWatermarkRule::ahead_of_log_end;

@@ -10,6 +10,7 @@
 #include "sim/scenario/quorum_checks.hpp"
 #include "sim/scenario/replica_checks.hpp"
 #include "sim/scenario/step_runner.hpp"
+#include "sim/scenario/storage/storage_checks.hpp"
 
 #include <fmt/format.h>
 
@@ -32,10 +33,12 @@ struct Run::Parts {
         };
         add_applications();
         if (!conditions.group_history().groups().empty()) group_checks.emplace(conditions, broken);
+        const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
+        if (std::ranges::any_of(storage_promises(), is_named))
+            storage_checks.emplace(scenario, cluster.world(), history, broken);
         if (scenario.controllers.empty()) return;
         quorum_checks.emplace(cluster, history, broken);
         replica_checks.emplace(cluster, broken);
-        const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
         if (std::ranges::any_of(liveness_promises(), is_named))
             liveness_checks.emplace(scenario, cluster, conditions, broken);
     }
@@ -53,6 +56,7 @@ struct Run::Parts {
     std::optional<QuorumChecks> quorum_checks;      // only with controllers
     std::optional<ReplicaChecks> replica_checks;    // the same
     std::optional<LivenessChecks> liveness_checks;  // only if the scenario names one of them
+    std::optional<StorageChecks> storage_checks;    // the same
     std::optional<GroupChecks> group_checks;        // only with groups
 
     void see(const trace::Event& event) {
@@ -64,6 +68,7 @@ struct Run::Parts {
         expectations.see(event.node, kind);
         if (quorum_checks) quorum_checks->see(event.node, kind);
         if (replica_checks) replica_checks->see(event.node, kind);
+        if (storage_checks) storage_checks->see(event.node, kind);
         if (group_checks) group_checks->see(event.node, kind);
         if (conditions.see(event.node, kind)) steps.poke();
     }
@@ -300,6 +305,7 @@ void Run::Parts::check_final_state() {
     if (is_aborted) return;
     if (quorum_checks) quorum_checks->conclude();
     if (replica_checks) replica_checks->conclude();
+    if (storage_checks) storage_checks->conclude();
     for (const std::string& problem : cluster.problems())
         expectations.problem(problem);
     expectations.conclude(unread, steps.bound(), conditions);

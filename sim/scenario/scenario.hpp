@@ -67,6 +67,8 @@ struct ProduceLoad {
     bool is_idempotent = false;
     bool is_keyed = false;              // each record has its number as key
     std::string key;                    // of all records; empty: see is_keyed
+    std::int64_t key_count = 0;         // the keys k0, k1, … are used in turn; 0: see key
+    std::int64_t delete_every = 0;      // each such record is a tombstone; 0: none
     std::optional<std::int64_t> count;  // none: until the end
     Duration linger = Duration::milliseconds(5);
     bool starts_later = false;  // by a `restart` step

@@ -12,6 +12,7 @@ namespace {
 
 constexpr Duration every_min = Duration::milliseconds(1);
 constexpr std::int64_t size_max = 10'000'000;  // bytes of a record
+constexpr std::int64_t key_count_max = 1'000'000;
 
 // "200/s", after `prefix`.
 Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::string_view prefix = {}) {
@@ -90,6 +91,8 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
                                                 "idempotent",
                                                 "keyed",
                                                 "key",
+                                                "keys",
+                                                "delete-every",
                                                 "later"};
     ProduceLoad load;
     while (!line.is_at_end()) {
@@ -104,6 +107,9 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
         if (word == "keyed") load.is_keyed = true;
         if (word == "keyed") load.key.clear();
         if (word == "key") load.key = TRY(line.take_word("the key of all records"));
+        if (word == "keyed" || word == "key") load.key_count = 0;
+        if (word == "keys") load.key_count = TRY(line.take_count(1, key_count_max));
+        if (word == "delete-every") load.delete_every = TRY(line.take_count(1));
         if (word == "later") load.starts_later = true;
         if (word.starts_with("acks=")) load.acks = word.substr(5);
     }

@@ -1,6 +1,7 @@
 #include "sim/scenario/workload.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "sim/scenario/storage/numbered_record.hpp"
 
 #include <fmt/format.h>
 
@@ -254,12 +255,8 @@ void ProducerProgram::tick() {
 
 void ProducerProgram::produce_one() {
     const std::int64_t number = history_.produced(load_.client);
-    client::NewRecord record;
-    record.topic = load_.topic;
-    if (work_.is_keyed) record.key = Bytes::copy_of(as_bytes(std::to_string(number)));
-    if (!work_.key.empty()) record.key = Bytes::copy_of(as_bytes(work_.key));
-    history_.set_key(load_.client, number, record.key);
-    record.value = record_value(load_.client, number, static_cast<std::size_t>(work_.size_bytes));
+    client::NewRecord record = numbered_record(load_, work_, number);
+    history_.set_key(load_.client, number, record);
     ++outstanding_;
     const auto taken = producers_.back()->produce(
         std::move(record),
@@ -305,6 +302,7 @@ ConsumerProgram::ConsumerProgram(const runtime::Runtime& runtime,
 void ConsumerProgram::start() {
     const ConsumerHistory& mine = history_.consumer(load_.client);
     const bool is_repeating = std::get<ConsumeLoad>(load_.work).is_repeating;
+    if (is_repeating) history_.clear_table(load_.client);
     std::vector<client::Assignment> assignments;
     for (std::int32_t i = 0; i < partitions_; ++i) {
         const TopicPartition partition{load_.topic, PartitionIndex(i)};

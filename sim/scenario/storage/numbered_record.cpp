@@ -1,0 +1,26 @@
+#include "sim/scenario/storage/numbered_record.hpp"
+
+#include "sim/scenario/history.hpp"
+
+#include <fmt/format.h>
+
+namespace glasslog::sim {
+
+client::NewRecord numbered_record(const LoadSpec& load,
+                                  const ProduceLoad& work,
+                                  std::int64_t number) {
+    client::NewRecord record;
+    record.topic = load.topic;
+    std::string key = work.key;
+    if (key.empty() && work.is_keyed) key = std::to_string(number);
+    if (work.key_count > 0) key = fmt::format("k{}", number % work.key_count);
+    if (!key.empty()) record.key = Bytes::copy_of(as_bytes(key));
+    if (work.delete_every > 0 && (number + 1) % work.delete_every == 0) {
+        record.headers.push_back({"name", record_value(load.client, number, 0)});
+    } else {
+        record.value = record_value(load.client, number, static_cast<std::size_t>(work.size_bytes));
+    }
+    return record;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,16 @@
+#pragma once
+
+// The records that the producers of a scenario send.
+
+#include "core/client/records.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace glasslog::sim {
+
+// The record of `load` with this number, counted from 0. Its value is record_value(); a tombstone
+// has that text in a header.
+client::NewRecord numbered_record(const LoadSpec& load,
+                                  const ProduceLoad& work,
+                                  std::int64_t number);
+
+}  // namespace glasslog::sim

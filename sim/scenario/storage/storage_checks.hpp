@@ -1,0 +1,81 @@
+#pragma once
+
+// StorageChecks: the theorems about files, compaction and idempotence (sim/invariants/storage). The
+// files of a replica are compared with the uncompacted log when it is opened, before each swap of a
+// compaction, and at the end. docs/testing-exactly-once.md.
+
+#include "core/trace/kinds.hpp"
+#include "core/trace/kinds/compaction.hpp"
+#include "sim/scenario/history.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/scenario/storage/uncompacted_log.hpp"
+#include "sim/world.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+// The names of all checks, with "storage-sound" and "idempotence-sound", which stand for several.
+const std::vector<std::string>& storage_promises();
+
+class StorageChecks {
+public:
+    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
+
+    StorageChecks(const Scenario& scenario, World& world, const History& history, Broken broken)
+        : scenario_(scenario), world_(world), history_(history), broken_(std::move(broken)) {}
+
+    void see(NodeId node, const trace::AnyKind& kind);
+
+    // Called at the end, when all nodes are idle.
+    void conclude();
+
+private:
+    struct Replica {
+        bool is_open = false;
+        Offset high_watermark{0};
+        Offset synced{0};
+        Offset synced_max{0};          // also before truncations
+        std::optional<Offset> failed;  // the segment whose sync has failed in this process
+    };
+
+    struct Partition {
+        storage::PartitionName name;
+        std::string directory;
+        UncompactedLog log;
+        Offset compacted_end{0};
+        Offset log_start{0};  // the highest of all replicas
+        std::map<NodeId, Replica> replicas;
+    };
+
+    Partition& partition(const storage::PartitionName& name);
+    void see_start(NodeId node);
+    void see_opened(NodeId node, Partition& where, Offset log_end);
+    void see_appended(Partition& where, const trace::kinds::BatchAppended& batch);
+    void see_synced(NodeId node, Partition& where, Offset upto);
+    void see_log_start(NodeId node, Partition& where, Offset start);
+    void see_failure(NodeId node, const trace::kinds::DiskFailed& failure);
+    void see_swap(NodeId node, Partition& where, const trace::kinds::SegmentsCompacted& swap);
+    std::vector<FileSegment> segments_below(NodeId node, const Partition& where, Offset end);
+    Offset inspect(NodeId node,
+                   const Partition& where,
+                   std::vector<FileSegment> segments,
+                   Offset end);
+    void conclude_producers();
+    void conclude_tables();
+    void note(const std::string& promise,
+              const std::string& subject,
+              const std::optional<std::string>& text);
+    std::string subject(NodeId node, const Partition& where) const;
+
+    const Scenario& scenario_;
+    World& world_;
+    const History& history_;
+    Broken broken_;
+    std::map<storage::PartitionName, Partition> partitions_;
+};
+
+}  // namespace glasslog::sim
