@@ -36,6 +36,7 @@ std::string kind_of(const Fault& fault) {
                                  [](const Cut&) { return "cut"; },
                                  [](const CutOneWay&) { return "cut-one-way"; },
                                  [](const Clog&) { return "clog"; },
+                                 [](const StallConnections&) { return "stall-connections"; },
                                  [](const SlowLink&) { return "slow-link"; },
                                  [](const Throttle&) { return "throttle"; },
                                  [](const Reset&) { return "reset"; },
@@ -67,6 +68,7 @@ std::string text(const Fault& fault, const std::vector<std::string>& names) {
             [&](const Cut& f) { return pair(f.a, f.b); },
             [&](const CutOneWay& f) { return fmt::format("{} -> {}", n(f.from), n(f.to)); },
             [&](const Clog& f) { return pair(f.a, f.b); },
+            [&](const StallConnections& f) { return pair(f.a, f.b); },
             [&](const SlowLink& f) { return pair(f.a, f.b) + " by " + ms(f.extra); },
             [&](const Throttle& f) {
                 return fmt::format("{} to {}/s", pair(f.a, f.b), f.bytes_per_second);

@@ -70,6 +70,14 @@ struct Clog {
     NodeId b;
 };
 
+// The same only for the connections that exist now, as if they took a congested route. New
+// connections work, so a request can arrive after its retry.
+struct StallConnections {
+    NodeId a;
+    NodeId b;
+    std::int64_t last_connection = 0;  // set by the network
+};
+
 // Delays every packet in both directions by `extra`.
 struct SlowLink {
     NodeId a;
@@ -194,6 +202,7 @@ using Fault = std::variant<Crash,
                            Cut,
                            CutOneWay,
                            Clog,
+                           StallConnections,
                            SlowLink,
                            Throttle,
                            Reset,

@@ -44,6 +44,7 @@ public:
           directory_(runtimes_.front(), config_.log_directory) {
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
         config_.groups.rules = rules_.groups;
+        config_.transactions.rules = rules_.transactions;
         for (const runtime::Runtime& runtime : runtimes_) {
             table_.reactors.push_back(std::make_unique<Reactor>(runtime, config_, table_));
         }

@@ -39,6 +39,7 @@ struct BrokerRules {
     raft::Rules quorum;
     metadata::Rules controller;
     coordinator::Rules groups;
+    coordinator::transaction::Rules transactions;
     std::int16_t metadata_version_max = INT16_MAX;     // lower: the node acts as an older release
     replication::StepObserver on_partition_step = {};  // called on the partition's reactor
     raft::StepObserver on_quorum_step = {};            // called on reactor 0

@@ -21,6 +21,10 @@ enum class Acks : std::int16_t { all = -1, none = 0, leader = 1 };
 
 enum class Idempotence : std::uint8_t { off, on };
 
+// Below transaction.version 2. never: as in the Java client, a request without a response can later
+// count for the next transaction. For the exhibits of the simulator.
+enum class EpochRenewal : std::uint8_t { after_lost_response, never };
+
 struct ProducerConfig {
     Acks acks = Acks::all;
     Idempotence idempotence = Idempotence::on;  // needs Acks::all
@@ -35,6 +39,7 @@ struct ProducerConfig {
     std::optional<std::string> transactional_id;
     Duration transaction_timeout = Duration::seconds(60);  // then the coordinator aborts
     Duration blocking_time_max = Duration::seconds(60);    // max.block.ms: retries at coordinators
+    EpochRenewal epoch_renewal = EpochRenewal::after_lost_response;
 };
 
 // What a transactional producer can do next.

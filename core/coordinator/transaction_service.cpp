@@ -189,12 +189,4 @@ void TransactionService::stop() {
     update_hosts(nullptr);
 }
 
-std::vector<const transaction::State*> TransactionService::states() const {
-    std::vector<const transaction::State*> all;
-    for (const auto& [index, host] : hosts_) {
-        if (host->shard().is_active()) all.push_back(&host->coordinator().state());
-    }
-    return all;
-}
-
 }  // namespace glasslog::coordinator

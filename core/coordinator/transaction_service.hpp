@@ -49,9 +49,6 @@ public:
     // Fails all waiting and later requests with NOT_COORDINATOR.
     void stop();
 
-    // Of the partitions that are loaded. Valid until the next task.
-    std::vector<const transaction::State*> states() const;
-
 private:
     class Host;
 

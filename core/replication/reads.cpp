@@ -65,8 +65,10 @@ WireError Stepper::follower_error(const Fetch& event) const {
 
 Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) const {
     if (reader.is_follower() || reader.is_tool()) return state_.local_end;
-    return isolation == IsolationLevel::read_committed ? state_.last_stable_offset()
-                                                       : state_.high_watermark;
+    if (isolation != IsolationLevel::read_committed) return state_.high_watermark;
+    if (rules_.stable_read == StableReadRule::inclusive)
+        return std::min(state_.last_stable_offset() + 1, state_.high_watermark);
+    return state_.last_stable_offset();
 }
 
 log::EpochEnd Stepper::end_of(LeaderEpoch epoch) const {

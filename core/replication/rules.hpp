@@ -40,6 +40,10 @@ enum class FetchEpochRule : std::uint8_t { must_match, ignored };
 // the eligible leader replicas lack committed records (Kafka before KIP-966).
 enum class MinIsrRule : std::uint8_t { holds_high_watermark, ignored };
 
+// Where a read_committed consumer stops. inclusive: it also receives the first record of the oldest
+// open transaction (Redpanda issue 3036).
+enum class StableReadRule : std::uint8_t { below_last_stable_offset, inclusive };
+
 struct Rules {
     HighWatermarkRule high_watermark = HighWatermarkRule::log_end_when_appended;
     CommitRule commit = CommitRule::maximal_isr;
@@ -48,6 +52,7 @@ struct Rules {
     EpochEndRule epoch_end = EpochEndRule::with_epoch;
     FetchEpochRule fetch_epoch = FetchEpochRule::must_match;
     MinIsrRule min_isr = MinIsrRule::holds_high_watermark;
+    StableReadRule stable_read = StableReadRule::below_last_stable_offset;
     log::DuplicateRule duplicates = log::DuplicateRule::answer_again;
 };
 

@@ -40,13 +40,27 @@ inline const SeenRecord* first_unknown(const std::vector<SeenRecord>& seen,
     return nullptr;
 }
 
+// With transactions, offsets have gaps, so a skipped record can only be found in the log.
+inline const AuditedRecord* first_skipped(const std::vector<SeenRecord>& seen,
+                                          const std::vector<AuditedRecord>& log) {
+    for (std::size_t i = 1; i < seen.size(); ++i) {
+        const auto next =
+            std::ranges::upper_bound(log, seen[i - 1].offset, {}, &AuditedRecord::offset);
+        if (next != log.end() && next->offset < seen[i].offset) return &*next;
+    }
+    return nullptr;
+}
+
 // After the audit.
 inline std::optional<std::string> consumed_is_in_log(const History& history) {
-    static const std::vector<AuditedRecord> empty;
     for (const auto& [name, consumer] : history.consumers()) {
         for (const auto& [partition, seen] : consumer.seen) {
-            const auto log = history.log().find(partition);
-            const auto& records = log == history.log().end() ? empty : log->second;
+            const std::vector<AuditedRecord>& records = history.log_for(consumer, partition);
+            if (const AuditedRecord* const skipped = first_skipped(seen, records))
+                return fmt::format("{} skipped {} offset {}",
+                                   name,
+                                   partition.text(),
+                                   skipped->offset);
             // Every consumer begins at the earliest record, and the log start never decreases.
             const bool deletes = history.may_be_deleted(partition, Offset(-1));
             if (!deletes && !records.empty() && records.front().offset < seen.front().offset &&
@@ -59,6 +73,8 @@ inline std::optional<std::string> consumed_is_in_log(const History& history) {
             }
             std::vector<SeenRecord> kept;
             std::ranges::copy_if(seen, std::back_inserter(kept), [&](const SeenRecord& record) {
+                const bool may_be_aborted = record.is_transactional && !consumer.is_read_committed;
+                if (may_be_aborted && history.is_compacted(partition.topic)) return false;
                 return !history.may_be_deleted(partition, record.offset) &&
                        !history.is_replaced(partition, record);
             });

@@ -43,12 +43,12 @@ Read<ChaosKind> take_kind(TokenReader& line) {
 
 const std::vector<std::string>& chaos_words() {
     static const std::vector<std::string> words{
-        "crash",          "power-loss", "pause",      "cut",         "cut-one-way",
-        "clog",           "slow-disk",  "stall-disk", "stop",        "busy",
-        "slow-link",      "throttle",   "reset",      "half-open",   "refuse-connects",
-        "hang-connects",  "wrong-host", "full-disk",  "fail-sync",   "fail-read",
-        "no-descriptors", "dead-disk",  "clock-skew", "clock-drift", "clock-jump",
-        "upgrade"};
+        "crash",          "power-loss",       "pause",      "cut",         "cut-one-way",
+        "clog",           "slow-disk",        "stall-disk", "stop",        "busy",
+        "slow-link",      "throttle",         "reset",      "half-open",   "refuse-connects",
+        "hang-connects",  "wrong-host",       "full-disk",  "fail-sync",   "fail-read",
+        "no-descriptors", "dead-disk",        "clock-skew", "clock-drift", "clock-jump",
+        "upgrade",        "stall-connections"};
     return words;
 }
 

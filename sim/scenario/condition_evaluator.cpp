@@ -2,6 +2,7 @@
 
 #include "core/trace/kinds/compaction.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/markers.hpp"
 #include "sim/scenario/step_parser.hpp"
 
 #include <fmt/format.h>
@@ -30,12 +31,13 @@ constexpr std::array relevant{
     kinds::CommitRefused::kind.number,      kinds::PartitionsChanged::kind.number,
     kinds::ReadingResumed::kind.number,     kinds::RecordProcessed::kind.number,
     kinds::CommitAnswered::kind.number,     kinds::LogLine::kind.number,
-    kinds::SegmentsCompacted::kind.number,  kinds::DiskFailed::kind.number,
-    kinds::PartitionDeleted::kind.number};
+    kinds::MarkerAppended::kind.number,     kinds::LastStableOffsetMoved::kind.number,
+    kinds::OffsetPending::kind.number,      kinds::SegmentsCompacted::kind.number,
+    kinds::DiskFailed::kind.number,         kinds::PartitionDeleted::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {
-    std::array<bool, 256> flags{};
+    std::array<bool, 512> flags{};
     for (const std::uint16_t number : relevant)
         flags[number] = true;
     return flags;
@@ -72,6 +74,8 @@ const std::vector<ConditionFunction>& condition_functions() {
     static const std::vector<ConditionFunction> list{{"log-start", Subject::partition},
                                                      {"log-end", Subject::partition},
                                                      {"high-watermark", Subject::partition},
+                                                     {"last-stable", Subject::partition},
+                                                     {"markers", Subject::partition},
                                                      {"synced", Subject::partition},
                                                      {"leader", Subject::partition},
                                                      {"follower", Subject::partition},
@@ -93,6 +97,11 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"reordered", Subject::consumer},
                                                      {"behind", Subject::consumer},
                                                      {"keys", Subject::consumer},
+                                                     {"aborted-read", Subject::consumer},
+                                                     {"commits", Subject::writer},
+                                                     {"aborts", Subject::writer},
+                                                     {"fenced", Subject::writer},
+                                                     {"transaction-coordinator", Subject::writer},
                                                      {"assigned", Subject::member},
                                                      {"processed-by", Subject::member},
                                                      {"coordinator", Subject::group},
@@ -129,7 +138,7 @@ trace::AnyKind decode_if_relevant(const trace::Event& event) {
 
 bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
     const bool is_of_group = groups_.see(node, kind);
-    return see_server(node, kind) || is_of_group;
+    return see_server(node, kind) || see_transactions(node, kind) || is_of_group;
 }
 
 bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
@@ -139,6 +148,7 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
             values.log_start = e.log_start.value();
             values.log_end = e.log_end.value();
             values.synced = e.log_end.value();
+            values.held_at = -1;
         },
         [&](const kinds::RecoveryCut& e) {
             PartitionValues& values = partitions_[partition_text(e)].replicas[node];
@@ -183,6 +193,16 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
         [](const kinds::MetadataCommitted&) {},
         [](const kinds::NodeCrashed&) {},
         [](const kinds::NodeStopped&) {});
+}
+
+bool ConditionEvaluator::see_transactions(NodeId node, const trace::AnyKind& kind) {
+    return kind.match(
+        [&](const kinds::MarkerAppended& e) {
+            ++partitions_[partition_text(e)].replicas[node].markers;
+        },
+        [&](const kinds::LastStableOffsetMoved& e) {
+            partitions_[partition_text(e)].replicas[node].held_at = e.is_held ? e.to.value() : -1;
+        });
 }
 
 void ReplicatedPartition::see_leader(const kinds::LeaderChanged& change) {
@@ -247,6 +267,9 @@ std::int64_t ConditionEvaluator::of_partition(const std::string& function,
     if (function == "log-start") return values.log_start;
     if (function == "log-end") return values.log_end;
     if (function == "high-watermark") return values.high_watermark;
+    if (function == "last-stable")
+        return values.held_at >= 0 ? values.held_at : values.high_watermark;
+    if (function == "markers") return values.markers;
     if (function == "synced") return values.synced;
     if (function == "leader") return values.leader;
     if (function == "follower") return values.follower;
@@ -310,6 +333,26 @@ std::int64_t ConditionEvaluator::of_group(const std::string& function,
     return sum;
 }
 
+void ConditionEvaluator::coordinates(const std::string& writer, PartitionIndex partition) {
+    state_partitions_[writer] = fmt::format("__transaction_state-{}", partition);
+}
+
+bool ConditionEvaluator::are_transaction_states_replicated() const {
+    return std::ranges::all_of(state_partitions_, [this](const auto& entry) {
+        const PartitionValues values = partition(entry.second);
+        return values.high_watermark >= values.log_end;
+    });
+}
+
+std::int64_t ConditionEvaluator::of_writer(const std::string& function,
+                                           const std::string& writer) const {
+    if (function == "transaction-coordinator")
+        return partition(state_partitions_.at(writer)).leader;
+    const TransactionalClient& client = history_.transactions().clients().at(writer);
+    if (function == "commits") return client.commits;
+    return function == "aborts" ? client.aborts : client.fenced;
+}
+
 std::int64_t ConditionEvaluator::of_topics(const std::string& function,
                                            const std::string& creator) const {
     const auto found = history_.creators().find(creator);
@@ -340,6 +383,9 @@ std::int64_t ConditionEvaluator::call(const Call& call,
     if (function->subject == Subject::creator) return of_topics(call.function, call.argument);
     if (function->subject == Subject::changer || function->subject == Subject::mover)
         return history_.changes(call.argument);
+    if (function->subject == Subject::writer) return of_writer(call.function, call.argument);
+    if (call.function == "aborted-read")
+        return history_.transactions().aborted_received(call.argument);
     if (call.function == "behind") return behind(call.argument);
     const auto producer = history_.producers().find(call.argument);
     if (producer != history_.producers().end()) {

@@ -22,6 +22,8 @@ struct PartitionValues {
     std::int64_t log_end = -1;
     std::int64_t high_watermark = -1;
     std::int64_t synced = 0;
+    std::int64_t held_at = -1;  // the last stable offset, while it is below the high watermark
+    std::int64_t markers = 0;   // appended
     std::int64_t leader = -1;
     std::int64_t follower = -1;  // the first of them
     std::int64_t isr = 0;        // in-sync replicas
@@ -80,17 +82,25 @@ public:
     // Registers a partition that a consumer reads, for behind().
     void reads(const std::string& consumer, TopicPartition partition);
 
+    // Registers the partition of __transaction_state that coordinates a load.
+    void coordinates(const std::string& writer, PartitionIndex partition);
+
+    // True if these partitions have committed all their records.
+    bool are_transaction_states_replicated() const;
+
     GroupHistory& group_history() { return groups_; }
 
     const GroupHistory& group_history() const { return groups_; }
 
 private:
     bool see_server(NodeId node, const trace::AnyKind& kind);
+    bool see_transactions(NodeId node, const trace::AnyKind& kind);
     std::int64_t of_group(const std::string& function, const GroupRecord& group) const;
     std::int64_t call(const Call& call, const std::map<std::string, std::int64_t>& bound) const;
     std::int64_t of_member(const Call& call,
                            const std::map<std::string, std::int64_t>& bound) const;
     std::int64_t of_broker(const std::string& function, NodeId broker) const;
+    std::int64_t of_writer(const std::string& function, const std::string& writer) const;
     std::int64_t of_topics(const std::string& function, const std::string& creator) const;
     std::int64_t of_partition(const std::string& function, const PartitionValues& values) const;
 
@@ -99,6 +109,7 @@ private:
     std::map<std::string, ReplicatedPartition> partitions_;
     std::map<NodeId, QuorumMemberValues> members_;
     std::map<std::string, std::vector<TopicPartition>> reading_;
+    std::map<std::string, std::string> state_partitions_;  // by load
 };
 
 // Decodes the event if conditions or invariants use its kind; returns monostate otherwise, because

@@ -29,6 +29,8 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
                 return {"a consumer", &words.consumers};
             case Subject::member:
                 return {"a consumer in a group", &words.members};
+            case Subject::writer:
+                return {"a load with transactions", &words.writers};
             case Subject::group:
                 return {"a group", &words.groups};
             case Subject::partition:

@@ -9,6 +9,7 @@
 #include "sim/scenario/replica_checks.hpp"
 #include "sim/scenario/step_parser.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
+#include "sim/scenario/transactions/transaction_checks.hpp"
 
 #include <fmt/format.h>
 
@@ -42,6 +43,7 @@ const std::vector<std::string>& promise_names() {
         out.insert(out.end(), group_promises().begin(), group_promises().end());
         out.insert(out.end(), delivery_promises().begin(), delivery_promises().end());
         out.insert(out.end(), storage_promises().begin(), storage_promises().end());
+        out.insert(out.end(), transaction_promises().begin(), transaction_promises().end());
         return out;
     }();
     return names;

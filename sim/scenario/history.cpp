@@ -42,6 +42,11 @@ Bytes record_value(const std::string& producer, std::int64_t number, std::size_t
     return Bytes::copy_of(as_bytes(text));
 }
 
+void History::on_change(UniqueFunction<void()> callback) {
+    changed_ = std::move(callback);
+    transactions_.on_change([this] { notify(); });
+}
+
 void History::notify() {
     if (changed_) changed_();
 }
@@ -84,7 +89,7 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
     if (record.offset != next->second) {
         const std::string& topic = record.partition.topic;
         const bool is_gap = record.offset > next->second && !deleting_.contains(topic) &&
-                            !compacting_.contains(topic);
+                            !compacting_.contains(topic) && !has_transactions();
         if (is_gap) ++consumer.gaps;
         if (consumer.first_fault.empty()) {
             consumer.first_fault = fmt::format("{}: received offset {}, expected {}",
@@ -102,8 +107,10 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
     next->second = record.offset + 1;
     furthest = std::max(furthest, next->second);
     ++consumer.consumed;
+    transactions_.received({name, consumer.is_read_committed, found.producer, found.number});
+    const bool is_transactional = transactions_.find(found.producer, found.number) != nullptr;
     consumer.seen[record.partition].push_back(
-        {record.offset, found.value_hash, hash_of(record.key)});
+        {record.offset, found.value_hash, hash_of(record.key), is_transactional});
     KeyTable& table = consumer.tables[record.partition];
     if (record.key && record.value) table[hash_of(record.key)] = found.value_hash;
     if (!record.value) table.erase(hash_of(record.key));
@@ -112,6 +119,21 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
 
 void History::clear_table(const std::string& name) {
     if (!std::exchange(consumers_[name].tables, {}).empty()) notify();
+}
+
+void History::advanced(const std::string& name, const TopicPartition& partition, Offset position) {
+    if (std::exchange(consumers_[name].next[partition], position) != position) notify();
+}
+
+void History::received_committed(const std::string& name, const client::ConsumedRecord& record) {
+    const AuditedRecord found = identify(record);
+    transactions_.received({name, true, found.producer, found.number});
+    notify();
+}
+
+void History::processed(const std::string& name, const client::ConsumedRecord& record) {
+    transactions_.processed(name, {record.partition, record.offset});
+    received_committed(name, record);
 }
 
 std::string topic_name(const std::string& creator, std::int64_t number) {
@@ -152,6 +174,7 @@ std::int64_t History::changes(const std::string& name) const {
 // Before the audit, all records of such a topic count as deleted.
 bool History::may_be_deleted(const TopicPartition& partition, Offset offset) const {
     if (!deleting_.contains(partition.topic)) return false;
+    if (has_transactions()) return true;  // markers look like deleted records
     const auto log = log_.find(partition);
     return log == log_.end() || offset < log->second.front().offset;
 }
@@ -166,6 +189,24 @@ bool History::is_replaced(const TopicPartition& partition, const SeenRecord& rec
         const Offset offset = producers_.at(name).records[static_cast<std::size_t>(number)].offset;
         return offset == no_offset || offset >= record.offset;
     });
+}
+
+bool History::may_be_removed(const std::string& name, std::int64_t number) const {
+    const ProducedRecord& record = producers_.at(name).records[static_cast<std::size_t>(number)];
+    return deleting_.contains(record.partition.topic) ||
+           is_replaced(record.partition, {.offset = record.offset, .key_hash = record.key_hash});
+}
+
+const std::vector<AuditedRecord>& History::log_for(const ConsumerHistory& consumer,
+                                                   const TopicPartition& partition) const {
+    static const std::vector<AuditedRecord> empty;
+    const auto& logs = consumer.is_read_committed && has_transactions() ? visible_ : log_;
+    const auto found = logs.find(partition);
+    return found == logs.end() ? empty : found->second;
+}
+
+void History::audited_visible(const client::ConsumedRecord& record) {
+    visible_[record.partition].push_back(identify(record));
 }
 
 void History::audited(const client::ConsumedRecord& record) {
@@ -244,6 +285,9 @@ ProducerAudit audit_producer(const History& history, const std::string& name) {
         const bool is_there = has_offset ? gathered.in_place[i] != 0 : gathered.copies[i] > 0;
         if (records[i].outcome != Outcome::acked || is_there) continue;
         if (history.may_be_deleted(records[i].partition, records[i].offset)) continue;
+        // Compaction removes aborted records; "all-or-nothing" checks the committed ones.
+        const bool is_transactional = history.transactions().find(name, std::int64_t(i)) != nullptr;
+        if (is_transactional && history.is_compacted(records[i].partition.topic)) continue;
         const SeenRecord acked{.offset = records[i].offset, .key_hash = records[i].key_hash};
         if (history.is_replaced(records[i].partition, acked)) continue;
         if (out.lost++ > 0) continue;

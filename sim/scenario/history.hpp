@@ -5,6 +5,7 @@
 
 #include "core/base/uuid.hpp"
 #include "core/client/records.hpp"
+#include "sim/scenario/transactions/transaction_history.hpp"
 
 #include <cstdint>
 #include <map>
@@ -47,10 +48,12 @@ struct SeenRecord {
     Offset offset;
     std::uint64_t value_hash = 0;
     std::uint64_t key_hash = 0;
+    bool is_transactional = false;
 };
 
 // The records that one consumer received, by partition. next: the offset after the last one.
 struct ConsumerHistory {
+    bool is_read_committed = false;
     std::map<TopicPartition, std::vector<SeenRecord>> seen;
     std::map<TopicPartition, Offset> next;
     std::int64_t consumed = 0;
@@ -103,6 +106,22 @@ public:
     void consumed(const std::string& name, const client::ConsumedRecord& record);
     void clear_table(const std::string& name);
 
+    // The consumer has skipped markers and aborted records, up to `position`.
+    void advanced(const std::string& name, const TopicPartition& partition, Offset position);
+
+    // --- transactions
+    TransactionHistory& transactions() { return transactions_; }
+
+    const TransactionHistory& transactions() const { return transactions_; }
+
+    bool has_transactions() const { return !transactions_.clients().empty(); }
+
+    // A member of a group has received the record with read_committed.
+    void received_committed(const std::string& name, const client::ConsumedRecord& record);
+
+    // The same for a member that has processed it in its open transaction.
+    void processed(const std::string& name, const client::ConsumedRecord& record);
+
     // --- clients that create topics; a number counts from 0
     std::int64_t asked_topic(const std::string& name);
     void created_topic(const std::string& name, std::int64_t number, const Uuid& id);
@@ -131,8 +150,14 @@ public:
     // or a tombstone for the key may be at this offset or a later one.
     bool is_replaced(const TopicPartition& partition, const SeenRecord& record) const;
 
+    // True if retention or compaction may have removed this acknowledged record.
+    bool may_be_removed(const std::string& name, std::int64_t number) const;
+
     // --- the end
     void audited(const client::ConsumedRecord& record);
+
+    // The same with read_committed; only if there are transactions.
+    void audited_visible(const client::ConsumedRecord& record);
 
     // The audit has read the partition up to its log end offset `end`.
     void audited_to(const TopicPartition& partition, Offset end);
@@ -147,8 +172,16 @@ public:
 
     const std::map<TopicPartition, std::vector<AuditedRecord>>& log() const { return log_; }
 
+    const std::map<TopicPartition, std::vector<AuditedRecord>>& visible_log() const {
+        return visible_;
+    }
+
+    // The audited records that this consumer can receive.
+    const std::vector<AuditedRecord>& log_for(const ConsumerHistory& consumer,
+                                              const TopicPartition& partition) const;
+
     // Called after each change of a value that conditions can use.
-    void on_change(UniqueFunction<void()> callback) { changed_ = std::move(callback); }
+    void on_change(UniqueFunction<void()> callback);
 
 private:
     void notify();
@@ -158,6 +191,8 @@ private:
     std::map<std::string, CreatorHistory> creators_;
     std::map<std::string, std::int64_t> changes_;
     std::map<TopicPartition, std::vector<AuditedRecord>> log_;
+    std::map<TopicPartition, std::vector<AuditedRecord>> visible_;
+    TransactionHistory transactions_;
     std::set<std::string> deleting_;
     std::set<std::string> compacting_;
     std::map<std::pair<TopicPartition, std::uint64_t>, Offset> latest_;  // audited, by key_hash

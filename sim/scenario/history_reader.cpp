@@ -44,8 +44,19 @@ Expected<void, InputError> HistoryReader::entry(std::string_view text) {
         history_.audited(TRY(record(text)));
         return {};
     }
-    return Unexpected{
-        error(fmt::format("unknown entry '{}'", kind), "producer, acked, failed, consumed or log")};
+    if (kind == "transaction") return transaction(text);
+    if (kind == "input") return input(text);
+    if (kind == "read-committed") {
+        history_.consumer(TRY(name(text))).is_read_committed = true;
+        return {};
+    }
+    if (kind == "visible") {
+        history_.audited_visible(TRY(record(text)));
+        return {};
+    }
+    return Unexpected{error(
+        fmt::format("unknown entry '{}'", kind),
+        "producer, acked, failed, consumed, log, transaction, input, read-committed or visible")};
 }
 
 Expected<void, InputError> HistoryReader::producer(std::string_view& rest) {
@@ -72,6 +83,42 @@ Expected<void, InputError> HistoryReader::outcome(std::string_view& rest, bool i
     } else {
         history_.failed(producer, record);
     }
+    return {};
+}
+
+Expected<void, InputError> HistoryReader::transaction(std::string_view& rest) {
+    const std::string producer = TRY(name(rest));
+    const std::int64_t first = TRY(number(rest));
+    const std::int64_t end = TRY(number(rest));
+    TransactionHistory& transactions = history_.transactions();
+    const auto& earlier = transactions.client(producer).transactions;
+    const std::int64_t lowest = earlier.empty() ? 0 : earlier.back().end;
+    if (first < lowest || end <= first || end > std::ssize(history_.producer(producer).records)) {
+        return Unexpected{
+            error(fmt::format("{} has no unused records [{}, {})", producer, first, end),
+                  "transactions in order, below the count in the producer entry")};
+    }
+    const std::string_view result = next_word(rest);
+    if (result != "committed" && result != "aborted" && result != "unknown") {
+        return Unexpected{
+            error(fmt::format("unknown outcome '{}'", result), "committed, aborted or unknown")};
+    }
+    transactions.produced(producer, first);
+    transactions.produced(producer, end - 1);
+    transactions.set_outcome(producer, TransactionOutcome::in_doubt);
+    if (result == "committed") transactions.set_outcome(producer, TransactionOutcome::committed);
+    if (result == "aborted") transactions.set_outcome(producer, TransactionOutcome::aborted);
+    return {};
+}
+
+Expected<void, InputError> HistoryReader::input(std::string_view& rest) {
+    const std::string producer = TRY(name(rest));
+    TransactionalClient& client = history_.transactions().client(producer);
+    if (client.transactions.empty())
+        return Unexpected{error(producer + " has no transaction", "a transaction entry before")};
+    client.group = TRY(name(rest));
+    const client::RecordPlace at = TRY(place(rest));
+    history_.transactions().processed(producer, {at.partition, at.offset});
     return {};
 }
 

@@ -10,6 +10,13 @@
 //   consumed reader orders 2 17 java/0 x  in the order of receipt
 //   log orders 2 17 java/0 x              the log at the end, in the order of offsets
 //
+// With transactions, after the entry of their producer:
+//
+//   transaction java 0 2 committed        has the records [0, 2); or: aborted, unknown
+//   input java billing orders 1 4         its last transaction has processed this, in this group
+//   read-committed reader                 before the consumer's first entry
+//   visible orders 2 17 java/0 x          like `log`, but read with read_committed
+//
 // The value of a record begins with its producer and number (record_value).
 
 #include "core/base/errors.hpp"
@@ -34,6 +41,8 @@ private:
     Expected<void, InputError> entry(std::string_view text);
     Expected<void, InputError> producer(std::string_view& rest);
     Expected<void, InputError> outcome(std::string_view& rest, bool is_acked);
+    Expected<void, InputError> transaction(std::string_view& rest);
+    Expected<void, InputError> input(std::string_view& rest);
     Expected<std::string, InputError> name(std::string_view& rest) const;
     Expected<std::int64_t, InputError> number(std::string_view& rest) const;
     Expected<client::RecordPlace, InputError> place(std::string_view& rest) const;

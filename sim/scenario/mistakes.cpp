@@ -6,6 +6,7 @@
 namespace glasslog::sim {
 namespace {
 
+namespace transaction = coordinator::transaction;
 using broker::BrokerRules;
 
 struct Mistake {
@@ -109,6 +110,33 @@ constexpr std::array mistakes{
         [](BrokerRules& rules) { rules.groups.commit_fencing = coordinator::CommitFencing::none; }},
     Mistake{"assign-before-revocation",
             [](BrokerRules& rules) { rules.groups.handover = coordinator::Handover::at_once; }},
+    Mistake{"read-past-lso",
+            [](BrokerRules& rules) {
+                rules.replication.stable_read = replication::StableReadRule::inclusive;
+            }},
+    Mistake{"zombie-producer-unfenced",
+            [](BrokerRules& rules) {
+                rules.transactions.epoch_at_init = transaction::EpochRule::kept;
+            }},
+    Mistake{"timeout-keeps-epoch",
+            [](BrokerRules& rules) {
+                rules.transactions.epoch_at_timeout = transaction::EpochRule::kept;
+            }},
+    Mistake{
+        "end-keeps-epoch",
+        [](BrokerRules& rules) { rules.transactions.epoch_at_end = transaction::EpochRule::kept; }},
+    Mistake{"decision-not-durable",
+            [](BrokerRules& rules) {
+                rules.transactions.marker_start = transaction::MarkerStart::after_append;
+            }},
+    Mistake{"complete-after-first-marker",
+            [](BrokerRules& rules) {
+                rules.transactions.completion = transaction::Completion::first_marker;
+            }},
+    Mistake{"markers-not-resumed",
+            [](BrokerRules& rules) {
+                rules.transactions.resumption = transaction::Resumption::assume_written;
+            }},
     Mistake{"quorum-never-flushes",
             [](BrokerRules& rules) { rules.quorum.flush = raft::FlushRule::never; }},
     Mistake{"disruptive-rejoin",

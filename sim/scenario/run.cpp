@@ -11,6 +11,8 @@
 #include "sim/scenario/replica_checks.hpp"
 #include "sim/scenario/step_runner.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
+#include "sim/scenario/transactions/transaction_checks.hpp"
+#include "sim/scenario/transactions/transaction_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -33,6 +35,8 @@ struct Run::Parts {
         };
         add_applications();
         if (!conditions.group_history().groups().empty()) group_checks.emplace(conditions, broken);
+        if (history.has_transactions())
+            transaction_checks.emplace(cluster.world(), history, conditions, broken);
         const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
         if (std::ranges::any_of(storage_promises(), is_named))
             storage_checks.emplace(scenario, cluster.world(), history, broken);
@@ -53,11 +57,12 @@ struct Run::Parts {
     ScenarioCluster cluster;
     Expectations expectations;
     StepRunner steps;
-    std::optional<QuorumChecks> quorum_checks;      // only with controllers
-    std::optional<ReplicaChecks> replica_checks;    // the same
-    std::optional<LivenessChecks> liveness_checks;  // only if the scenario names one of them
-    std::optional<StorageChecks> storage_checks;    // the same
-    std::optional<GroupChecks> group_checks;        // only with groups
+    std::optional<QuorumChecks> quorum_checks;            // only with controllers
+    std::optional<ReplicaChecks> replica_checks;          // the same
+    std::optional<LivenessChecks> liveness_checks;        // only if the scenario names one of them
+    std::optional<StorageChecks> storage_checks;          // the same
+    std::optional<GroupChecks> group_checks;              // only with groups
+    std::optional<TransactionChecks> transaction_checks;  // only with transactions
 
     void see(const trace::Event& event) {
         if (writer) writer->add(event);
@@ -69,6 +74,7 @@ struct Run::Parts {
         if (quorum_checks) quorum_checks->see(event.node, kind);
         if (replica_checks) replica_checks->see(event.node, kind);
         if (storage_checks) storage_checks->see(event.node, kind);
+        if (transaction_checks) transaction_checks->see(event.node, kind);
         if (group_checks) group_checks->see(event.node, kind);
         if (conditions.see(event.node, kind)) steps.poke();
     }
@@ -86,7 +92,9 @@ struct Run::Parts {
     void check_final_state();
     void end_of_run(RunReport& report);
     void wait_for_quiet();
+    void wait_for_transactions();
     void wait_for_groups();
+    void wait_for_consumers();
     bool are_commits_replicated() const;
     std::optional<std::string> audit();
 };
@@ -129,6 +137,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     parts.cluster.world().observe([&parts](const trace::Event& event) { parts.see(event); });
     parts.history.on_change([&parts] {
         parts.expectations.see_consumers();
+        if (parts.transaction_checks) parts.transaction_checks->see_history();
         parts.steps.poke();
     });
     parts.expectations.on_violation([&parts](const Violation& violation) {
@@ -148,6 +157,13 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
 void Run::Parts::add_applications() {
     for (const LoadSpec& load : scenario.loads) {
         const auto* const member = std::get_if<MemberLoad>(&load.work);
+        if (transactions_of(load) != nullptr) {
+            TransactionalClient& client = history.transactions().client(load.client);
+            client.transactional_id = transactional_id_of(load);
+            if (member != nullptr) client.group = member->group;
+            conditions.coordinates(load.client,
+                                   transaction_partition_of(scenario, client.transactional_id));
+        }
         if (member == nullptr) continue;
         conditions.group_history().add_application(*cluster.world().find_node(load.client),
                                                    load,
@@ -247,12 +263,30 @@ void Run::Parts::wait_for_quiet() {
     const bool is_replicated = std::ranges::any_of(scenario.topics, [](const TopicSpec& topic) {
         return topic.replicas > 1;
     });
-    const bool has_replicated_offsets = group_checks && scenario.brokers.size() > 1;
-    if ((is_replicated || has_replicated_offsets) &&
+    const bool has_internal_replicas =
+        (group_checks || transaction_checks) && scenario.brokers.size() > 1;
+    if ((is_replicated || has_internal_replicas) &&
         !run_until([this] { return cluster.are_replicas_in_sync(); }, in_sync_limit)) {
         expectations.problem(
             fmt::format("some replicas are not in sync {} after the end", in_sync_limit));
     }
+}
+
+// A transaction of a stopped producer ends by its timeout.
+void Run::Parts::wait_for_transactions() {
+    if (!transaction_checks) return;
+    Duration timeout_max;
+    for (const LoadSpec& load : scenario.loads) {
+        if (const TransactionOptions* const own = transactions_of(load))
+            timeout_max = std::max(timeout_max, own->timeout);
+    }
+    const Instant deadline = cluster.world().now() + timeout_max + catch_up_limit;
+    while (!is_aborted && cluster.world().now() < deadline && transaction_checks->unfinished())
+        run_until([] { return false; }, converge_step);
+    if (!is_aborted) transaction_checks->check_hanging();
+}
+
+void Run::Parts::wait_for_consumers() {
     run_until(
         [this] {
             return std::ranges::all_of(scenario.loads, [this](const LoadSpec& load) {
@@ -273,6 +307,7 @@ void Run::Parts::wait_for_groups() {
 
 // Automatic commits continue after the end, so replicas are compared between two of them.
 bool Run::Parts::are_commits_replicated() const {
+    if (!conditions.are_transaction_states_replicated()) return false;
     return std::ranges::all_of(conditions.group_history().groups(), [this](const auto& entry) {
         const PartitionValues values = conditions.partition(entry.second.offsets_partition);
         return values.high_watermark >= values.log_end;
@@ -299,12 +334,19 @@ void Run::Parts::check_final_state() {
     has_ended = true;
     steps.end();
     wait_for_quiet();
+    wait_for_transactions();
+    wait_for_consumers();
     if (group_checks) wait_for_groups();
+    if (group_checks && transaction_checks) {  // members may have written more
+        wait_for_transactions();
+        wait_for_consumers();
+    }
     const std::optional<std::string> unread = is_aborted ? std::nullopt : audit();
     run_until([this] { return are_commits_replicated(); }, catch_up_limit);
     if (is_aborted) return;
     if (quorum_checks) quorum_checks->conclude();
     if (replica_checks) replica_checks->conclude();
+    if (transaction_checks && !unread) transaction_checks->conclude();
     if (storage_checks) storage_checks->conclude();
     for (const std::string& problem : cluster.problems())
         expectations.problem(problem);

@@ -59,6 +59,15 @@ struct TopicSpec {
     Settings configs;
 };
 
+// Of a load that writes in transactions.
+struct TransactionOptions {
+    std::string id;                // empty: the name of the load
+    std::int64_t abort_every = 0;  // each such transaction is aborted; 0: none
+    Duration hold;                 // between the last record and the end
+    Duration timeout = Duration::seconds(60);
+    bool keeps_epoch = false;  // client::EpochRenewal::never
+};
+
 struct ProduceLoad {
     std::int64_t rate_per_second = 100;
     std::optional<Duration> every;  // the time between two records, in place of the rate
@@ -71,13 +80,22 @@ struct ProduceLoad {
     std::int64_t delete_every = 0;      // each such record is a tombstone; 0: none
     std::optional<std::int64_t> count;  // none: until the end
     Duration linger = Duration::milliseconds(5);
-    bool starts_later = false;  // by a `restart` step
+    Duration request_timeout = Duration::seconds(30);
+    bool starts_later = false;             // by a `restart` step
+    std::int64_t transaction_records = 0;  // in each transaction; 0: no transactions
+    TransactionOptions transactions;
+
+    // The time between two records.
+    Duration gap() const {
+        return every.value_or(Duration::nanoseconds(1'000'000'000 / rate_per_second));
+    }
 };
 
 // is_repeating: starts at the earliest record again after a restart, like an application that does
 // not store its position with its results.
 struct ConsumeLoad {
     bool is_repeating = false;
+    bool is_read_committed = false;
 };
 
 // An application in a consumer group: it polls, processes the records one by one, and commits.
@@ -96,6 +114,9 @@ struct MemberLoad {
     Duration fetch_wait_max = Duration::milliseconds(500);
     bool is_static = false;     // its name is its group.instance.id
     bool starts_later = false;  // by a `restart` step
+    bool is_read_committed = false;
+    std::string output;  // the topic that it writes to, exactly once; may be empty
+    TransactionOptions transactions;
 };
 
 // Creates topics during the run: a1-0, a1-1, …, each requested once.

@@ -8,9 +8,7 @@
 #include "core/metadata/image/releases.hpp"
 #include "core/metadata/service.hpp"
 #include "core/trace/log.hpp"
-#include "sim/scenario/groups/member_program.hpp"
 #include "sim/scenario/mistakes.hpp"
-#include "sim/scenario/reassign_program.hpp"
 
 #include <fmt/format.h>
 
@@ -21,7 +19,6 @@ namespace glasslog::sim {
 namespace {
 
 constexpr std::uint16_t broker_port = 9092;
-constexpr std::uint16_t controller_port = 9093;
 constexpr const char* copy_suffix = "-copy";
 
 WorldConfig world_config(const Scenario& scenario, std::uint64_t seed) {
@@ -91,6 +88,13 @@ PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string&
     const auto config = broker::config_from(server_properties(scenario, name), name);
     const auto count = static_cast<std::size_t>(config->groups.offsets.partition_count);
     return coordinator::partition_of(group, count);
+}
+
+PartitionIndex transaction_partition_of(const Scenario& scenario, const std::string& id) {
+    const std::string& name = scenario.brokers.front();
+    const auto config = broker::config_from(server_properties(scenario, name), name);
+    const auto count = static_cast<std::size_t>(config->transactions.topic.partition_count);
+    return coordinator::partition_of(id, count);
 }
 
 ScenarioCluster::ScenarioCluster(const Scenario& scenario, std::uint64_t seed, History& history)
@@ -320,65 +324,10 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
     world_.add_node(node_config(load.client, role),
                     [this, &load](std::vector<runtime::Runtime> reactors) {
                         stopping_.erase(*world_.find_node(load.client));
-                        return load_program(load, reactors.front());
+                        auto program = load_program(load, reactors.front());
+                        if (are_loads_finished_) program->finish();  // a restart after the end
+                        return program;
                     });
-}
-
-std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
-                                                           const runtime::Runtime& runtime) {
-    client::ClusterConfig cluster = client_config_;
-    cluster.client_id = load.client;
-    using Made = std::unique_ptr<LoadProgram>;
-    return std::visit(
-        overloaded{[&](const TopicsLoad&) -> Made {
-                       return std::make_unique<TopicsProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const ProduceLoad&) -> Made {
-                       return std::make_unique<ProducerProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const ConsumeLoad&) -> Made {
-                       const auto topic =
-                           std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
-                       return std::make_unique<ConsumerProgram>(runtime,
-                                                                cluster,
-                                                                load,
-                                                                topic->partitions,
-                                                                history_);
-                   },
-                   [&](const MemberLoad& member) -> Made {
-                       cluster.request_timeout = member.request_timeout;
-                       return std::make_unique<MemberProgram>(runtime, cluster, load);
-                   },
-                   [&](const VotersLoad&) -> Made {
-                       cluster.bootstrap.clear();
-                       std::vector<VotersProgram::Member> members;
-                       for (const std::string& name : scenario_.controllers) {
-                           cluster.bootstrap.push_back({name, controller_port});
-                           members.push_back(
-                               {*world_.find_node(name), {"CONTROLLER", name, controller_port}});
-                       }
-                       return std::make_unique<VotersProgram>(runtime,
-                                                              cluster,
-                                                              std::move(members),
-                                                              load,
-                                                              history_);
-                   },
-                   [&](const ReassignLoad&) -> Made {
-                       // Otherwise a broker without power could block it for the whole run.
-                       cluster.request_timeout = Duration::seconds(2);
-                       const auto topic =
-                           std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
-                       std::vector<NodeId> brokers;
-                       for (const std::string& name : scenario_.brokers)
-                           brokers.push_back(*world_.find_node(name));
-                       return std::make_unique<ReassignProgram>(runtime,
-                                                                cluster,
-                                                                std::move(brokers),
-                                                                *topic,
-                                                                load,
-                                                                history_);
-                   }},
-        load.work);
 }
 
 void ScenarioCluster::add_auditor() {
@@ -421,8 +370,9 @@ bool ScenarioCluster::is_stopping(NodeId node) {
 }
 
 void ScenarioCluster::stop(NodeId node) {
-    if (auto* const member = dynamic_cast<MemberProgram*>(world_.program(node))) {
-        if (stopping_.insert(node).second) member->stop([this, node] { world_.stop(node); });
+    if (auto* const load = dynamic_cast<LoadProgram*>(world_.program(node))) {
+        if (!stopping_.insert(node).second) return;
+        if (!load->leave([this, node] { world_.stop(node); })) world_.stop(node);
         return;
     }
     auto* const broker = dynamic_cast<BrokerProgram*>(world_.program(node));

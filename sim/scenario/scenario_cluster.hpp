@@ -31,6 +31,11 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
 // The partition of __consumer_offsets whose leader coordinates the group.
 PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string& group);
 
+// The same for a transactional id in __transaction_state.
+PartitionIndex transaction_partition_of(const Scenario& scenario, const std::string& id);
+
+inline constexpr std::uint16_t controller_port = 9093;
+
 class ScenarioCluster {
 public:
     ScenarioCluster(const Scenario& scenario, std::uint64_t seed, History& history);

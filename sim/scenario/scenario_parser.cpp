@@ -377,7 +377,7 @@ private:
         if (work == "produce") {
             load.work = TRY(take_produce_load(line));
         } else if (work == "consume" && line.skip("group")) {
-            load.work = TRY(take_member_load(line));
+            load.work = TRY(take_member_load(line, topics));
         } else if (work == "consume") {
             load.work = TRY(take_consume_load(line));
         } else {

@@ -1,6 +1,7 @@
 #include "sim/scenario/setting_parser.hpp"
 
 #include "sim/scenario/scenario_parser.hpp"
+#include "sim/scenario/transactions/transaction_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -80,20 +81,22 @@ Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into)
 }
 
 Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
-    static const std::vector<std::string> words{"rate",
-                                                "every",
-                                                "size",
-                                                "count",
-                                                "linger",
-                                                "acks=all",
-                                                "acks=1",
-                                                "acks=0",
-                                                "idempotent",
-                                                "keyed",
-                                                "key",
-                                                "keys",
-                                                "delete-every",
-                                                "later"};
+    std::vector<std::string> words{"rate",
+                                   "every",
+                                   "size",
+                                   "count",
+                                   "linger",
+                                   "acks=all",
+                                   "acks=1",
+                                   "acks=0",
+                                   "idempotent",
+                                   "keyed",
+                                   "key",
+                                   "keys",
+                                   "delete-every",
+                                   "request-timeout",
+                                   "transaction",
+                                   "later"};
     ProduceLoad load;
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of(words));
@@ -111,9 +114,16 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
         if (word == "keys") load.key_count = TRY(line.take_count(1, key_count_max));
         if (word == "delete-every") load.delete_every = TRY(line.take_count(1));
         if (word == "later") load.starts_later = true;
+        if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
+        if (word == "transaction") {
+            if (load.transaction_records == 0)
+                words.insert(words.end(), transaction_words().begin(), transaction_words().end());
+            load.transaction_records = TRY(line.take_count(1, 100'000));
+        }
+        TRY(take_transaction_option(line, word, load.transactions));
         if (word.starts_with("acks=")) load.acks = word.substr(5);
     }
-    if (load.is_idempotent && load.acks != "all") {
+    if ((load.is_idempotent || load.transaction_records > 0) && load.acks != "all") {
         return Unexpected{line.error_at(line.place(),
                                         "an idempotent producer with acks=" + load.acks,
                                         "acks=all",
@@ -123,10 +133,17 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
 }
 
 Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line) {
-    const ConsumeLoad load{line.skip("forgetful")};
-    if (!load.is_repeating && !line.is_at_end())
-        return Unexpected{line.error("group or forgetful", {"group", "forgetful"})};
-    TRY(line.take_end());
+    ConsumeLoad load;
+    while (!line.is_at_end()) {
+        if (line.skip("forgetful")) {
+            load.is_repeating = true;
+        } else if (line.skip("read-committed")) {
+            load.is_read_committed = true;
+        } else {
+            return Unexpected{line.error("group, forgetful or read-committed",
+                                         {"group", "forgetful", "read-committed"})};
+        }
+    }
     return load;
 }
 
@@ -160,6 +177,12 @@ Expected<Step, InputError> take_set_step(TokenReader& line, const Vocabulary& wo
             TRY(take_topic_setting(line, step.configs));
         } while (!line.is_at_end());
         return Step(std::move(step));
+    }
+    if (std::ranges::count(words.writers, name) > 0) {
+        return Unexpected{line.error_at(line.place(),
+                                        "set for a producer with transactions",
+                                        "a topic or a producer without transactions",
+                                        "its settings are fixed")};
     }
     SetProducerStep step;
     step.producer = name;

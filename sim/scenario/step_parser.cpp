@@ -5,6 +5,7 @@
 #include "sim/scenario/lessons/lesson_parser.hpp"
 #include "sim/scenario/scenario_parser.hpp"
 #include "sim/scenario/setting_parser.hpp"
+#include "sim/scenario/transactions/transaction_parser.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -62,12 +63,22 @@ constexpr std::array verbs{
     Verb{"clone", Object::server},       Verb{"wipe", Object::server},
     Verb{"backup", Object::server},      Verb{"restore", Object::server},
     Verb{"fail-read", Object::path},     Verb{"no-descriptors", Object::node},
-    Verb{"upgrade", Object::release}};
+    Verb{"upgrade", Object::release},    Verb{"stall-connections", Object::pair}};
 
 const Verb* find_verb(const std::string& word) {
     const auto found =
         std::ranges::find_if(verbs, [&](const Verb& verb) { return verb.name == word; });
     return found == verbs.end() ? nullptr : &*found;
+}
+
+// Of a node such as "leader(orders-0)".
+Read<std::string> take_argument_of(const std::string& role,
+                                   TokenReader& line,
+                                   const Vocabulary& words) {
+    if (role == "coordinator") return line.take_name("a group", words.groups);
+    if (role == "transaction-coordinator")
+        return line.take_name("a load with transactions", words.writers);
+    return line.take_name("a partition", words.partitions);
 }
 
 Read<std::string> take_server(TokenReader& line, const Vocabulary& words) {
@@ -301,12 +312,10 @@ Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary&
         return "{" + name + "}";
     }
     if (line.is_at_call()) {
-        const std::string role =
-            TRY(line.take_one_of({"leader", "follower", "followers", "coordinator"}));
+        const std::string role = TRY(line.take_one_of(
+            {"leader", "follower", "followers", "coordinator", "transaction-coordinator"}));
         TRY(line.take_sign("("));
-        const std::string of =
-            TRY(role == "coordinator" ? line.take_name("a group", words.groups)
-                                      : line.take_name("a partition", words.partitions));
+        const std::string of = TRY(take_argument_of(role, line, words));
         TRY(line.take_sign(")"));
         return role + "(" + of + ")";
     }
@@ -322,6 +331,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
     words.nodes = words.servers;
     for (const LoadSpec& load : scenario.loads) {
         words.nodes.push_back(load.client);
+        if (transactions_of(load) != nullptr) words.writers.push_back(load.client);
         std::visit(overloaded{[&](const ProduceLoad&) { words.producers.push_back(load.client); },
                               [&](const ConsumeLoad&) { words.consumers.push_back(load.client); },
                               [&](const MemberLoad& member) {

@@ -22,6 +22,7 @@ struct Vocabulary {
     std::vector<std::string> producers;
     std::vector<std::string> consumers;
     std::vector<std::string> members;  // consumers in groups
+    std::vector<std::string> writers;  // producers and members with transactions
     std::vector<std::string> groups;
     std::vector<std::string> topics;
     std::vector<std::string> partitions;  // "orders-0"
@@ -56,6 +57,7 @@ enum class Subject : std::uint8_t {
     producer,
     consumer,
     member,
+    writer,
     group,
     creator,
     changer,

@@ -21,6 +21,7 @@ const std::string leader_of = "leader(";
 const std::string follower_of = "follower(";
 const std::string followers_of = "followers(";
 const std::string coordinator_of = "coordinator(";
+const std::string transaction_coordinator_of = "transaction-coordinator(";
 
 // These faults end by a restart, all others by healing.
 bool ends_by_restart(const std::string& verb) {
@@ -44,6 +45,8 @@ std::string missing_node(const std::string& name) {
     if (name.starts_with(leader_of)) return "the partition has no leader at this time";
     if (name.starts_with(follower_of)) return "the partition has no follower at this time";
     if (name.starts_with(coordinator_of)) return "the group has no coordinator at this time";
+    if (name.starts_with(transaction_coordinator_of))
+        return "the transactional id has no coordinator at this time";
     if (name == "controller") return "there is no active controller at this time";
     if (name == "follower") return "no controller except the active one is running at this time";
     return "no such node at this time";
@@ -316,7 +319,8 @@ std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
 
 std::optional<NodeId> StepRunner::node_of(const std::string& name) {
     if (name == "others") return no_node;
-    for (const std::string& role : {leader_of, follower_of, coordinator_of}) {
+    for (const std::string& role :
+         {leader_of, follower_of, coordinator_of, transaction_coordinator_of}) {
         if (!name.starts_with(role)) continue;
         const Call call{role.substr(0, role.size() - 1),
                         name.substr(role.size(), name.size() - role.size() - 1),
@@ -440,10 +444,13 @@ void StepRunner::start_again(FaultId after, NodeId node) {
 void StepRunner::happen(const ChaosPlay::Happening& what) {
     World& world = cluster_.world();
     FaultStep step = chaos_step(what);
-    // Members have no connections to each other.
-    const std::vector<std::string> members = vocabulary_of(scenario_).members;
-    if (std::ranges::count(members, step.first) + std::ranges::count(members, step.second) == 2)
-        step.second = "others";
+    // Members and transactional producers have no connections to each other.
+    const Vocabulary words = vocabulary_of(scenario_);
+    const auto is_client = [&words](const std::string& name) {
+        return std::ranges::count(words.members, name) + std::ranges::count(words.writers, name) >
+               0;
+    };
+    if (is_client(step.first) && is_client(step.second)) step.second = "others";
     const NodeId node = *world.find_node(what.target);
     if (!world.is_running(node) || world.is_paused(node)) return;
     if (step.verb == "wrong-host" && step.second == "others") return;
@@ -509,6 +516,7 @@ std::optional<Fault> StepRunner::fault_of(const FaultStep& step) {
         {"cut", Cut{a, b}},
         {"cut-one-way", CutOneWay{a, b}},
         {"clog", Clog{a, b}},
+        {"stall-connections", StallConnections{a, b}},
         {"slow-link", SlowLink{a, b, step.time}},
         {"throttle", Throttle{a, b, count}},
         {"reset", Reset{a, b}},

@@ -201,6 +201,13 @@ TokenReader::Read<Duration> TokenReader::take_duration() {
     return take_duration(Duration{}, "a time such as 1.5s, 20ms or 300us");
 }
 
+Expected<Duration, InputError> TokenReader::take_timeout(Duration high) {
+    const InputError outside = error("a time from 10ms to " + duration_text(high));
+    const Duration time = TRY(take_duration());
+    if (time < Duration::milliseconds(10) || time > high) return Unexpected{outside};
+    return time;
+}
+
 TokenReader::Read<Duration> TokenReader::take_signed_duration() {
     return take_duration(Duration{} - duration_max, "a time such as 1.5s or -20ms");
 }

@@ -70,6 +70,9 @@ public:
     // "1.5s", "20ms", "300us", "5ns"; at most three years.
     Read<Duration> take_duration();
 
+    // From 10 ms to `high`, for a timeout that is sent in milliseconds.
+    Read<Duration> take_timeout(Duration high = Duration::seconds(3600));
+
     // Also accepts "-5s".
     Read<Duration> take_signed_duration();
 

@@ -226,12 +226,8 @@ void ProducerProgram::change(const ProduceLoad& work) {
     const bool has_other_acks = work.acks != work_.acks;
     work_ = work;
     if (has_other_acks) open_producer();
-    next_ = std::min(next_, runtime_.clock.now() + gap());
+    next_ = std::min(next_, runtime_.clock.now() + work_.gap());
     timer_ = runtime_.executor.at(next_, [this] { tick(); });
-}
-
-Duration ProducerProgram::gap() const {
-    return work_.every.value_or(Duration::nanoseconds(1'000'000'000 / work_.rate_per_second));
 }
 
 void ProducerProgram::start() {
@@ -245,7 +241,7 @@ void ProducerProgram::tick() {
         const auto so_far = std::ssize(history_.producer(load_.client).records);
         if (work_.count && so_far >= *work_.count) return;
         produce_one();
-        next_ = next_ + gap();
+        next_ = next_ + work_.gap();
     }
     if (is_finished_) return;
     // At most once in a millisecond: a high rate produces several records at a time.
@@ -280,8 +276,14 @@ namespace {
 constexpr std::size_t poll_records_max = 1000;
 constexpr Duration poll_timeout = Duration::milliseconds(1000);
 
-client::ConsumerConfig consumer_config() {
+client::Isolation isolation_of(const LoadSpec& load) {
+    return std::get<ConsumeLoad>(load.work).is_read_committed ? client::Isolation::read_committed
+                                                              : client::Isolation::read_uncommitted;
+}
+
+client::ConsumerConfig consumer_config(client::Isolation isolation) {
     client::ConsumerConfig config;
+    config.isolation = isolation;
     config.fetch_wait_max = Duration::milliseconds(200);
     return config;
 }
@@ -297,10 +299,11 @@ ConsumerProgram::ConsumerProgram(const runtime::Runtime& runtime,
       load_(load),
       partitions_(partitions),
       history_(history),
-      consumer_(runtime, cluster, consumer_config()) {}
+      consumer_(runtime, cluster, consumer_config(isolation_of(load))) {}
 
 void ConsumerProgram::start() {
-    const ConsumerHistory& mine = history_.consumer(load_.client);
+    ConsumerHistory& mine = history_.consumer(load_.client);
+    mine.is_read_committed = std::get<ConsumeLoad>(load_.work).is_read_committed;
     const bool is_repeating = std::get<ConsumeLoad>(load_.work).is_repeating;
     if (is_repeating) history_.clear_table(load_.client);
     std::vector<client::Assignment> assignments;
@@ -327,6 +330,11 @@ void ConsumerProgram::poll() {
             }
             for (const client::ConsumedRecord& record : *got)
                 history_.consumed(load_.client, record);
+            for (std::int32_t i = 0; i < partitions_ && history_.has_transactions(); ++i) {
+                const TopicPartition partition{load_.topic, PartitionIndex(i)};
+                if (const auto position = consumer_.position(partition))
+                    history_.advanced(load_.client, partition, *position);
+            }
             poll();
         }));
 }
@@ -339,7 +347,8 @@ AuditProgram::AuditProgram(const runtime::Runtime& runtime,
                            History& history,
                            Done done)
     : admin_(runtime, cluster),
-      consumer_(runtime, cluster, consumer_config()),
+      uncommitted_(runtime, cluster, consumer_config(client::Isolation::read_uncommitted)),
+      committed_(runtime, cluster, consumer_config(client::Isolation::read_committed)),
       partitions_(std::move(partitions)),
       history_(history),
       done_(std::move(done)) {}
@@ -354,30 +363,37 @@ void AuditProgram::start() {
                 return;
             }
             ends_ = *std::move(ends);
-            std::vector<client::Assignment> assignments;
-            for (const client::ListedOffset& end : ends_)
-                assignments.push_back({end.partition, client::Earliest{}});
-            consumer_.assign(std::move(assignments));
-            read();
+            read_from_start(uncommitted_);
         }));
 }
 
+void AuditProgram::read_from_start(client::Consumer& consumer) {
+    consumer_ = &consumer;
+    std::vector<client::Assignment> assignments;
+    for (const client::ListedOffset& end : ends_)
+        assignments.push_back({end.partition, client::Earliest{}});
+    consumer_->assign(std::move(assignments));
+    read();
+}
+
+// A transaction that hangs ends the committed records early.
 bool AuditProgram::is_complete() const {
     return std::ranges::all_of(ends_, [this](const client::ListedOffset& end) {
-        const auto position = consumer_.position(end.partition);
-        return position && *position >= end.offset;
+        const auto position = consumer_->position(end.partition);
+        const auto stable = committed_.last_stable_offset(end.partition);
+        return position && *position >= std::min(end.offset, stable.value_or(end.offset));
     });
 }
 
 std::string AuditProgram::progress() const {
     if (ends_.empty()) return "no broker has returned the log end offsets";
     for (const client::ListedOffset& end : ends_) {
-        const auto position = consumer_.position(end.partition);
+        const auto position = consumer_->position(end.partition);
         if (!position)
             return fmt::format("{}: no broker has returned the log start offset",
                                end.partition.text());
         if (*position >= end.offset) continue;
-        const auto& refusal = consumer_.last_refusal();
+        const auto& refusal = consumer_->last_refusal();
         return fmt::format("{} was read up to offset {} of {}{}",
                            end.partition.text(),
                            *position,
@@ -389,10 +405,11 @@ std::string AuditProgram::progress() const {
 
 void AuditProgram::read() {
     if (is_complete()) {
-        finish(std::nullopt);
-        return;
+        if (consumer_ == &committed_ || !history_.has_transactions()) return finish(std::nullopt);
+        uncommitted_.assign({});
+        return read_from_start(committed_);
     }
-    consumer_.poll(
+    consumer_->poll(
         poll_records_max,
         poll_timeout,
         gate_.wrap([this](Expected<std::vector<client::ConsumedRecord>, client::ClientError> got) {
@@ -401,7 +418,8 @@ void AuditProgram::read() {
                 return;
             }
             for (const client::ConsumedRecord& record : *got)
-                history_.audited(record);
+                consumer_ == &committed_ ? history_.audited_visible(record)
+                                         : history_.audited(record);
             read();
         }));
 }

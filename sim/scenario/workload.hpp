@@ -26,6 +26,10 @@ public:
     // Sends no further requests.
     virtual void finish() {}
 
+    // Completes the current poll and its records, leaves its group, and calls `done`. Returns false
+    // if it has nothing to leave.
+    virtual bool leave(UniqueFunction<void()> /*done*/) { return false; }
+
     // True when every request has its response.
     virtual bool is_idle() const { return true; }
 };
@@ -178,7 +182,6 @@ public:
 
 private:
     void open_producer();
-    Duration gap() const;
     void tick();
     void produce_one();
 
@@ -219,7 +222,8 @@ private:
     runtime::Gate gate_;
 };
 
-// Reads all logs, from the first record to the end, into the History.
+// Reads all logs, from the first record to the end, into the History. If the History has
+// transactions, it reads them again with read_committed.
 class AuditProgram final : public Program {
 public:
     using Done = UniqueFunction<void(std::optional<std::string> problem)>;
@@ -236,12 +240,15 @@ public:
     std::string progress() const;
 
 private:
+    void read_from_start(client::Consumer& consumer);
     void read();
     bool is_complete() const;
     void finish(std::optional<std::string> problem);
 
     client::Admin admin_;
-    client::Consumer consumer_;
+    client::Consumer uncommitted_;
+    client::Consumer committed_;
+    client::Consumer* consumer_ = &uncommitted_;
     std::vector<TopicPartition> partitions_;
     History& history_;
     Done done_;

@@ -7,6 +7,7 @@
 #include "sim/invariants/acked_records_kept.hpp"
 #include "sim/invariants/consumed_in_order.hpp"
 #include "sim/scenario/history_reader.hpp"
+#include "sim/scenario/transactions/history_checks.hpp"
 
 #include <fmt/format.h>
 
@@ -57,7 +58,10 @@ ExitCode run(const std::string& path) {
     const bool is_kept = holds("acked-records-kept", sim::acked_records_kept(history));
     const bool is_ordered = holds("consumed-in-order", sim::consumed_in_order(history));
     const bool is_in_log = holds("consumed-in-order", sim::consumed_is_in_log(history));
-    return is_kept && is_ordered && is_in_log ? ExitCode::done : ExitCode::failed;
+    const std::vector<sim::BrokenPromise> broken = sim::check_transactions(history, {});
+    for (const auto& [promise, text] : broken)
+        holds(promise.c_str(), text);
+    return is_kept && is_ordered && is_in_log && broken.empty() ? ExitCode::done : ExitCode::failed;
 }
 
 }  // namespace
@@ -74,8 +78,13 @@ void add_history_verb(CLI::App& sim, Action& action) {
         "  failed NAME NUMBER\n"
         "  consumed NAME TOPIC PARTITION OFFSET VALUE\n"
         "  log TOPIC PARTITION OFFSET VALUE\n"
-        "Exit codes: 0 acked-records-kept and consumed-in-order hold, 1 one is violated, 2 invalid "
-        "file.");
+        "With transactions:\n"
+        "  transaction NAME FIRST END committed|aborted|unknown   has the records FIRST to END-1\n"
+        "  input NAME GROUP TOPIC PARTITION OFFSET   was processed by the last transaction of "
+        "NAME\n"
+        "  read-committed NAME                       before the first record of this consumer\n"
+        "  visible TOPIC PARTITION OFFSET VALUE      like log, but read with read_committed\n"
+        "Exit codes: 0 all promises hold, 1 one is violated, 2 invalid file.");
     verb->callback([file, &action] { action = [file] { return run(*file); }; });
 }
 

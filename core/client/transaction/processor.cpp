@@ -17,8 +17,9 @@ GroupConfig exactly_once(GroupConfig config) {
 
 Processor::Processor(const runtime::Runtime& runtime,
                      const ClusterConfig& cluster,
-                     const ProcessorConfig& config)
-    : consumer_(runtime, cluster, exactly_once(config.group)),
+                     const ProcessorConfig& config,
+                     RebalanceListener listener)
+    : consumer_(runtime, cluster, exactly_once(config.group), std::move(listener)),
       producer_(runtime, cluster, config.producer),
       runtime_(runtime) {
     CHECK(config.producer.transactional_id.has_value());

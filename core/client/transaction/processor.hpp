@@ -19,11 +19,13 @@ struct ProcessorConfig {
 
 // The application repeats poll(), produce() for each result, and commit(); one call at a time.
 // Effects outside of the cluster are not part of the transaction, and can be repeated.
+// The listener must not commit or seek.
 class Processor {
 public:
     Processor(const runtime::Runtime& runtime,
               const ClusterConfig& cluster,
-              const ProcessorConfig& config);
+              const ProcessorConfig& config,
+              RebalanceListener listener = {});
 
     // Like GroupConsumer::poll. If the previous poll was not committed, its results are aborted
     // first, and its records are returned again. Can be repeated after an error, unless

@@ -133,6 +133,11 @@ void Transaction::init(ClientDone<void> done) {
     identity_.is_known() ? request_epoch() : read_transaction_version();
 }
 
+// After a transaction has ended.
+bool Transaction::needs_epoch() const {
+    return has_gaps_ && !bumps_epoch_ && config_.epoch_renewal != EpochRenewal::never;
+}
+
 void Transaction::read_transaction_version() {
     using protocol::ApiVersionsRequest;
     const auto attempt = [this](ClientDone<void> done) {
@@ -342,7 +347,7 @@ void Transaction::send_commit() {
     if (failure_.has_value()) return finish_call(Unexpected{*failure_});
     if (!is_open_) return finish_call({});
     end(Decision::commit, [this](Expected<ProducerIdentity, ClientError> next) {
-        if (next && (bumps_epoch_ || !has_gaps_)) return continue_as(*next);
+        if (next && !needs_epoch()) return continue_as(*next);
         if (next) return renew_after_commit();
         ClientError error = next.error();
         if (state_ == TransactionState::in_doubt) {
@@ -376,7 +381,7 @@ void Transaction::abort(ClientDone<void> done) {
 void Transaction::send_abort() {
     if (!is_open_) return has_gaps_ ? request_epoch() : continue_as(identity_);
     end(Decision::abort, [this](Expected<ProducerIdentity, ClientError> next) {
-        if (next && (bumps_epoch_ || !has_gaps_)) return continue_as(*next);
+        if (next && !needs_epoch()) return continue_as(*next);
         if (!next && is_retriable(next.error())) return finish_call(Unexpected{next.error()});
         request_epoch();
     });

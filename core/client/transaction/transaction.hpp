@@ -56,6 +56,7 @@ private:
     void finish_call(Result result);
     rpc::SendOptions options(std::int16_t version_max) const;
 
+    bool needs_epoch() const;
     void read_transaction_version();
     void request_epoch();
     void continue_as(const ProducerIdentity& identity);

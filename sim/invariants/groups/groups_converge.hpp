@@ -37,7 +37,7 @@ inline std::optional<std::string> partition_converges(const GroupRecord& group,
     if (owner.starts_at_latest && committed == no_offset) return std::nullopt;
     const Offset reached =
         std::max(committed, owner.commits ? Offset(0) : group.partitions.at(name).processed_end());
-    if (reached >= log_end) return std::nullopt;
+    if (group.partitions.at(name).next_visible(reached) >= log_end) return std::nullopt;
     return fmt::format("{} has reached offset {} of {} in {}", owner.name, reached, log_end, name);
 }
 

@@ -24,9 +24,13 @@ inline std::optional<std::string> resume_rule(const GroupRecord& group,
         return fmt::format("{} reads {}, which it does not own", application.name, name);
     if (!group.newest().members.contains(application.member)) return std::nullopt;
     const GroupPartition& partition = group.partitions.at(name);
-    if (partition.is_commit_since(owned->second, first.offset)) return std::nullopt;
+    Offset from = first.offset;  // it may have skipped markers and aborted records
+    for (; partition.hidden.contains(from - 1); from = from - 1) {
+        if (partition.is_commit_since(owned->second, from)) return std::nullopt;
+    }
+    if (partition.is_commit_since(owned->second, from)) return std::nullopt;
     const Offset committed = partition.commits[owned->second];
-    if (committed < log_start && (application.starts_at_latest || first.offset <= log_start))
+    if (committed < log_start && (application.starts_at_latest || from <= log_start))
         return std::nullopt;
     return fmt::format("{} reads {} from offset {}, but the committed offset is {}",
                        application.name,

@@ -67,6 +67,14 @@ struct GroupPartition {
     std::vector<Offset> commits{no_offset};  // as appended by any coordinator, after "no commit"
     std::size_t acknowledged = 0;            // the index of the last one that a client saw succeed
     std::set<Offset> processed;
+    std::set<Offset> hidden;  // markers and aborted records
+
+    // The first offset from `offset` on that a read_committed consumer can receive.
+    Offset next_visible(Offset offset) const {
+        while (hidden.contains(offset))
+            ++offset;
+        return offset;
+    }
 
     // A commit without a response may or may not count, so a read can return any later one.
     bool is_commit_since(std::size_t index, Offset offset) const {
@@ -92,7 +100,10 @@ struct GroupRecord {
     std::int64_t skipped(const std::string& name) const {
         const GroupPartition& partition = partitions.at(name);
         const Offset passed = std::max(newest().committed(name), partition.processed_end());
-        return passed.value() - std::ssize(partition.processed);
+        const auto hidden = std::ranges::count_if(partition.hidden, [&](Offset offset) {
+            return offset < passed && !partition.processed.contains(offset);
+        });
+        return passed.value() - std::ssize(partition.processed) - hidden;
     }
 };
 

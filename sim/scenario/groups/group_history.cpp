@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/trace/group_picture.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/markers.hpp"
 
 #include <algorithm>
 
@@ -86,6 +87,9 @@ bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
             if (!is_loaded)
                 groups_.at(e.group).partitions[partition_text(e)].commits.push_back(e.offset);
         },
+        [&](const kinds::OffsetPending& e) {
+            groups_.at(e.group).partitions[partition_text(e)].commits.push_back(e.offset);
+        },
         [&](const kinds::CommitRefused& e) { ++groups_.at(e.group).refused; });
 }
 
@@ -102,6 +106,13 @@ bool GroupHistory::see_application(NodeId node, const trace::AnyKind& kind) {
             if (e.error == 0)
                 acknowledge_commit(groups_.at(e.group).partitions[partition_text(e)], e.offset);
         });
+}
+
+void GroupHistory::hide(const client::TopicPartition& partition, Offset offset) {
+    for (auto& [id, group] : groups_) {
+        const auto found = group.partitions.find(partition.text());
+        if (found != group.partitions.end()) found->second.hidden.insert(offset);
+    }
 }
 
 void GroupHistory::add_partition(const kinds::LogOpened& log) {

@@ -3,6 +3,7 @@
 // GroupHistory: computes a GroupRecord for each group of a scenario from the trace events.
 // Conditions and invariants read it.
 
+#include "core/client/cluster_view.hpp"
 #include "core/trace/kinds.hpp"
 #include "sim/invariants/support/group_record.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -21,6 +22,9 @@ public:
 
     // Returns true if the event may have changed a group.
     bool see(NodeId node, const trace::AnyKind& kind);
+
+    // The offset has a marker or an aborted record, so no group has to process it.
+    void hide(const client::TopicPartition& partition, Offset offset);
 
     const std::map<std::string, GroupRecord>& groups() const { return groups_; }
 

@@ -1,5 +1,7 @@
 #include "sim/scenario/groups/member_parser.hpp"
 
+#include "sim/scenario/transactions/transaction_parser.hpp"
+
 #include <fmt/format.h>
 
 #include <vector>
@@ -7,17 +9,10 @@
 namespace glasslog::sim {
 namespace {
 
-// The wire has milliseconds in 32 bits.
-Expected<Duration, InputError> take_member_timeout(TokenReader& line) {
-    const InputError error = line.error("a time from 10ms to 3600s");
-    const Duration time = TRY(line.take_duration());
-    if (time < Duration::milliseconds(10) || time > Duration::seconds(3600))
-        return Unexpected{error};
-    return time;
-}
-
 // In the consumer protocol, the broker sets session timeout and heartbeat interval.
-Expected<void, InputError> take_member_option(TokenReader& line, MemberLoad& load) {
+Expected<void, InputError> take_member_option(TokenReader& line,
+                                              const std::vector<std::string>& topics,
+                                              MemberLoad& load) {
     std::vector<std::string> words{"assignor",
                                    "commit",
                                    "from",
@@ -27,31 +22,38 @@ Expected<void, InputError> take_member_option(TokenReader& line, MemberLoad& loa
                                    "request-timeout",
                                    "fetch-wait",
                                    "static",
+                                   "read-committed",
+                                   "writes",
                                    "later"};
     std::vector<std::string> assignors{"uniform", "range"};
     if (load.protocol == "classic") {
         words.insert(words.end(), {"session", "heartbeat"});
         assignors = {"range", "roundrobin", "sticky", "cooperative-sticky"};
     }
+    if (!load.output.empty())
+        words.insert(words.end(), transaction_words().begin(), transaction_words().end());
     const std::string word = TRY(line.take_one_of(words));
+    if (word == "read-committed") load.is_read_committed = true;
+    if (word == "writes") load.output = TRY(line.take_name("a topic defined above", topics));
     if (word == "assignor") load.assignor = TRY(line.take_one_of(assignors));
     if (word == "commit") load.commit = TRY(line.take_one_of({"after", "before", "auto", "never"}));
     if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
     if (word == "batch") load.poll_records_max = TRY(line.take_count(1, 10'000));
     if (word == "work") load.work = TRY(line.take_duration());
-    if (word == "session") load.session_timeout = TRY(take_member_timeout(line));
-    if (word == "heartbeat") load.heartbeat_interval = TRY(take_member_timeout(line));
-    if (word == "poll-interval") load.poll_interval_max = TRY(take_member_timeout(line));
-    if (word == "request-timeout") load.request_timeout = TRY(take_member_timeout(line));
-    if (word == "fetch-wait") load.fetch_wait_max = TRY(take_member_timeout(line));
+    if (word == "session") load.session_timeout = TRY(line.take_timeout());
+    if (word == "heartbeat") load.heartbeat_interval = TRY(line.take_timeout());
+    if (word == "poll-interval") load.poll_interval_max = TRY(line.take_timeout());
+    if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
+    if (word == "fetch-wait") load.fetch_wait_max = TRY(line.take_timeout());
     if (word == "static") load.is_static = true;
     if (word == "later") load.starts_later = true;
-    return {};
+    return take_transaction_option(line, word, load.transactions);
 }
 
 }  // namespace
 
-Expected<MemberLoad, InputError> take_member_load(TokenReader& line) {
+Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
+                                                  const std::vector<std::string>& topics) {
     MemberLoad load;
     load.group = TRY(line.take_word("the name of a group"));
     if (line.skip("protocol")) load.protocol = TRY(line.take_one_of({"classic", "consumer"}));
@@ -62,7 +64,14 @@ Expected<MemberLoad, InputError> take_member_load(TokenReader& line) {
                                             "protocol directly after the name of the group",
                                             "the other options depend on it")};
         }
-        TRY(take_member_option(line, load));
+        TRY(take_member_option(line, topics, load));
+    }
+    if (!load.output.empty() && load.commit != "after") {
+        return Unexpected{
+            line.error_at(line.place(),
+                          "commit " + load.commit + " in a member that writes",
+                          "no commit option",
+                          "its offsets are committed with its results, in one transaction")};
     }
     return load;
 }
@@ -83,7 +92,9 @@ std::string print_member_load(const MemberLoad& load) {
         out += " fetch-wait " + duration_text(load.fetch_wait_max);
     if (load.is_static) out += " static";
     if (load.starts_later) out += " later";
-    return out;
+    if (load.is_read_committed) out += " read-committed";
+    if (!load.output.empty()) out += " writes " + load.output;
+    return out + print_transaction_options(load.transactions);
 }
 
 }  // namespace glasslog::sim

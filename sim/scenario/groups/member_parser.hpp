@@ -5,10 +5,13 @@
 #include "sim/scenario/token_reader.hpp"
 
 #include <string>
+#include <vector>
 
 namespace glasslog::sim {
 
-Expected<MemberLoad, InputError> take_member_load(TokenReader& line);
+// topics: those that the member may write to.
+Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
+                                                  const std::vector<std::string>& topics);
 
 // With all options, also those that have their default.
 std::string print_member_load(const MemberLoad& load);

@@ -19,6 +19,8 @@ client::Assignor classic_assignor(const std::string& name) {
     return client::Assignor::range;
 }
 
+}  // namespace
+
 client::GroupConfig member_config(const std::string& name, const MemberLoad& load) {
     client::GroupConfig config;
     config.group_id = load.group;
@@ -33,25 +35,33 @@ client::GroupConfig member_config(const std::string& name, const MemberLoad& loa
     config.heartbeat_interval = load.heartbeat_interval;
     config.poll_interval_max = load.poll_interval_max;
     config.fetching.fetch_wait_max = load.fetch_wait_max;
+    if (load.is_read_committed) config.fetching.isolation = client::Isolation::read_committed;
     config.auto_commit_interval.reset();
     if (load.commit == "auto") config.auto_commit_interval = member_auto_commit_interval;
     if (load.from == "latest") config.fetching.out_of_range = client::OutOfRange::latest;
     return config;
 }
 
-// As in commit_answered.
 std::int16_t commit_error(const Expected<void, client::ClientError>& result) {
     if (result) return 0;
     if (result.error().cause != client::Cause::refused) return -1;
     return static_cast<std::int16_t>(result.error().code);
 }
 
-}  // namespace
+std::string partitions_text(const client::PartitionSet& partitions) {
+    std::string names;
+    for (const TopicPartition& partition : partitions)
+        names += (names.empty() ? "" : ",") + partition.text();
+    return names;
+}
 
 MemberProgram::MemberProgram(const runtime::Runtime& runtime,
                              const client::ClusterConfig& cluster,
-                             const LoadSpec& load)
+                             const LoadSpec& load,
+                             History& history)
     : runtime_(runtime),
+      history_(history),
+      name_(load.client),
       topic_(load.topic),
       load_(std::get<MemberLoad>(load.work)),
       consumer_(runtime, cluster, member_config(load.client, load_), listener()) {}
@@ -70,9 +80,7 @@ client::RebalanceListener MemberProgram::listener() {
 }
 
 void MemberProgram::report_change(const char* change, const client::PartitionSet& partitions) {
-    std::string names;
-    for (const TopicPartition& partition : partitions)
-        names += (names.empty() ? "" : ",") + partition.text();
+    const std::string names = partitions_text(partitions);
     trace::emit(runtime_.trace,
                 trace::kinds::PartitionsChanged{load_.group, consumer_.member_id(), change, names});
 }
@@ -86,6 +94,11 @@ void MemberProgram::release(const char* change, const client::PartitionSet& part
 void MemberProgram::start() {
     consumer_.subscribe({.topics = {topic_}, .pattern = {}});
     poll();
+}
+
+bool MemberProgram::leave(UniqueFunction<void()> done) {
+    stopped_ = std::move(done);
+    return true;
 }
 
 void MemberProgram::poll() {
@@ -106,6 +119,7 @@ void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) 
         if (unread_.erase(record.partition) > 0)
             trace::emit(runtime_.trace,
                         trace::kinds::ReadingResumed{load_.group, topic, index, record.offset});
+        if (load_.is_read_committed) history_.received_committed(name_, record);
         uncommitted_[record.partition] = record.offset + 1;
         unprocessed_.push_back(record);
     }

@@ -12,17 +12,23 @@
 
 namespace glasslog::sim {
 
+client::GroupConfig member_config(const std::string& name, const MemberLoad& load);
+
+// As in the trace events of a member.
+std::int16_t commit_error(const Expected<void, client::ClientError>& result);
+std::string partitions_text(const client::PartitionSet& partitions);
+
 class MemberProgram final : public LoadProgram {
 public:
     // load: has a MemberLoad.
     MemberProgram(const runtime::Runtime& runtime,
                   const client::ClusterConfig& cluster,
-                  const LoadSpec& load);
+                  const LoadSpec& load,
+                  History& history);
 
     void start() override;
 
-    // Completes the current poll and its records, and leaves the group.
-    void stop(UniqueFunction<void()> done) { stopped_ = std::move(done); }
+    bool leave(UniqueFunction<void()> done) override;
 
     bool is_idle() const override { return unprocessed_.empty(); }
 
@@ -36,6 +42,8 @@ private:
     void commit(UniqueFunction<void(bool is_committed)> then);
 
     runtime::Runtime runtime_;
+    History& history_;
+    std::string name_;
     std::string topic_;
     MemberLoad load_;
     client::GroupConsumer consumer_;

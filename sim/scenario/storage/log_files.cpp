@@ -78,6 +78,7 @@ void read_batches(const DiskImage& disk, FileSegment& segment, std::uint64_t pos
             return;
         }
         batch->position = position;
+        batch->bytes = bytes.slice(bytes.size() - rest.size(), batch->facts.size_bytes);
         position += batch->facts.size_bytes;
         rest = rest.subspan(batch->facts.size_bytes);
         segment.batches.push_back(*std::move(batch));

@@ -26,6 +26,7 @@ struct FileRecord {
 struct FileBatch {
     log::BatchFacts facts;
     std::uint64_t position = 0;
+    Bytes bytes;
     std::vector<FileRecord> records;
     std::string writer;  // the load in the first value: see record_value()
 };
