@@ -75,6 +75,7 @@ private:
         Instant arrival;
         bool is_lost = false;  // the last try was; the next one is planned
         bool is_held = false;  // by a filter
+        bool is_in_transit = false;  // stalled on its way, so it arrives without its sender
         bool is_drop_emitted = false;
         const char* reason = "";  // why it is lost
     };
@@ -169,6 +170,7 @@ private:
     struct Fate {
         bool is_lost = false;
         bool is_held = false;
+        bool is_in_transit = false;  // stalled on its way, so it arrives without its sender
         Duration delay;
         const char* reason = "";  // why it is lost
     };

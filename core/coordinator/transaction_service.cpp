@@ -68,6 +68,12 @@ public:
         wake_if_due();
     }
 
+    void ask(transaction::Request request, UniqueFunction<void(transaction::Response)> done) {
+        shard_.ask(std::move(request), std::move(done));
+        const transaction::Rules& rules = service_.surroundings_->options.rules;
+        if (rules.marker_start == transaction::MarkerStart::after_append) send_markers();
+    }
+
     bool is_active(const MarkerSender::Origin& origin) const {
         return origin.partition == id_ && origin.epoch == shard_.epoch() && shard_.is_active();
     }
@@ -174,7 +180,7 @@ void TransactionService::ask(PartitionIndex partition,
                 copied_bytes_ -= bytes;
                 done(std::move(response));
             };
-        return host->second->shard().ask(std::move(request), std::move(release));
+        return host->second->ask(std::move(request), std::move(release));
     }
     if (host != hosts_.end() && host->second->shard().epoch() == no_leader_epoch)
         why = shard::Refusal::loading;  // the log is being opened

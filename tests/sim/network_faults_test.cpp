@@ -206,6 +206,18 @@ TEST_F(NetworkFaultTest, AClogDeliversEverythingWhenItEnds) {
     EXPECT_THAT(received_, StartsWith("0,1,2,3,4,5,6,7,")) << "at once, not at the next attempt";
 }
 
+TEST_F(NetworkFaultTest, StalledBytesArriveAfterTheirSenderIsGone) {
+    const FaultId stall = world_.inject(StallConnections{a_, b_});
+    run(Duration::milliseconds(100));
+    world_.inject(PowerLoss{a_, {}});
+    EXPECT_EQ(received_, "0,1,2,");
+
+    world_.heal(stall);
+    run(Duration::milliseconds(100));
+
+    EXPECT_EQ(received_, "0,1,2,3,");
+}
+
 TEST_F(NetworkFaultTest, ASlowLinkDelaysEveryMessage) {
     const FaultId slow = world_.inject(SlowLink{a_, b_, Duration::milliseconds(300)});
 
