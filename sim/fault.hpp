@@ -71,7 +71,8 @@ struct Clog {
 };
 
 // The same only for the connections that exist now, as if they took a congested route. New
-// connections work, and held packets arrive even if their sender has closed the connection. So a request can arrive after its retry.
+// connections work, and held packets arrive even if their sender has closed the connection. So a
+// request can arrive after its retry.
 struct StallConnections {
     NodeId a;
     NodeId b;

@@ -73,8 +73,8 @@ private:
         Duration latency;
         Instant first_try;
         Instant arrival;
-        bool is_lost = false;  // the last try was; the next one is planned
-        bool is_held = false;  // by a filter
+        bool is_lost = false;        // the last try was; the next one is planned
+        bool is_held = false;        // by a filter
         bool is_in_transit = false;  // stalled on its way, so it arrives without its sender
         bool is_drop_emitted = false;
         const char* reason = "";  // why it is lost

@@ -34,7 +34,7 @@ public:
     // Called after each change of the History.
     void see_history();
 
-    // A transaction that has not ended everywhere; empty if there is none.
+    // Describes a transaction that has not ended everywhere; empty if all have ended.
     std::optional<std::string> unfinished() const;
 
     // Called once, when all transactions have had enough time to end.

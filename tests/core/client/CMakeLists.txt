@@ -3,4 +3,5 @@ glasslog_test(client_test LABEL fast
     DEPENDS glasslog_client glasslog_sim)
 glasslog_test(group_client_test LABEL fast
     SOURCES group/assignors_test.cpp group/group_consumer_test.cpp group/member_metadata_test.cpp
+        transaction/transaction_test.cpp
     DEPENDS glasslog_broker glasslog_client glasslog_sim rapidcheck)

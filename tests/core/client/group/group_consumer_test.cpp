@@ -3,11 +3,10 @@
 
 #include "core/client/group/group_consumer.hpp"
 
-#include "core/broker/broker.hpp"
 #include "core/client/admin.hpp"
 #include "core/client/group/group_admin.hpp"
 #include "core/client/producer.hpp"
-#include "sim/world.hpp"
+#include "tests/core/client/nodes.hpp"
 
 #include <gtest/gtest.h>
 
@@ -17,34 +16,6 @@ namespace glasslog::client {
 namespace {
 
 using protocol::WireError;
-
-class BrokerNode final : public sim::Program {
-public:
-    explicit BrokerNode(const std::vector<runtime::Runtime>& runtimes)
-        : broker_(runtimes,
-                  *broker::config_from({{"listeners", "PLAINTEXT://broker:9092"},
-                                        {"log.dirs", "data"},
-                                        {"glasslog.reactors", "1"},
-                                        {"offsets.topic.num.partitions", "1"},
-                                        {"group.initial.rebalance.delay.ms", "0"},
-                                        {"group.consumer.min.session.timeout.ms", "6000"},
-                                        {"group.consumer.session.timeout.ms", "6000"},
-                                        {"group.consumer.min.heartbeat.interval.ms", "1000"},
-                                        {"group.consumer.heartbeat.interval.ms", "1000"}},
-                                       "test")) {}
-
-    void start() override {
-        broker_.start([](const auto& started) { EXPECT_TRUE(started.has_value()); });
-    }
-
-private:
-    broker::Broker broker_;
-};
-
-class ClientNode final : public sim::Program {
-public:
-    void start() override {}
-};
 
 struct Application {
     std::optional<GroupConsumer> consumer;  // empty after a crash
