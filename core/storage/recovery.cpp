@@ -227,7 +227,12 @@ Step RecoveryJob::next_snapshot() {
 
 Step RecoveryJob::load_snapshot() {
     const auto entries = log::decode_snapshot(*content_);
+    has_damaged_snapshot_ |= is_missing_ || !entries;
     if (is_missing_ || !entries) return next_snapshot();
+    // Compaction keeps only the markers that the newest snapshot needs. A transaction that is open
+    // in an older one could stay open for ever.
+    const auto is_open = [](const auto& entry) { return entry.transaction_start != no_offset; };
+    if (has_damaged_snapshot_ && std::ranges::any_of(*entries, is_open)) return next_snapshot();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
     log::load(result_->producers, *entries);
     producers_end_ = *candidate_;

@@ -130,6 +130,7 @@ private:
     bool has_epochs_ = false;
     bool must_write_epochs_ = false;
     std::optional<Offset> candidate_;  // snapshot being read
+    bool has_damaged_snapshot_ = false;
     Offset producers_end_{0};          // of the snapshot in use: later batches are replayed
     std::size_t first_recovered_ = 0;  // index into found_: segments from here on are recovered
     std::size_t first_replayed_ = 0;   // … from here on batches are read

@@ -120,6 +120,31 @@ TEST_F(CleanerTest, DoesNotMergeTheSegmentAtWhichRecoveryWouldBegin) {
     EXPECT_THAT(file_names(), HasSubstr("00000000000000000001.log"));
 }
 
+TEST_F(CleanerTest, RecoveryDoesNotReopenATransactionFromAnOlderSnapshot) {
+    lab_.write({.words = {"a=1"}});
+    lab_.write({.words = {"a=2"}, .producer = 10});
+    lab_.write({.words = {"c=1"}});
+    lab_.roll();
+    lab_.write({.producer = 10, .marker = Kind::abort});
+    lab_.write({.words = {"b=1"}});
+    lab_.roll();
+    LogConfig config = lab_.log().config();
+    config.segment_bytes = 100;  // the segments are not merged, so both snapshots stay
+    lab_.log().set_config(config);
+    lab_.log().expire_producers(WallTime::from_milliseconds(INT64_MAX / 2));
+    lab_.log().recovery_point_saved(Offset(5));
+    compact_after(0);
+    compact_after(1000);
+    ASSERT_THAT(lab_.text(), Not(HasSubstr("abort")));
+    lab_.crash(std::nullopt);
+    lab_.put_file(lab_.path(Offset(5), SegmentFile::snapshot), as_bytes("damaged"));
+
+    lab_.checkpoints.recovery_point = Offset(5);
+    lab_.reopen(Shutdown::unclean);
+
+    EXPECT_EQ(lab_.log().producers().first_open_transaction(), std::nullopt);
+}
+
 TEST_F(CleanerTest, StopsAtATransactionWhoseMarkerIsNotCommitted) {
     lab_.write({.words = {"a=1", "a=2"}});
     lab_.write({.words = {"a=3"}, .producer = 10});
