@@ -35,6 +35,10 @@ struct ProducerConfig {
     std::size_t request_bytes_max = 1024 * 1024;      // max.request.size
     Duration delivery_timeout = Duration::seconds(120);
 
+    // Batches of one partition, from 1 to 5; empty: 5 with idempotence, and otherwise 1. Without
+    // idempotence, a retry can change the order of several batches.
+    std::optional<std::size_t> in_flight_count_max;
+
     // With an id, all records belong to transactions; it implies idempotence and Acks::all.
     std::optional<std::string> transactional_id;
     Duration transaction_timeout = Duration::seconds(60);  // then the coordinator aborts
@@ -62,8 +66,8 @@ struct ProducerCounters {
 };
 
 // Records of one partition keep the order of the calls to produce(). At most five batches per
-// partition are in flight (one without idempotence); after a failure, later batches wait for the
-// retry.
+// partition are in flight (by default one without idempotence); after a failure, later batches wait
+// for the retry.
 class Producer {
 public:
     Producer(const runtime::Runtime& runtime,

@@ -16,12 +16,15 @@ constexpr std::size_t record_overhead_bytes = 64;  // memory besides key, value 
 constexpr std::size_t request_overhead_bytes = 256;
 
 AccumulatorConfig batching_of(const ProducerConfig& config, bool is_idempotent) {
-    return {.batch_bytes = config.batch_bytes,
-            .linger = config.linger,
-            .delivery_timeout = config.delivery_timeout,
-            .compression = config.compression,
-            .in_flight_count_max = is_idempotent ? in_flight_of_partition_max : 1,
-            .is_transactional = config.transactional_id.has_value()};
+    const std::size_t in_flight =
+        config.in_flight_count_max.value_or(is_idempotent ? in_flight_of_partition_max : 1);
+    return {
+        .batch_bytes = config.batch_bytes,
+        .linger = config.linger,
+        .delivery_timeout = config.delivery_timeout,
+        .compression = config.compression,
+        .in_flight_count_max = std::clamp<std::size_t>(in_flight, 1, in_flight_of_partition_max),
+        .is_transactional = config.transactional_id.has_value()};
 }
 
 std::size_t bytes_of(const NewRecord& record) {

@@ -31,7 +31,8 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                                        history_);
                        return std::make_unique<ProducerProgram>(runtime, cluster, load, history_);
                    },
-                   [&](const ConsumeLoad&) -> Made {
+                   [&](const ConsumeLoad& work) -> Made {
+                       cluster.request_timeout = work.request_timeout;
                        return std::make_unique<ConsumerProgram>(runtime,
                                                                 cluster,
                                                                 load,

@@ -79,6 +79,7 @@ struct ProduceLoad {
     std::int64_t key_count = 0;         // the keys k0, k1, … are used in turn; 0: see key
     std::int64_t delete_every = 0;      // each such record is a tombstone; 0: none
     std::optional<std::int64_t> count;  // none: until the end
+    std::int64_t in_flight_count = 0;   // batches of a partition; 0: the default of the client
     Duration linger = Duration::milliseconds(5);
     Duration request_timeout = Duration::seconds(30);
     bool starts_later = false;             // by a `restart` step
@@ -96,6 +97,7 @@ struct ProduceLoad {
 struct ConsumeLoad {
     bool is_repeating = false;
     bool is_read_committed = false;
+    Duration request_timeout = Duration::seconds(30);
 };
 
 // An application in a consumer group: it polls, processes the records one by one, and commits.

@@ -94,6 +94,7 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
                                    "key",
                                    "keys",
                                    "delete-every",
+                                   "in-flight",
                                    "request-timeout",
                                    "transaction",
                                    "later"};
@@ -113,6 +114,7 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
         if (word == "keyed" || word == "key") load.key_count = 0;
         if (word == "keys") load.key_count = TRY(line.take_count(1, key_count_max));
         if (word == "delete-every") load.delete_every = TRY(line.take_count(1));
+        if (word == "in-flight") load.in_flight_count = TRY(line.take_count(1, 5));
         if (word == "later") load.starts_later = true;
         if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
         if (word == "transaction") {
@@ -139,9 +141,12 @@ Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line) {
             load.is_repeating = true;
         } else if (line.skip("read-committed")) {
             load.is_read_committed = true;
+        } else if (line.skip("request-timeout")) {
+            load.request_timeout = TRY(line.take_timeout());
         } else {
-            return Unexpected{line.error("group, forgetful or read-committed",
-                                         {"group", "forgetful", "read-committed"})};
+            return Unexpected{
+                line.error("group, forgetful, read-committed or request-timeout",
+                           {"group", "forgetful", "read-committed", "request-timeout"})};
         }
     }
     return load;

@@ -190,6 +190,8 @@ client::ProducerConfig producer_config(const ProduceLoad& work) {
     const bool is_idempotent = work.is_idempotent && work.acks == "all";
     config.idempotence = is_idempotent ? client::Idempotence::on : client::Idempotence::off;
     config.linger = work.linger;
+    if (work.in_flight_count > 0)
+        config.in_flight_count_max = static_cast<std::size_t>(work.in_flight_count);
     return config;
 }
 
