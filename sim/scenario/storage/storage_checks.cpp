@@ -78,6 +78,16 @@ std::int64_t lowest(const Scenario& scenario, const std::string& topic, const Li
     return value;
 }
 
+// From the file `kind`-offset-checkpoint; 0 if the partition is not listed.
+Offset saved_offset(const DiskImage& disk,
+                    std::string_view kind,
+                    const storage::PartitionName& name) {
+    const Bytes text =
+        disk.contents(fmt::format("data/{}-offset-checkpoint", kind)).value_or(Bytes());
+    const auto offsets = storage::decode_offset_checkpoint(text.view());
+    return offsets && offsets->contains(name) ? offsets->at(name) : Offset(0);
+}
+
 std::optional<std::string> unsynced(const DiskImage& disk, const std::string& path) {
     const auto file = disk.find(path);
     if (!file || disk.unsynced_bytes(*file) == 0) return std::nullopt;
@@ -167,13 +177,11 @@ void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
 void StorageChecks::see_start(NodeId node) {
     const DiskImage& disk = world_.disk(node);
     note(checkpoints, world_.name_of(node), checkpoints_complete(disk));
-    const Bytes saved = disk.contents("data/recovery-point-offset-checkpoint").value_or(Bytes());
-    const auto points = storage::decode_offset_checkpoint(saved.view());
     const bool is_clean = disk.find("data/.kafka_cleanshutdown").has_value();
     for (const auto& [name, where] : partitions_) {
         const auto replica = where.replicas.find(node);
         if (replica == where.replicas.end()) continue;
-        const Offset point = points && points->contains(name) ? points->at(name) : Offset(0);
+        const Offset point = saved_offset(disk, "recovery-point", name);
         if (point > replica->second.synced_max) {
             note(durable,
                  subject(node, where),
@@ -251,8 +259,7 @@ void StorageChecks::see_log_start(NodeId node, Partition& where, Offset start) {
     }
     if (lowest(scenario_, where.name.topic, retention_size) < INT64_MAX) return;
     const std::int64_t retention_ms = lowest(scenario_, where.name.topic, retention_time);
-    const std::int64_t now_ms =
-        WorldConfig{}.wall_start.milliseconds() + (world_.now() - Instant()).milliseconds();
+    const std::int64_t now_ms = wall_ms(world_.now());
     for (const CommittedBatch& batch : where.log.from(std::max(before, where.compacted_end))) {
         if (batch.facts.base_offset >= start) break;
         const std::int64_t age_ms = now_ms - batch.facts.max_timestamp.milliseconds();
@@ -313,6 +320,9 @@ Offset StorageChecks::inspect(NodeId node,
     const std::string who = subject(node, where);
     note(intact, who, log_intact(files));
     note(keeps_latest, who, compaction_keeps_latest(files));
+    note(keeps_latest, who, horizons_late_enough(files));
+    const Offset clean_end = saved_offset(world_.disk(node), "cleaner", where.name);
+    note(keeps_latest, who, clean_keys_unique(files, clean_end));
     note(marker_outlives, who, marker_outlives_data(files));
     note(indexes, who, indexes_agree(files, world_.disk(node)));
     note(state_kept, who, last_batches_kept(files));
@@ -358,6 +368,10 @@ void StorageChecks::conclude_tables() {
             continue;
         for (const auto& [name, where] : partitions_) {
             if (name.topic != load.topic || where.log_start > Offset(0)) continue;
+            const bool reads_aborted =
+                !std::get<ConsumeLoad>(load.work).is_read_committed &&
+                std::ranges::any_of(where.log.batches(), &CommittedBatch::is_aborted);
+            if (reads_aborted) continue;
             const auto table = consumer->second.tables.find({name.topic, name.index});
             note(table_matches,
                  fmt::format("{} at {}", storage::partition_directory_name(name), load.client),

@@ -1,5 +1,7 @@
 #include "sim/scenario/storage/uncompacted_log.hpp"
 
+#include "sim/config.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -72,6 +74,10 @@ std::span<const CommittedBatch> ReplicaFiles::committed() const {
 // The broker's clock counts whole milliseconds.
 bool ReplicaFiles::is_expired(const CommittedBatch& batch) const {
     return (now - batch.committed_at).milliseconds() + 1 >= delete_retention_ms;
+}
+
+std::int64_t wall_ms(Instant at) {
+    return WorldConfig{}.wall_start.milliseconds() + (at - Instant()).milliseconds();
 }
 
 }  // namespace glasslog::sim

@@ -73,4 +73,7 @@ struct ReplicaFiles {
     bool is_expired(const CommittedBatch& batch) const;
 };
 
+// The wall clock of a node without skew, in milliseconds.
+std::int64_t wall_ms(Instant at);
+
 }  // namespace glasslog::sim

@@ -173,6 +173,22 @@ TEST_F(CleanerTest, NeedsSeveralPassesIfTheKeysDoNotFitIntoTheMap) {
     EXPECT_EQ(lab_.text(), "4:b=2 5:c=2 6:a=3");
 }
 
+TEST_F(CleanerTest, ListsAnAbortedTransactionThatAFullMapHasLeftInPart) {
+    lab_.write({.words = {"a=aborted"}, .producer = 10});
+    lab_.roll();
+    lab_.write({.words = {"b=1", "c=1", "d=1"}});
+    lab_.write({.words = {"e=aborted"}, .producer = 10});
+    lab_.write({.producer = 10, .marker = Kind::abort});
+    lab_.roll();
+    lab_.log().recovery_point_saved(Offset(1));  // the segments are not merged
+    lab_.request.limits.map_bytes_max = 72;
+
+    compact_after(0);
+
+    EXPECT_EQ(lab_.text(), "(0) 1:b=1 2:c=1 3:d=1 4:e=aborted 5:abort");
+    EXPECT_EQ(lab_.finding(), "");
+}
+
 TEST_F(CleanerTest, WaitsForTheMinimumLagAndTheDirtyRatio) {
     lab_.request.policy.lag_ms_min = 100;
     lab_.request.policy.dirty_ratio_min = million / 2;
