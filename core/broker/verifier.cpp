@@ -4,6 +4,7 @@
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/transaction_topic.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/protocol/messages/add_partitions_to_txn.hpp"
 
 #include <algorithm>
@@ -26,13 +27,11 @@ constexpr WireError ask_again = WireError::coordinator_load_in_progress;
 
 bool is_verification_enabled(const Reactor& reactor) {
     const std::string key = "transaction.partition.verification.enable";
-    const auto is_true = [](const std::string& value) {
-        return value.find_first_of("fF") == value.npos;
-    };
     const auto& dynamic = reactor.image().configs_of({metadata::ConfigResourceType::broker, ""});
-    if (const auto found = dynamic.find(key); found != dynamic.end()) return is_true(found->second);
+    if (const auto found = dynamic.find(key); found != dynamic.end())
+        return metadata::is_true(found->second);
     const auto found = reactor.config().properties.find(key);
-    return found == reactor.config().properties.end() || is_true(found->second);
+    return found == reactor.config().properties.end() || metadata::is_true(found->second);
 }
 
 WireError for_producer(WireError error) {
