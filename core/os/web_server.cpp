@@ -1,5 +1,5 @@
-// The only file that includes Beast. A plain socket without compression, and one timer for all
-// deadlines, keep the number of its templates small.
+// The only file that includes Beast. One type of stream, no compression, and one timer for all
+// deadlines keep the number of its templates small.
 
 #include "core/os/web_server.hpp"
 
