@@ -168,17 +168,29 @@ Expected<NodeId, ClientError> Admin::leader_of(const TopicPartition& partition) 
 void Admin::list_offsets(const std::vector<TopicPartition>& partitions,
                          std::int64_t timestamp,
                          ClientDone<std::vector<ListedOffset>> done) {
+    query_offsets(partitions, {.timestamp = timestamp}, std::move(done));
+}
+
+void Admin::list_stable_offsets(const std::vector<TopicPartition>& partitions,
+                                ClientDone<std::vector<ListedOffset>> done) {
+    query_offsets(partitions,
+                  {.isolation = protocol::IsolationLevel::read_committed},
+                  std::move(done));
+}
+
+void Admin::query_offsets(const std::vector<TopicPartition>& partitions,
+                          OffsetQuery query,
+                          ClientDone<std::vector<ListedOffset>> done) {
     for (const TopicPartition& partition : partitions)
         cluster_.watch(partition.topic);
     using Listed = std::vector<ListedOffset>;
     retries_.run<Listed>(
-        [this, partitions, timestamp](ClientDone<Listed> answered) {
-            cluster_.refresh(
-                gate_.wrap([this, partitions, timestamp, answered = std::move(answered)](
-                               const Expected<void, ClientError>& result) mutable {
-                    if (!result) return answered(Unexpected{result.error()});
-                    ask_offsets(partitions, timestamp, std::move(answered));
-                }));
+        [this, partitions, query](ClientDone<Listed> answered) {
+            cluster_.refresh(gate_.wrap([this, partitions, query, answered = std::move(answered)](
+                                            const Expected<void, ClientError>& result) mutable {
+                if (!result) return answered(Unexpected{result.error()});
+                ask_offsets(partitions, query, std::move(answered));
+            }));
         },
         std::move(done));
 }
@@ -218,7 +230,7 @@ struct Admin::Offsets {
 };
 
 void Admin::ask_offsets(const std::vector<TopicPartition>& partitions,
-                        std::int64_t timestamp,
+                        OffsetQuery query,
                         ClientDone<std::vector<ListedOffset>> done) {
     std::map<NodeId, protocol::ListOffsetsRequest> requests;
     const std::set<TopicPartition> distinct(partitions.begin(), partitions.end());
@@ -227,12 +239,13 @@ void Admin::ask_offsets(const std::vector<TopicPartition>& partitions,
         if (!leader) return done(Unexpected{leader.error()});
         protocol::ListOffsetsRequest& request = requests[*leader];
         request.replica_id = no_node;
+        request.isolation_level = query.isolation;
         if (request.topics.empty() || request.topics.back().name != partition.topic) {
             request.topics.push_back({.name = partition.topic, .partitions = {}});
         }
         protocol::ListOffsetsRequest::Partition wanted;
         wanted.partition_index = partition.partition;
-        wanted.timestamp = timestamp;
+        wanted.timestamp = query.timestamp;
         request.topics.back().partitions.push_back(wanted);
     }
     if (requests.empty()) return done(std::vector<ListedOffset>{});

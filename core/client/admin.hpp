@@ -7,6 +7,7 @@
 #include "core/client/cluster.hpp"
 #include "core/client/retries.hpp"
 #include "core/protocol/config_enums.hpp"
+#include "core/protocol/isolation_level.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 
@@ -86,6 +87,10 @@ public:
                       std::int64_t timestamp,
                       ClientDone<std::vector<ListedOffset>> done);
 
+    // The last stable offsets, at which a consumer with read_committed stops.
+    void list_stable_offsets(const std::vector<TopicPartition>& partitions,
+                             ClientDone<std::vector<ListedOffset>> done);
+
     // before: -1 for the high watermark. Returns the new log start offset.
     void delete_records(const TopicPartition& partition, Offset before, ClientDone<Offset> done);
 
@@ -105,8 +110,16 @@ public:
 private:
     struct Offsets;
 
+    struct OffsetQuery {
+        std::int64_t timestamp = latest_timestamp;
+        protocol::IsolationLevel isolation = protocol::IsolationLevel::read_uncommitted;
+    };
+
+    void query_offsets(const std::vector<TopicPartition>& partitions,
+                       OffsetQuery query,
+                       ClientDone<std::vector<ListedOffset>> done);
     void ask_offsets(const std::vector<TopicPartition>& partitions,
-                     std::int64_t timestamp,
+                     OffsetQuery query,
                      ClientDone<std::vector<ListedOffset>> done);
     void delete_at_leader(const TopicPartition& partition, Offset before, ClientDone<Offset> done);
     Expected<NodeId, ClientError> leader_of(const TopicPartition& partition) const;
