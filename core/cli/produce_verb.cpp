@@ -3,6 +3,7 @@
 #include "core/cli/json.hpp"
 #include "core/cli/replicas/selection.hpp"
 #include "core/cli/session.hpp"
+#include "core/cli/txn/flags.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/client/producer.hpp"
 #include "core/os/process.hpp"
@@ -35,6 +36,8 @@ struct ProduceFlags {
     std::size_t batch_bytes = 16 * 1024;
     std::int64_t linger_ms = 5;
     std::int64_t delivery_timeout_ms = 120'000;
+    TransactionFlags transaction;
+    bool aborts = false;
     bool is_json = false;
     bool is_quiet = false;
 };
@@ -44,8 +47,27 @@ constexpr std::size_t line_bytes_max = 16 * 1024 * 1024;
 constexpr Duration idle_wait = Duration::milliseconds(20);
 constexpr Duration stall_check_interval = Duration::seconds(1);
 
+Expected<void, InputError> check_transaction_flags(const ProduceFlags& flags) {
+    const TransactionFlags& transaction = flags.transaction;
+    if (!transaction.id && (transaction.timeout_ms || transaction.records_max || flags.aborts)) {
+        return Unexpected{InputError{"--transactional-id",
+                                     "missing, but another option needs it",
+                                     {},
+                                     "add --transactional-id ID"}};
+    }
+    if (transaction.id && (flags.is_plain || flags.acks == "0" || flags.acks == "1")) {
+        return Unexpected{InputError{"--transactional-id",
+                                     "needs idempotence and --acks all",
+                                     {},
+                                     "remove --no-idempotent and --acks"}};
+    }
+    return {};
+}
+
 Expected<client::ProducerConfig, InputError> producer_config(const ProduceFlags& flags) {
     client::ProducerConfig config;
+    TRY(check_transaction_flags(flags));
+    TRY(apply_transaction_flags(flags.transaction, config));
     if (flags.acks == "0") config.acks = client::Acks::none;
     if (flags.acks == "1") config.acks = client::Acks::leader;
     if (flags.is_idempotent && config.acks != client::Acks::all) {
@@ -66,6 +88,7 @@ Expected<client::ProducerConfig, InputError> producer_config(const ProduceFlags&
     config.batch_bytes = flags.batch_bytes;
     config.linger = Duration::milliseconds(flags.linger_ms);
     config.delivery_timeout = Duration::milliseconds(flags.delivery_timeout_ms);
+    config.blocking_time_max = std::min(config.blocking_time_max, config.delivery_timeout);
     config.request_bytes_max = std::max(config.request_bytes_max, flags.batch_bytes * 2);
     return config;
 }
@@ -78,6 +101,7 @@ public:
     bool read(Duration patience) {
         if (!os::wait_readable({STDIN_FILENO}, patience).has_value()) return true;
         const auto chunk = os::read_some(STDIN_FILENO, read_bytes);
+        if (!chunk) error_ = chunk.error();
         if (!chunk || chunk->empty()) return false;
         text_.erase(0, at_);
         at_ = 0;
@@ -95,7 +119,10 @@ public:
         return line;
     }
 
+    const std::optional<IoError>& error() const { return error_; }
+
 private:
+    std::optional<IoError> error_;
     std::string text_;
     std::size_t at_ = 0;
 };
@@ -111,21 +138,90 @@ public:
     ExitCode run() {
         const auto ready = find_topic();
         if (!ready) return fail("produce", ready.error(), flags_.client);
+        if (const auto begun = init_transactions(); !begun)
+            return fail("produce", begun.error(), flags_.client);
         check_for_stall_later();
-        LineReader reader;
-        for (bool has_more = true; has_more && !error_.has_value();) {
-            has_more = reader.read(idle_wait);
-            while (const auto line = reader.next(!has_more)) {
-                if (!produce(*line)) break;
+        for (bool has_more = true; has_more && may_continue();) {
+            has_more = reader_.read(idle_wait);
+            if (!has_more) pump();  // Ctrl-C also ends the input, and must be noticed first
+            while (const auto line = reader_.next(!has_more)) {
+                if (!may_continue() || !produce(*line)) break;
+                if (line_count_ - ended_count_ == flags_.transaction.records_max) end_transaction();
             }
             pump();
         }
-        finish();
+        is_transactional() ? end_transaction() : finish();
         throttle_notice_.check("produce", producer_.cluster());
+        if (is_transactional()) report_transactions();
         return report();
     }
 
 private:
+    Instant now() const { return session_.runtime().clock.now(); }
+
+    bool is_transactional() const { return config_.transactional_id.has_value(); }
+
+    bool may_continue() const { return !error_ && !is_interrupted_ && !reader_.error(); }
+
+    Expected<void, client::ClientError> init_transactions() {
+        if (!is_transactional()) return {};
+        TRY(session_.wait<void>([&](auto done) { producer_.init_transactions(std::move(done)); }));
+        session_.node().on_terminate([this] { is_interrupted_ = true; });
+        return {};
+    }
+
+    // Commits the open transaction, if all input so far was read and delivered.
+    void end_transaction() {
+        if (line_count_ == ended_count_) return;
+        if (may_continue()) finish();
+        ended_count_ = line_count_;
+        if (!may_continue() || flags_.aborts) return abort_transaction();
+        const auto committed =
+            session_.wait<void>([&](auto done) { producer_.commit_transaction(std::move(done)); });
+        if (committed) {
+            committed_count_ = line_count_;
+            ++commit_count_;
+            return;
+        }
+        error_ = committed.error();
+        if (!is_in_doubt()) abort_transaction();
+    }
+
+    // Brokers return the same errors after a timeout and after fencing.
+    void abort_transaction() {
+        using protocol::WireError;
+        const bool is_rejected = error_ && (error_->code == WireError::producer_fenced ||
+                                            error_->code == WireError::invalid_producer_epoch ||
+                                            error_->code == WireError::invalid_txn_state);
+        const bool has_error = error_.has_value();
+        const auto aborted =
+            session_.wait<void>([&](auto done) { producer_.abort_transaction(std::move(done)); });
+        if (!has_error) error_.reset();  // of the records that the abort has discarded
+        if (!aborted && (is_rejected || !has_error)) error_ = aborted.error();
+        const bool is_late = now() - opened_at_ >= config_.transaction_timeout;
+        if (!is_rejected || !is_late) return;
+        error_ = client::refused(WireError::invalid_producer_epoch,
+                                 fmt::format("the coordinator has aborted the transaction, which "
+                                             "was open for more than {}",
+                                             config_.transaction_timeout));
+    }
+
+    bool is_in_doubt() const {
+        return producer_.transaction_state() == client::TransactionState::in_doubt;
+    }
+
+    void report_transactions() const {
+        if (flags_.is_quiet && may_continue()) return;
+        std::string rest;
+        if (const std::uint64_t count = line_count_ - committed_count_; count > 0)
+            rest = fmt::format(", {} {}", count, is_in_doubt() ? "in doubt" : "aborted");
+        fmt::print(stderr,
+                   "{} committed in {}{}\n",
+                   counted(committed_count_, "record"),
+                   counted(commit_count_, "transaction"),
+                   rest);
+    }
+
     Expected<void, client::ClientError> find_topic() {
         producer_.cluster().watch(flags_.topic);
         const auto known =
@@ -232,6 +328,7 @@ private:
                     if (at && flags_.is_json) print(number, *at);
                 });
             if (taken) {
+                if (line_count_ == ended_count_) opened_at_ = now();
                 ++line_count_;
                 return true;
             }
@@ -273,6 +370,16 @@ private:
 
     ExitCode report() const {
         const client::ProducerCounters& counters = producer_.counters();
+        if (reader_.error()) {
+            fmt::print(stderr,
+                       "glasslog produce: cannot read the input: {}\n",
+                       reader_.error()->text());
+            return ExitCode::failed;
+        }
+        if (is_transactional()) {
+            if (error_.has_value()) return fail("produce", *error_, flags_.client);
+            return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
+        }
         if (error_.has_value()) {
             fmt::print(stderr,
                        "glasslog produce: {} acknowledged, {} failed\n",
@@ -296,7 +403,13 @@ private:
     client::ProducerConfig config_;
     client::Producer producer_;
     std::optional<client::ClientError> error_;
+    LineReader reader_;
     std::uint64_t line_count_ = 0;
+    std::uint64_t ended_count_ = 0;      // lines before the open transaction
+    std::uint64_t committed_count_ = 0;  // lines
+    std::uint64_t commit_count_ = 0;
+    Instant opened_at_;
+    bool is_interrupted_ = false;
     std::set<PartitionIndex> warned_;  // each partition is reported once
     ThrottleNotice throttle_notice_;
     runtime::Timer stall_timer_;
@@ -312,6 +425,21 @@ ExitCode run(const ProduceFlags& flags) {
     Production production(session, flags, *config);
     return production.run();
 }
+
+void add_transactional_flags(CLI::App& verb, ProduceFlags& flags) {
+    add_transaction_flags(verb,
+                          flags.transaction,
+                          "Commit after every N records (default: only at the end of input). An "
+                          "error or Ctrl-C aborts the open transaction");
+    verb.add_flag("--abort", flags.aborts, "Abort each transaction after writing its records");
+}
+
+constexpr const char* produce_examples =
+    "Examples:\n"
+    "  seq 1000 | glasslog produce orders\n"
+    "  glasslog produce orders --key-separator : --compression zstd < orders.txt\n"
+    "  echo 'a record' | glasslog produce orders --partition 2 --header source=shell\n"
+    "  glasslog produce orders --transactional-id import < orders.txt";
 
 }  // namespace
 
@@ -364,17 +492,14 @@ void add_produce_verb(CLI::App& app, Action& action) {
                      "Time limit to deliver a record, including retries, in milliseconds")
         ->capture_default_str()
         ->check(CLI::Range(1, 86'400'000));
+    add_transactional_flags(*verb, *flags);
     verb->add_flag("--json",
                    flags->is_json,
                    "Print line number, partition and offset of each acknowledged record as a JSON "
                    "object");
     verb->add_flag("--quiet,-q", flags->is_quiet, "Do not print a summary");
     add_client_flags(*verb, flags->client);
-    verb->footer(
-        "Examples:\n"
-        "  seq 1000 | glasslog produce orders\n"
-        "  glasslog produce orders --key-separator : --compression zstd < orders.txt\n"
-        "  echo 'a record' | glasslog produce orders --partition 2 --header source=shell");
+    verb->footer(produce_examples);
     verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 

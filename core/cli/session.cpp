@@ -35,6 +35,25 @@ std::string group_advice(protocol::WireError code) {
     return found == hints.end() ? std::string() : std::string(found->second);
 }
 
+std::string transaction_advice(const client::ClientError& error) {
+    using protocol::WireError;
+    if (error.code == WireError::coordinator_not_available &&
+        error.detail.starts_with("transaction"))
+        return "start the missing brokers; see: glasslog topic describe __transaction_state";
+    static const std::map<WireError, std::string_view> hints{
+        {WireError::transactional_id_not_found, "see all ids with: glasslog txn list"},
+        {WireError::producer_fenced,
+         "give each running process its own --transactional-id; 'glasslog txn abort' also fences"},
+        {WireError::invalid_producer_epoch,
+         "allow more time with --transaction-timeout MS, or use --transaction-records N"},
+        {WireError::invalid_transaction_timeout,
+         "use a --transaction-timeout of at most transaction.max.timeout.ms of the brokers"},
+        {WireError::concurrent_transactions,
+         "the last transaction waits for its markers; restart the nodes that are down"}};
+    const auto found = hints.find(error.code);
+    return found == hints.end() ? std::string() : std::string(found->second);
+}
+
 std::string connection_advice(const client::ClientError& error, const ClientFlags& flags) {
     const auto config = cluster_config(flags);
     const auto has_failed = [&error](const runtime::Endpoint& endpoint) {
@@ -81,7 +100,8 @@ std::string advice(const std::string& verb,
         return "the controllers have no leader: is a majority of them running? see: glasslog "
                "quorum describe";
     }
-    return group_advice(error.code);
+    const std::string hint = transaction_advice(error);
+    return hint.empty() ? group_advice(error.code) : hint;
 }
 
 }  // namespace

@@ -60,30 +60,9 @@ Expected<void, InputError> check_member_flags(const ReadFlags& flags) {
     return {};
 }
 
-Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags) {
-    TRY(check_member_flags(flags));
-    const MemberFlags& member = flags.member;
-    client::GroupConfig config{.group_id = member.group.value_or(""),
-                               .instance_id = member.instance_id};
-    if (!flags.is_from_beginning) config.fetching.out_of_range = client::OutOfRange::latest;
-    if (member.skips_commits) config.auto_commit_interval.reset();
-    if (member.session_timeout_ms.has_value()) {
-        config.session_timeout = Duration::milliseconds(*member.session_timeout_ms);
-        config.heartbeat_interval = std::min(config.heartbeat_interval, config.session_timeout / 4);
-    }
-    if (member.protocol == "consumer") {
-        config.protocol = client::GroupProtocol::consumer;
-        config.server_assignor = member.assignor;
-    } else if (const auto assignor = client::assignor_named(member.assignor.value_or("range"))) {
-        config.assignors.front() = *assignor;
-    } else {
-        return Unexpected{InputError{
-            "--assignor",
-            fmt::format("'{}' is not an assignor of the classic protocol", *member.assignor),
-            "range, roundrobin, sticky or cooperative-sticky",
-            "uniform needs --group-protocol consumer"}};
-    }
-    return config;
+client::Isolation isolation_of(const ReadFlags& flags) {
+    return flags.isolation == "read_committed" ? client::Isolation::read_committed
+                                               : client::Isolation::read_uncommitted;
 }
 
 class Consumption {
@@ -97,6 +76,7 @@ public:
         const auto partitions = prepare();
         if (!partitions) return fail(verb_, partitions.error(), flags_.client);
         client::ConsumerConfig config;
+        config.isolation = isolation_of(flags_);
         if (std::holds_alternative<Offset>(start)) config.out_of_range = client::OutOfRange::fail;
         alone_.emplace(session_.runtime(), session_.config(), config);
         for (const client::TopicPartition& partition : *partitions) {
@@ -193,7 +173,14 @@ private:
             admin.list_offsets(partitions, client::latest_timestamp, std::move(done));
         });
         if (!ends) return Unexpected{ends.error()};
+        auto readable = *ends;
+        if (isolation_of(flags_) == client::Isolation::read_committed) {
+            readable = TRY(session_.wait<std::vector<client::ListedOffset>>(
+                [&](auto done) { admin.list_stable_offsets(partitions, std::move(done)); }));
+        }
         for (const client::ListedOffset& end : *ends)
+            high_watermarks_[end.partition] = end.offset;
+        for (const client::ListedOffset& end : readable)
             ends_[end.partition] = end.offset;
         return {};
     }
@@ -202,8 +189,8 @@ private:
     Expected<void, client::ClientError> check_start(const client::TopicPartition& partition,
                                                     const client::StartAt& start) const {
         const Offset* const offset = std::get_if<Offset>(&start);
-        const auto end = ends_.find(partition);
-        if (offset == nullptr || end == ends_.end() || *offset <= end->second) return {};
+        const auto end = high_watermarks_.find(partition);
+        if (offset == nullptr || end == high_watermarks_.end() || *offset <= end->second) return {};
         return Unexpected{client::ClientError{
             .cause = client::Cause::out_of_range,
             .code = protocol::WireError::offset_out_of_range,
@@ -266,6 +253,7 @@ private:
         std::erase_if(unread, [this](const client::TopicPartition& partition) {
             return member_ && !member_->assignment().contains(partition);
         });
+        explain_open_transactions();
         if (unread.empty()) return ExitCode::done;
         fmt::print(stderr,
                    "glasslog {}: not read to the end: {}\n",
@@ -273,6 +261,22 @@ private:
                    partition_set_text(unread));
         if (unavailable_.empty()) return ExitCode::failed;
         return fail(verb_, *unavailable_error_, flags_.client);
+    }
+
+    void explain_open_transactions() const {
+        client::PartitionSet hidden;
+        for (const auto& [partition, end] : high_watermarks_) {
+            const bool is_stable = ends_.at(partition) >= end;
+            if (!is_stable && consumer().position(partition).value_or(end) < end)
+                hidden.insert(partition);
+        }
+        if (hidden.empty()) return;
+        fmt::print(stderr,
+                   "glasslog {}: an open transaction hides the last records of {}\n"
+                   "  see: glasslog txn describe --topic {}\n",
+                   verb_,
+                   partition_set_text(hidden),
+                   flags_.topic);
     }
 
     bool deliver(const Records& records) {
@@ -358,7 +362,8 @@ private:
     const RecordSink& sink_;
     std::optional<client::Consumer> alone_;  // one of these two
     std::optional<client::GroupConsumer> member_;
-    std::map<client::TopicPartition, Offset> ends_;
+    client::GroupOffsets ends_;  // with read_committed, the last stable offsets
+    client::GroupOffsets high_watermarks_;
     client::PartitionSet unavailable_;  // their ends could not be listed
     std::optional<client::ClientError> unavailable_error_;
     ThrottleNotice throttle_notice_;
@@ -379,6 +384,17 @@ void add_member_flags(CLI::App& verb, MemberFlags& flags) {
                     flags.group,
                     "Share the partitions with the other members of this consumer group, and "
                     "continue at its committed offsets");
+    add_protocol_flags(verb, flags);
+    verb.add_flag("--regex",
+                  flags.is_regex,
+                  "With --group: read all topics whose whole name matches the given expression");
+    verb.add_flag("--no-commit", flags.skips_commits, "Do not commit offsets for the group");
+    verb.add_flag("--print-rebalances",
+                  flags.prints_rebalances,
+                  "Print assigned, revoked and lost partitions to standard error");
+}
+
+void add_protocol_flags(CLI::App& verb, MemberFlags& flags) {
     verb.add_option("--group-protocol NAME",
                     flags.protocol,
                     "classic (default) or consumer (KIP-848)")
@@ -396,13 +412,33 @@ void add_member_flags(CLI::App& verb, MemberFlags& flags) {
                     "Time without heartbeats after which a classic group removes the member "
                     "(default: 45000)")
         ->check(CLI::Range(100, 3'600'000));
-    verb.add_flag("--regex",
-                  flags.is_regex,
-                  "With --group: read all topics whose whole name matches the given expression");
-    verb.add_flag("--no-commit", flags.skips_commits, "Do not commit offsets for the group");
-    verb.add_flag("--print-rebalances",
-                  flags.prints_rebalances,
-                  "Print assigned, revoked and lost partitions to standard error");
+}
+
+Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags) {
+    TRY(check_member_flags(flags));
+    const MemberFlags& member = flags.member;
+    client::GroupConfig config{.group_id = member.group.value_or(""),
+                               .instance_id = member.instance_id};
+    if (!flags.is_from_beginning) config.fetching.out_of_range = client::OutOfRange::latest;
+    config.fetching.isolation = isolation_of(flags);
+    if (member.skips_commits) config.auto_commit_interval.reset();
+    if (member.session_timeout_ms.has_value()) {
+        config.session_timeout = Duration::milliseconds(*member.session_timeout_ms);
+        config.heartbeat_interval = std::min(config.heartbeat_interval, config.session_timeout / 4);
+    }
+    if (member.protocol == "consumer") {
+        config.protocol = client::GroupProtocol::consumer;
+        config.server_assignor = member.assignor;
+    } else if (const auto assignor = client::assignor_named(member.assignor.value_or("range"))) {
+        config.assignors.front() = *assignor;
+    } else {
+        return Unexpected{InputError{
+            "--assignor",
+            fmt::format("'{}' is not an assignor of the classic protocol", *member.assignor),
+            "range, roundrobin, sticky or cooperative-sticky",
+            "uniform needs --group-protocol consumer"}};
+    }
+    return config;
 }
 
 ExitCode read_records(const std::string& verb, const ReadFlags& flags, const RecordSink& sink) {

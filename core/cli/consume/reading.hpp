@@ -3,6 +3,7 @@
 // Reads a topic alone or in a group, for `glasslog consume` and `glasslog perf consume`.
 
 #include "core/cli/session.hpp"
+#include "core/client/group/group_config.hpp"
 #include "core/client/records.hpp"
 
 #include <cstdint>
@@ -37,10 +38,16 @@ struct ReadFlags {
     std::optional<std::uint64_t> messages_max;
     std::optional<std::int64_t> timeout_ms;
     bool stops_at_end = false;
+    std::string isolation = "read_uncommitted";
 };
 
 // --group and the options that depend on it.
 void add_member_flags(CLI::App& verb, MemberFlags& flags);
+
+// Those of them that select the protocol, the assignor and the session.
+void add_protocol_flags(CLI::App& verb, MemberFlags& flags);
+
+Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags);
 
 // Receives the records of one poll, and the time since there were partitions to read. Returns false
 // to stop with a failure; these records are then not committed.

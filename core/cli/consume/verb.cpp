@@ -146,6 +146,12 @@ void add_consume_verb(CLI::App& app, Action& action) {
                    flags->read.stops_at_end,
                    "Exit after the last record that existed when the command started; with "
                    "--group, of the assigned partitions");
+    verb->add_option("--isolation-level LEVEL",
+                     flags->read.isolation,
+                     "read_uncommitted: all records. read_committed: skip aborted records, and "
+                     "stop at the first open transaction")
+        ->capture_default_str()
+        ->check(CLI::IsMember({"read_uncommitted", "read_committed"}));
     add_member_flags(*verb, flags->read.member);
     add_output_flags(*verb, *flags);
     add_client_flags(*verb, flags->read.client);
@@ -155,6 +161,7 @@ void add_consume_verb(CLI::App& app, Action& action) {
         "  glasslog consume orders --partition 0 --offset 100 --max-messages 10 --json\n"
         "  glasslog consume orders --group billing --from-beginning --print-rebalances\n"
         "  glasslog consume 'orders.*' --regex --group audit --group-protocol consumer\n"
+        "  glasslog consume orders --from-beginning --isolation-level read_committed\n"
         "  glasslog consume orders --print-timestamp --key-separator :");
     verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }

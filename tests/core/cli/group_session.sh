@@ -11,16 +11,6 @@ trap '[ -z "$member" ] || kill -KILL "$member"; clean' EXIT
 
 client() { glasslog "$@" -b "$address" --request-timeout 30000; }
 
-# soon TEXT COMMAND…: waits until the output of the command has the text.
-soon() {
-    local text=$1 limit=$((SECONDS + 30))
-    shift
-    until expect 0 "$@" && grep -qF -- "$text" "$place/said"; do
-        [ "$SECONDS" -lt "$limit" ] || says "$text"
-        read -rt 0.1 <> <(:) || true
-    done
-}
-
 # resumes PROTOCOL: the group has the name of its protocol.
 resumes() {
     local consume=(client consume orders --group "$1" --group-protocol "$1" --from-beginning)

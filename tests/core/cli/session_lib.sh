@@ -22,6 +22,16 @@ expect() {
 
 says() { grep -qF -- "$1" "$place/said" || die "'$1' is not in: $(cat "$place/said")"; }
 
+# soon TEXT COMMAND…: waits until the output of the command has the text.
+soon() {
+    local text=$1 limit=$((SECONDS + 30))
+    shift
+    until expect 0 "$@" && grep -qF -- "$text" "$place/said"; do
+        [ "$SECONDS" -lt "$limit" ] || says "$text"
+        read -rt 0.1 <> <(:) || true
+    done
+}
+
 same() { cmp -s "$1" "$2" || die "$1 and $2 differ: $(diff "$1" "$2" | head -n 5)"; }
 
 # [listen=HOST:PORT] start REACTORS [FLAG…]
