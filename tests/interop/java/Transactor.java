@@ -32,7 +32,7 @@ public final class Transactor {
             String value = step.split(":")[1];
             producer.beginTransaction();
             for (TopicPartition partition : partitions) {
-                producer.send(new ProducerRecord<>(topic, partition.partition(), null, value));
+                producer.send(new ProducerRecord<>(topic, partition.partition(), "java", value));
             }
             producer.flush();
             producer.sendOffsetsToTransaction(

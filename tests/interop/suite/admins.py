@@ -28,7 +28,7 @@ class ConfluentAdmin:
         self.client = clients.Confluent(address, scratch)
         from confluent_kafka import admin
         self.api = admin
-        self.admin = admin.AdminClient({"bootstrap.servers": address})
+        self.admin = admin.AdminClient({"bootstrap.servers": address, "log_level": 0})
 
     def create(self, topic, partitions, configs=None, replicas=1):
         new = self.api.NewTopic(topic, partitions, replicas, config=configs or {})

@@ -1,15 +1,34 @@
-"""Reads the batches of a partition's log from its files, to compare two logs byte by byte."""
+"""Reads the batches of a partition's log from its files, for example to compare two logs."""
 
 import hashlib
 import struct
+from typing import NamedTuple
 
 HEAD = struct.Struct(">qi")
+FIELDS = struct.Struct(">21xh12xqq6xi")
 METADATA = "__cluster_metadata-0"
 
 
-def read(directory, below, start=0):
-    """{base offset: digest} of all batches in the .log files from offset `start` to below `below`."""
-    out = {}
+class Batch(NamedTuple):
+    """Some fields of the header, and all bytes."""
+    base: int
+    attributes: int
+    max_timestamp: int
+    producer_id: int
+    record_count: int
+    data: bytes
+
+    @property
+    def is_transactional(self):
+        return bool(self.attributes & 0x10)
+
+    @property
+    def is_marker(self):
+        return bool(self.attributes & 0x20)
+
+
+def each(directory, start=0):
+    """The batches in the .log files of a partition, from the file with offset `start` on."""
     paths = sorted(directory.glob("*.log"))
     for path, following in zip(paths, [*paths[1:], None]):
         if following and int(following.stem) <= start:
@@ -22,10 +41,14 @@ def read(directory, below, start=0):
             # The newest file may end with preallocated space or a torn batch.
             if length <= 0 or end > len(data):
                 break
-            if start <= base < below:
-                out[base] = hashlib.sha256(data[at:end]).hexdigest()
+            yield Batch(base, *FIELDS.unpack_from(data, at), data[at:end])
             at = end
-    return out
+
+
+def read(directory, below, start=0):
+    """{base offset: digest} of all batches from offset `start` to below `below`."""
+    return {batch.base: hashlib.sha256(batch.data).hexdigest()
+            for batch in each(directory, start) if start <= batch.base < below}
 
 
 def difference(one, two):

@@ -163,6 +163,12 @@ class OwnBroker:
             "listeners": f"PLAINTEXT://{self.address},CONTROLLER://{self.controller}",
             "controller.listener.names": "CONTROLLER"}
 
+    def cpu_seconds(self):
+        """The time that the process has used so far, in user and in system mode."""
+        with open(f"/proc/{self.process.pid}/stat", encoding="ascii") as stat:
+            fields = stat.read().rsplit(")", 1)[1].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
     def memory_kib(self, field="VmRSS"):
         """A line of /proc/PID/status, in KiB."""
         with open(f"/proc/{self.process.pid}/status", encoding="ascii") as status:

@@ -20,6 +20,9 @@ SECOND_SEGMENT = re.compile(
     r"Non-consecutive offsets in \S+/0*(\d+)\.log\n\s+-1 is followed by \1\n")
 # It also lists the gaps of a compacted log.
 GAPS = re.compile(r"Non-consecutive offsets in \S+\n(\s+-?\d+ is followed by \d+\n)+")
+# And it finds no timestamp in a batch of which compaction has kept only the header.
+EMPTY_BATCHES = re.compile(
+    r"Found timestamp mismatch in :\S+\n( +Index timestamp: \d+, log timestamp: -1\n)+")
 
 
 def run(session):
@@ -100,7 +103,7 @@ def dump(files, *options, has_gaps=False):
     text = done.stdout.decode("utf-8", errors="replace")
     errors = SECOND_SEGMENT.sub("", done.stderr.decode("utf-8", errors="replace"))
     if has_gaps:
-        errors = GAPS.sub("", errors)
+        errors = EMPTY_BATCHES.sub("", GAPS.sub("", errors))
     check(done.returncode == 0 and not errors.strip(),
           lambda: f"the dump with {' '.join(options)} ended with status {done.returncode}: "
                   f"{errors[-3000:]}")

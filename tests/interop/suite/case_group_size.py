@@ -4,7 +4,6 @@ The members are coroutines with a connection each, which send group requests and
 The time ends when all members have the same generation or epoch, and even shares of all partitions.
 """
 import asyncio
-import os
 import resource
 import struct
 import time
@@ -64,14 +63,14 @@ async def measure(node, kind, group, count):
 
 
 async def time_to_stable(node, members, tasks):
-    began, cpu = time.monotonic(), cpu_seconds(node)
+    began, cpu = time.monotonic(), node.cpu_seconds()
     while not is_stable(members):
         for task in filter(asyncio.Task.done, tasks):
             task.result()
         check(time.monotonic() < began + LIMIT_SECONDS, f"not stable after {LIMIT_SECONDS} s")
         await asyncio.sleep(0.05)
     return (f"stable after {time.monotonic() - began:.1f} s, "
-            f"broker CPU {cpu_seconds(node) - cpu:.2f} s")
+            f"broker CPU {node.cpu_seconds() - cpu:.2f} s")
 
 
 def is_stable(members):
@@ -79,12 +78,6 @@ def is_stable(members):
     return (len({member.epoch for member in members}) == 1 and max(sizes) <= min(sizes) + 1
             and sorted(p for member in members for p in member.owned)
             == list(range(members[0].partition_count)))
-
-
-def cpu_seconds(node):
-    with open(f"/proc/{node.process.pid}/stat", encoding="ascii") as stat:
-        user, system = stat.read().rsplit(")", 1)[1].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
 def ints(*values):
