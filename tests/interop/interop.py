@@ -19,7 +19,7 @@ from suite.outcome import Failure, Skip, say
 
 def tests():
     """{name: function of a session}; imported late, since the clients may be absent."""
-    from suite import case_compaction
+    from suite import case_chain, case_compaction, case_streams
     from suite import (case_admin, case_advertised, case_chaos, case_clients, case_controller,
                        case_digest, case_directory, case_disk, case_dump, case_failover,
                        case_group_chaos, case_group_directory, case_group_size, case_group_tools,
@@ -62,6 +62,9 @@ def tests():
         "group-size": case_group_size.run,
         "transactions": case_transactions.run,
         "transaction-directory": case_transactions.run_directory,
+        "transaction-client": case_transactions.run_own_client,
+        "chain": case_chain.run,
+        "streams": case_streams.run,
         "first-steps": case_guides.run_first_steps,
         "own-tests": case_guides.run_own_tests,
         "librdkafka-suite": case_suites.run_librdkafka,
@@ -84,12 +87,13 @@ def parse(arguments):
                         help="number of records, rounds, connections or seconds")
     parser.add_argument("--only", metavar="NAME,...", type=lambda text: text.split(","),
                         help="groups, transactions: these clients; the suites of clients: these "
-                             "tests; hostile-peer: these listeners")
+                             "tests; hostile-peer: these listeners; transaction-client: these "
+                             "brokers")
     parser.add_argument("--faults", metavar="KIND,...",
                         help="chaos, replication: any of kill, pause, cut; cut needs root")
     parser.add_argument("--kafka", action="store_true",
-                        help="chaos, failover, replica-tools, group-chaos, group-size, the suites "
-                             "of clients: test Apache Kafka instead "
+                        help="chaos, failover, replica-tools, group-chaos, group-size, streams, "
+                             "the suites of clients: test Apache Kafka instead "
                              "(KAFKA_PEER=DIR: another version)")
     parser.add_argument("--json", action="store_true",
                         help="chaos, failover: also print the measurements as JSON")

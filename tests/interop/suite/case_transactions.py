@@ -45,10 +45,10 @@ def run(session):
         say("  TransactionalMessageCopier: exact while brokers are killed")
 
 
-def reader(servers, group="reader", isolation="read_committed"):
+def reader(servers, group="reader", isolation="read_committed", more=None):
     return Consumer({"bootstrap.servers": servers, "group.id": group, "log_level": 0,
                      "enable.auto.commit": False, "enable.partition.eof": True,
-                     "fetch.wait.max.ms": 50, "isolation.level": isolation})
+                     "fetch.wait.max.ms": 50, "isolation.level": isolation, **(more or {})})
 
 
 def read(servers, topic, isolation="read_committed"):
@@ -192,6 +192,22 @@ def copy_under_kills(session):
         with session.admin(servers) as admin:
             check_copier(session, admin, servers, session.count(100_000), kill_next)
         say(f"  {len(victims)} brokers were killed")
+
+
+def run_own_client(session):
+    """Runs the test of our commands with both brokers, at each transaction.version."""
+    script = place.ROOT / "tests" / "core" / "cli" / "txn_session.sh"
+    for broker in session.options.only or ("Glasslog", "Kafka"):
+        for level in range(3):
+            cluster = Cluster(session, ["combined"], {
+                **ONE_NODE, "transaction.abort.timed.out.transaction.cleanup.interval.ms": 200})
+            cluster.node(1).is_kafka = broker == "Kafka"
+            cluster.features = [f"transaction.version={level}"]
+            with cluster:
+                done = subprocess.run(["bash", script, cluster.binary, cluster.bootstrap()],
+                                      check=False, timeout=3 * SECONDS)
+                check(done.returncode == 0, f"{script.name} fails with {broker} at level {level}")
+            say(f"  {broker}, transaction.version {level}: passed")
 
 
 # ---- Glasslog and Apache Kafka take turns on one directory

@@ -277,6 +277,15 @@ class Cluster:
                     continue
         return ()
 
+    def open_transactions(self):
+        """[(coordinator, transactional id, producer id)] on the brokers that run."""
+        found = []
+        for node in self.brokers():
+            if node.is_running():
+                with node.ask(node.broker) as connection:
+                    found += [(node, *row) for row in connection.open_transactions().items()]
+        return found
+
     def wait_until_in_sync(self, name, seconds=IN_SYNC_SECONDS):
         """Every broker shows a leader and a full ISR for each partition."""
         deadline = time.monotonic() + seconds

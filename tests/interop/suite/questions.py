@@ -10,7 +10,7 @@ from typing import NamedTuple
 from suite import wire
 
 CREATE_TOPICS, DELETE_TOPICS, METADATA, DESCRIBE_QUORUM = 19, 20, 3, 55
-OFFSET_FETCH, FIND_COORDINATOR = 9, 10
+OFFSET_FETCH, FIND_COORDINATOR, LIST_TRANSACTIONS = 9, 10, 66
 METADATA_LOG = "__cluster_metadata"
 
 
@@ -167,6 +167,18 @@ class Connection:
                 answer.tags()
             answer.tags()
         return None if any(errors) or answer.take("h") else offsets
+
+    def open_transactions(self):
+        """{transactional id: producer id} of the Ongoing transactions that this node coordinates."""
+        answer = self.ask(LIST_TRANSACTIONS, 0, varint(2) + compact_text("Ongoing") + b"\1\0")
+        answer.take("ih")
+        answer.array(Reader.text)
+
+        def row(reader):
+            name, producer_id, _ = reader.text(), reader.take("q"), reader.text()
+            reader.tags()
+            return name, producer_id
+        return dict(answer.array(row))
 
     def delete_topics(self, names, timeout_ms=5000):
         """{name: error code}."""
