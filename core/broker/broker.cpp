@@ -45,6 +45,7 @@ public:
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
         config_.groups.rules = rules_.groups;
         config_.transactions.rules = rules_.transactions;
+        config_.transactions.on_step = rules_.on_transaction_step;
         for (const runtime::Runtime& runtime : runtimes_) {
             table_.reactors.push_back(std::make_unique<Reactor>(runtime, config_, table_));
         }

@@ -44,6 +44,7 @@ struct BrokerRules {
     replication::StepObserver on_partition_step = {};  // called on the partition's reactor
     raft::StepObserver on_quorum_step = {};            // called on reactor 0
     metadata::StepObserver on_controller_step = {};    // called on reactor 0
+    coordinator::transaction::StepObserver on_transaction_step = {};  // on any reactor
 };
 
 // Returned when the broker has started.

@@ -66,6 +66,7 @@ TransactionShard::TransactionShard(TransactionSurroundings& surroundings,
         coordinator_.load(record, log_end - 1, input);
         emit_change(surroundings_.runtime.trace, record);
     }
+    if (surroundings_.options.on_step) surroundings_.options.on_step(coordinator_.state());
 }
 
 TransactionShard::Decision TransactionShard::begin(Instant) {
@@ -93,6 +94,7 @@ TransactionShard::Decision TransactionShard::on_timer(Instant, Offset) {
 void TransactionShard::replay(const Batch&, const shard::Appended& appended) {
     coordinator_.replay(proposed_, appended.base, context());
     emit_change(surroundings_.runtime.trace, proposed_);
+    if (surroundings_.options.on_step) surroundings_.options.on_step(coordinator_.state());
     if (proposed_.reason != transaction::timeout_reason) return;
     trace::log(surroundings_.runtime.trace,
                trace::LogLevel::info,

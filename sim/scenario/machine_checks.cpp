@@ -1,5 +1,6 @@
 #include "sim/scenario/machine_checks.hpp"
 
+#include "core/coordinator/transaction/coordinator.hpp"
 #include "core/metadata/controller/invariants.hpp"
 #include "core/raft/raft.hpp"
 
@@ -26,6 +27,12 @@ void check_machines(broker::BrokerRules& rules,
         if (!broken) broken = raft::check_invariants(after);
         if (!broken) return;
         report({"raft-invariants", "quorum node on " + name, *std::move(broken)});
+    };
+    rules.on_transaction_step = [name, report](const coordinator::transaction::State& state) {
+        const auto broken = check_invariants(state);
+        if (!broken) return;
+        report(
+            {"transaction-invariants", "transaction coordinator on " + name, std::string(*broken)});
     };
     rules.on_controller_step = [name, report](const metadata::ControllerStep& step) {
         auto broken = metadata::check(step);

@@ -7,6 +7,7 @@
 #include "core/base/time.hpp"
 
 #include <cstdint>
+#include <functional>
 
 namespace glasslog::coordinator::transaction {
 
@@ -31,6 +32,11 @@ struct Rules {
     Resumption resumption = Resumption::send_markers;
 };
 
+struct State;
+
+// For the simulator's checks. Called after a load, and after each record.
+using StepObserver = std::function<void(const State&)>;
+
 // For the creation of __transaction_state.
 struct TopicOptions {
     std::int64_t partition_count = 50;
@@ -47,6 +53,7 @@ struct Options {
     // are refused; at twice the limit, also further partitions in transactions.
     std::int64_t memory_bytes_max = 16 << 20;
     Rules rules;
+    StepObserver on_step;  // may be empty
 };
 
 }  // namespace glasslog::coordinator::transaction
