@@ -20,7 +20,7 @@ SCRATCH = ROOT / "build" / "planted"
 FAULTS = {
     "recovery keeps a torn tail": (
         "core/storage/recovery_segment.cpp",
-        "if (plan_.rule == RecoveryRule::cut_torn_tail || plan_.cut_at) {",
+        "if (plan_.rule != RecoveryRule::keep_torn_tail || plan_.cut_at) {",
         "if (plan_.cut_at) {"),
     "CRC is not checked": (
         "core/protocol/record_batch.cpp",
