@@ -14,13 +14,15 @@ import deviations  # noqa: E402
 import partition_deviations  # noqa: E402
 import planted  # noqa: E402 (the path comes first)
 import storage_deviations  # noqa: E402
+import transaction_deviations  # noqa: E402
 
 
 class PlantedTest(unittest.TestCase):
     def test_every_plant_fits_the_code(self):
         for name, (file, healthy, sick) in (planted.FAULTS | deviations.DEVIATIONS
                                             | partition_deviations.DEVIATIONS
-                                            | storage_deviations.DEVIATIONS).items():
+                                            | storage_deviations.DEVIATIONS
+                                            | transaction_deviations.DEVIATIONS).items():
             with self.subTest(name):
                 self.assertEqual((planted.ROOT / file).read_text().count(healthy), 1)
                 self.assertNotEqual(healthy, sick)

@@ -59,6 +59,24 @@ TEST(TransactionChecksTest, ConditionsDescribeTransactions) {
     EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
 }
 
+// The response that confirms the partition is slow. Meanwhile p1 gives up and aborts, and the
+// marker arrives on a faster connection (KAFKA-14884). Random faults do not find this order.
+TEST(TransactionChecksTest, ABatchIsRejectedIfItsMarkerOvertakesItsVerification) {
+    const RunReport report = run_text(
+        "seed 2\ncluster brokers 2 controllers k1 release 3.9 "
+        "transaction.state.log.replication.factor=1\n"
+        "net latency 1ms\ntopic orders\n"
+        "load p1 produce orders every 1s count 1 request-timeout 2200ms "
+        "transaction 1 hold 50ms abort-every 1\n"
+        "when produced(p1) == 1\n"
+        "     check leader(orders-0) != transaction-coordinator(p1)\n"
+        "after 9ms slow-link b1 | b2 by 300ms for 2150ms\n"
+        "expect markers(orders-0) == 1 and log-end(orders-0) == 1\n"
+        "always transactions-sound\nend at 5s\n");
+
+    EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
+}
+
 // One transaction, which is open from offset 5 on.
 class LedgerTest : public testing::Test {
 protected:
