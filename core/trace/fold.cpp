@@ -20,7 +20,8 @@ std::vector<Apply> rules_by_number() {
                              node_rules(),
                              partition_rules(),
                              quorum_rules(),
-                             scenario_rules()}) {
+                             scenario_rules(),
+                             transaction_rules()}) {
         for (const Rule& rule : rules)
             table[rule.kind] = rule.apply;
     }

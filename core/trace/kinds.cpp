@@ -9,6 +9,7 @@
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/records.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
 
 #include <fmt/format.h>
@@ -90,6 +91,8 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::ProduceAcked,
                           kinds::ProduceFailed,
                           kinds::RecordConsumed,
+                          kinds::ValueWritten,
+                          kinds::ValueRead,
                           kinds::Said,
                           kinds::FaultInjected,
                           kinds::InvariantViolated,

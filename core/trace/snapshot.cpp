@@ -68,6 +68,27 @@ std::string PartitionName::text() const {
     return fmt::format("{}-{}", topic, partition);
 }
 
+void ReplicaPicture::cut_transactional(Offset end) {
+    if (transactional.empty() || transactional.back().last < end) return;
+    std::erase_if(transactional, [end](const auto& batch) { return batch.last >= end; });
+    for (TransactionalPicture& batch : transactional) {
+        if (batch.marker < end) continue;
+        batch.outcome = Outcome::open;
+        batch.marker = Offset(-1);
+    }
+}
+
+const TransactionalPicture* ReplicaPicture::transactional_at(Offset offset) const {
+    const auto at =
+        std::ranges::lower_bound(transactional, offset, {}, &TransactionalPicture::last);
+    return at != transactional.end() && at->base <= offset ? &*at : nullptr;
+}
+
+bool ReplicaPicture::is_removed(Offset first, Offset last) const {
+    const auto gap = std::ranges::lower_bound(gaps, last, {}, &GapPicture::last);
+    return gap != gaps.end() && gap->base <= first;
+}
+
 Snapshot::Snapshot() = default;
 
 std::string Snapshot::node_name(NodeId id) const {
@@ -113,7 +134,8 @@ bool operator==(const Snapshot& a, const Snapshot& b) {
            a.overflow_count == b.overflow_count && a.nodes == b.nodes && a.replicas == b.replicas &&
            a.clients == b.clients && a.connections == b.connections && a.requests == b.requests &&
            a.in_flight == b.in_flight && a.dropped == b.dropped && a.links == b.links &&
-           a.scenario == b.scenario && a.groups == b.groups;
+           a.scenario == b.scenario && a.groups == b.groups && a.transactions == b.transactions &&
+           a.records == b.records;
 }
 
 }  // namespace glasslog::trace

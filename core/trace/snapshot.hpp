@@ -8,6 +8,8 @@
 #include "core/trace/copy_on_write.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/group_picture.hpp"
+#include "core/trace/record_picture.hpp"
+#include "core/trace/replica_picture.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -138,75 +140,8 @@ struct LinkPicture {
     friend bool operator==(const LinkPicture&, const LinkPicture&) = default;
 };
 
-// lost: removed by a crash or a truncation. torn: the first lost batch, when a part of it was found
-// on disk.
-enum class BatchFate : std::uint8_t { present, lost, torn };
-
-struct BatchPicture {
-    Offset base;
-    Offset last;  // inclusive
-    LeaderEpoch leader_epoch;
-    std::int64_t bytes = 0;
-    std::int32_t records = 0;
-    bool is_control = false;
-    BatchFate fate = BatchFate::present;
-    EventId event;  // batch_appended, or the event that removed it
-
-    friend bool operator==(const BatchPicture&, const BatchPicture&) = default;
-};
-
 // "1,2,3"; reading stops at the first text that is not a number.
 std::vector<NodeId> parse_node_ids(std::string_view text);
-
-struct PartitionName {
-    std::string topic;
-    PartitionIndex partition;
-
-    std::string text() const;  // "orders-0"
-
-    friend auto operator<=>(const PartitionName&, const PartitionName&) = default;
-};
-
-enum class LogState : std::uint8_t {
-    open,
-    recovering,
-    closed,     // its node stopped or crashed; the page cache is intact
-    uncertain,  // its node lost power
-};
-
-const char* name(LogState state);
-
-// The maximum number of batches in a ReplicaPicture. The oldest are removed.
-inline constexpr std::size_t recent_batches_max = 128;
-
-// One partition on one node. Ends are exclusive. `recent` holds the newest batches of the log,
-// `lost` the batches that the last crash or truncation removed; new batches reuse their offsets.
-struct ReplicaPicture {
-    NodeId node = no_node;
-    PartitionName name;
-    LogState state = LogState::open;
-    Offset log_start;
-    Offset log_end;
-    Offset high_watermark;
-    bool is_high_watermark_known = true;  // false: opened with records, and not reported since
-    Offset synced;                        // records below it are durable
-    NodeId leader = no_node;
-    LeaderEpoch leader_epoch = no_leader_epoch;
-    std::vector<NodeId> isr;  // as last reported by this node when it was leader, in isr_epoch
-    LeaderEpoch isr_epoch = no_leader_epoch;
-    std::int32_t segments = 1;
-    bool is_unsure = false;        // after a power loss: records above `synced` may be lost
-    std::optional<Offset> cut_at;  // by the last recovery
-    std::int64_t cut_bytes = 0;
-    std::int64_t acked_lost = 0;  // acknowledged records among the lost ones
-    std::deque<BatchPicture> recent;
-    std::deque<BatchPicture> lost;
-    EventId log_end_event;  // that changed log_end last
-    EventId high_watermark_event;
-    EventId synced_event;
-
-    friend bool operator==(const ReplicaPicture&, const ReplicaPicture&) = default;
-};
 
 // What one client has produced to and consumed from one partition.
 struct ClientPicture {
@@ -221,6 +156,7 @@ struct ClientPicture {
     Offset consumed_upto{0};  // position of the consumer
     EventId acked_event;
     EventId consumed_event;
+    std::optional<TablePicture> table;  // of a consumer that reports records with keys
 
     friend bool operator==(const ClientPicture&, const ClientPicture&) = default;
 };
@@ -269,6 +205,8 @@ struct Snapshot {
     CopyOnWrite<std::map<ReplicaKey, CopyOnWrite<ReplicaPicture>>> replicas;
     CopyOnWrite<std::map<ReplicaKey, CopyOnWrite<ClientPicture>>> clients;
     CopyOnWrite<std::map<std::string, CopyOnWrite<GroupPicture>>> groups;
+    CopyOnWrite<std::map<std::string, CopyOnWrite<TransactionPicture>>> transactions;
+    CopyOnWrite<std::map<PartitionName, CopyOnWrite<RecordPictures>>> records;
     CopyOnWrite<std::map<std::int64_t, ConnectionPicture>> connections;
     CopyOnWrite<std::map<std::int64_t, std::deque<RequestPicture>>> requests;  // by connection
     CopyOnWrite<std::map<MessageKey, MessagePicture>> in_flight;

@@ -89,6 +89,35 @@ void commit_refused(const Step& step, const kinds::CommitRefused& k) {
         group->refusal = RefusalPicture{client_of_member(*group, k.member), k.error};
 }
 
+// The offsets [from, upto) without markers, aborted records and gaps, which no application misses.
+// Offsets whose batches are too old to be in the snapshot do not count if the log has such ones.
+std::int64_t skipped_count(const Snapshot& snapshot,
+                           const std::string& partition,
+                           Offset from,
+                           Offset upto) {
+    if (upto <= from) return 0;
+    const ReplicaPicture* log = nullptr;
+    for (const auto& [key, replica] : *snapshot.replicas) {
+        if (!partition.starts_with(key.name.topic) || key.name.text() != partition) continue;
+        if (log == nullptr || replica->log_end > log->log_end) log = &*replica;
+    }
+    if (log == nullptr) return upto - from;
+    if (log->transactional.size() == pictured_records_max)
+        from = std::max(from, log->transactional.front().base);
+    if (log->gaps.size() == pictured_records_max) from = std::max(from, log->gaps.front().base);
+    const auto overlap = [&](const auto& range) {
+        return std::max<std::int64_t>(0,
+                                      std::min(upto, range.last + 1) - std::max(from, range.base));
+    };
+    std::int64_t count = upto - from;
+    for (const TransactionalPicture& batch : log->transactional) {
+        if (batch.is_marker() || batch.outcome == Outcome::aborted) count -= overlap(batch);
+    }
+    for (const GapPicture& gap : log->gaps)
+        count -= overlap(gap);
+    return std::max<std::int64_t>(count, 0);
+}
+
 // The new owner begins at the committed offset, also if that is beyond the processed records.
 void partitions_changed(const Step& step, const kinds::PartitionsChanged& k) {
     GroupPicture* const group = pictured_group(step, k.group);
@@ -97,7 +126,8 @@ void partitions_changed(const Step& step, const kinds::PartitionsChanged& k) {
         const auto committed = group->committed.find(partition);
         Offset& upto = group->processing.upto[partition];
         if (committed == group->committed.end() || committed->second <= upto) continue;
-        group->processing.skipped += committed->second - upto;
+        group->processing.skipped +=
+            skipped_count(step.snapshot, partition, upto, committed->second);
         upto = committed->second;
     }
 }
@@ -106,13 +136,14 @@ void record_processed(const Step& step, const kinds::RecordProcessed& k) {
     GroupPicture* const group = pictured_group(step, k.group);
     if (group == nullptr) return;
     ProcessingPicture& processing = group->processing;
-    Offset& upto = processing.upto[PartitionName{k.topic, k.partition}.text()];
+    const std::string partition = PartitionName{k.topic, k.partition}.text();
+    Offset& upto = processing.upto[partition];
     ++processing.count;
     if (k.offset < upto) {
         ++processing.repeated;
         return;
     }
-    processing.skipped += k.offset - upto;
+    processing.skipped += skipped_count(step.snapshot, partition, upto, k.offset);
     upto = k.offset + 1;
 }
 

@@ -30,6 +30,17 @@ void close_external_connections(const Step& step) {
         step.close_connection(id);
 }
 
+// Such a consumer begins at the start of the log again.
+void clear_tables(const Step& step) {
+    for (auto& [key, client] : step.snapshot.clients.edit()) {
+        if (key.node != step.event.node || !client->table || !client->table->is_in_memory) continue;
+        ClientPicture& picture = client.edit();
+        picture.table->values.clear();
+        picture.consumed = 0;
+        picture.consumed_upto = Offset(0);
+    }
+}
+
 void node_started(const Step& step, const kinds::NodeStarted& k) {
     NodePicture& node = step.enter(NodeState::up);
     node.name = k.name;
@@ -43,11 +54,13 @@ void node_crashed(const Step& step, const kinds::NodeCrashed& k) {
     step.enter(is_power ? NodeState::lost_power : NodeState::crashed).quorum = {};
     close_logs(step, is_power ? LogState::uncertain : LogState::closed);
     close_external_connections(step);
+    clear_tables(step);
 }
 
 void node_stopped(const Step& step, const kinds::NodeStopped& /*k*/) {
     step.enter(NodeState::stopped).quorum = {};
     close_logs(step, LogState::closed);
+    clear_tables(step);
 }
 
 void node_paused(const Step& step, const kinds::NodePaused& /*k*/) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 
 namespace glasslog::trace {
 namespace {
@@ -23,6 +24,35 @@ Offset acked_upto(const Snapshot& snapshot, const PartitionName& name) {
     return upto;
 }
 
+// Joins it with the gaps that it touches.
+void add_gap(ReplicaPicture& log, GapPicture gap) {
+    if (gap.last < gap.base) return;
+    std::erase_if(log.gaps, [&gap](const GapPicture& other) {
+        if (other.last + 1 < gap.base || gap.last + 1 < other.base) return false;
+        gap = {std::min(gap.base, other.base), std::max(gap.last, other.last)};
+        return true;
+    });
+    log.gaps.insert(std::ranges::upper_bound(log.gaps, gap.base, {}, &GapPicture::base), gap);
+    if (log.gaps.size() > pictured_records_max) log.gaps.erase(log.gaps.begin());
+}
+
+// A follower copies a compacted log with its gaps.
+void copy_gaps(const Step& step, ReplicaPicture& log, Offset last) {
+    const auto leader = step.snapshot.replicas->find({log.name, log.leader});
+    if (log.leader == log.node || leader == step.snapshot.replicas->end()) return;
+    for (const GapPicture& gap : leader->second->gaps)
+        add_gap(log, {std::max(gap.base, log.log_end), std::min(gap.last, last)});
+}
+
+// After an election, other records can get the offsets of acknowledged ones.
+void drop_contents(const Step& step, const PartitionName& name, Offset from) {
+    const auto found = step.snapshot.records->find(name);
+    if (found == step.snapshot.records->end()) return;
+    if (found->second->lower_bound(from) == found->second->end()) return;
+    RecordPictures& records = step.snapshot.records.edit()[name].edit();
+    records.erase(records.lower_bound(from), records.end());
+}
+
 // The log now ends at `end`: batches at or above it are lost.
 void cut_at(const Step& step, ReplicaPicture& log, Offset end) {
     while (!log.recent.empty() && log.recent.back().last >= end) {
@@ -33,6 +63,9 @@ void cut_at(const Step& step, ReplicaPicture& log, Offset end) {
         batch.event = step.event.id;
         log.lost.push_front(batch);
     }
+    log.cut_transactional(end);
+    std::erase_if(log.gaps, [end](const GapPicture& gap) { return gap.base >= end; });
+    if (!log.gaps.empty()) log.gaps.back().last = std::min(log.gaps.back().last, end - 1);
     if (log.log_end > end) {
         const Offset acked = std::min(acked_upto(step.snapshot, log.name), log.log_end);
         log.acked_lost = std::max(std::int64_t(0), acked - end);
@@ -57,6 +90,7 @@ void log_opened(const Step& step, const kinds::LogOpened& k) {
     log.log_start = k.log_start;
     log.state = LogState::open;
     log.is_unsure = false;
+    log.held_at.reset();
 }
 
 void recovery_started(const Step& step, const kinds::RecoveryStarted& k) {
@@ -82,6 +116,8 @@ void recovery_finished(const Step& step, const kinds::RecoveryFinished& k) {
 void batch_appended(const Step& step, const kinds::BatchAppended& k) {
     if (k.last < k.base) return;
     ReplicaPicture& log = replica(step, k);
+    if (k.records < k.last - log.log_end + 1) copy_gaps(step, log, k.last);
+    if (log.leader == log.node) drop_contents(step, log.name, k.base);
     while (!log.recent.empty() && log.recent.back().last >= k.base)
         log.recent.pop_back();
     log.recent.push_back({.base = k.base,
@@ -138,6 +174,14 @@ void segment_deleted(const Step& step, const kinds::SegmentDeleted& k) {
 void segments_compacted(const Step& step, const kinds::SegmentsCompacted& k) {
     ReplicaPicture& log = replica(step, k);
     log.segments = std::max(1, log.segments - std::max(k.segments, 1) + 1);
+    for (const std::string& range : split_partitions(k.removed)) {
+        const char* const end = range.data() + range.size();
+        std::int64_t base = -1;
+        const char* const dash = std::from_chars(range.data(), end, base).ptr;
+        std::int64_t last = base;
+        if (dash != end) std::from_chars(dash + 1, end, last);
+        if (base >= 0 && Offset(last) < log.log_end) add_gap(log, {Offset(base), Offset(last)});
+    }
 }
 
 void leader_changed(const Step& step, const kinds::LeaderChanged& k) {

@@ -41,5 +41,6 @@ std::span<const Rule> node_rules();
 std::span<const Rule> partition_rules();
 std::span<const Rule> quorum_rules();
 std::span<const Rule> scenario_rules();
+std::span<const Rule> transaction_rules();
 
 }  // namespace glasslog::trace

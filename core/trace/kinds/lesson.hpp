@@ -37,7 +37,8 @@ struct Revealed {
     static void walk(auto& /*self*/, auto& /*w*/) {}
 };
 
-// Lasts until the next narration. targets: "node:2 log:orders-0 hw:orders-0 group:billing".
+// Lasts until the next narration. targets: "node:2 log:orders-0 hw:orders-0 lso:orders-0
+// group:billing".
 struct Highlighted {
     static constexpr KindFacts kind{148, "highlighted", Level::state};
 
@@ -46,7 +47,8 @@ struct Highlighted {
     static void walk(auto& self, auto& w) { w.field("targets", self.targets); }
 };
 
-// Lasts until the next event of this kind. panes: of "map logs groups quorum metrics disk".
+// Lasts until the next event of this kind. panes: of "map logs groups transactions quorum metrics
+// disk values".
 struct PanesShown {
     static constexpr KindFacts kind{149, "panes_shown", Level::state};
 
