@@ -5,8 +5,10 @@
 #include "gui/model/partitions.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/sentences.hpp"
+#include "gui/model/transactions.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace glasslog::gui {
 namespace {
@@ -26,6 +28,8 @@ public:
         if (const auto partition = partition_in(id)) describe_log(*partition);
         if (const auto event = event_in(id)) describe_event(*event);
         if (kind_in(id) == "group") describe_group(std::string(name_in(id)));
+        if (kind_in(id) == "transaction") describe_transaction(std::string(name_in(id)));
+        if (kind_in(id) == "lso") out_.event = last_change(id, "last_stable_offset_moved");
         return std::move(out_);
     }
 
@@ -42,7 +46,10 @@ private:
     void describe_link(NodeId one, NodeId other);
     void describe_log(const trace::PartitionName& name);
     void describe_group(const std::string& name);
+    void describe_transaction(const std::string& name);
+    void describe_records(const trace::ReplicaPicture& log);
     void describe_event(trace::EventId id);
+    void describe_batch(NodeId node, const trace::kinds::BatchAppended& batch);
 
     const Run& run_;
     const trace::Snapshot& now_;
@@ -77,6 +84,10 @@ void Inspector::describe_node(NodeId id) {
         add(tr_("quorum"), tr_("%1 · epoch %2", tr_(quorum.role), quorum.epoch), quorum.event);
         if (state.empty()) out_.event = quorum.event;
     }
+    for (const auto& [name, transaction] : *now_.transactions) {
+        if (transaction->coordinator == id)
+            add(tr_("transaction coordinator"), name, transaction->event);
+    }
     for (const auto& [key, log] : *now_.replicas) {
         if (key.node != id || key.name.topic.starts_with("__")) continue;
         const std::string role = log->leader == id ? tr_("leader") : tr_("follower");
@@ -93,6 +104,7 @@ void Inspector::describe_node(NodeId id) {
                               client->failed)
                         : tr_("%1 read, next offset %2", client->consumed, client->consumed_upto),
             event);
+        if (client->table) add(tr_("table"), table_text(*client->table, tr_));
         if (state.empty()) out_.event = event;
     }
 }
@@ -130,12 +142,46 @@ void Inspector::describe_log(const trace::PartitionName& name) {
         add(tr_("high watermark"), leader->high_watermark, leader->high_watermark_event);
         add(tr_("leader epoch"), leader->leader_epoch);
         add(tr_("log start"), leader->log_start);
+        describe_records(*leader);
     }
     for (const trace::ReplicaPicture* log : replicas) {
         add(now_.node_name(log->node),
             tr_("end %1", log->log_end) + " · " + tr_("synced to %1", log->synced),
             log->log_end_event);
     }
+}
+
+void Inspector::describe_records(const trace::ReplicaPicture& log) {
+    if (!log.transactional.empty())
+        add(tr_("last stable offset"), log.last_stable(), log.held_event);
+    std::vector<std::string> gaps;
+    for (const trace::GapPicture& gap : log.gaps | std::views::take(8)) {
+        gaps.push_back(gap.base == gap.last ? fmt::format("{}", gap.base)
+                                            : fmt::format("{}–{}", gap.base, gap.last));
+    }
+    if (gaps.size() < log.gaps.size()) gaps.emplace_back("…");
+    if (gaps.empty()) return;
+    add(tr_("removed by compaction"),
+        join(gaps, ", "),
+        last_change(log_id(log.name), "segments_compacted"));
+}
+
+void Inspector::describe_transaction(const std::string& name) {
+    const auto found = now_.transactions->find(name);
+    if (found == now_.transactions->end()) return;
+    const trace::TransactionPicture& transaction = *found->second;
+    out_.title = "transactional.id " + name;
+    out_.event = transaction.event;
+    add(tr_("state"),
+        transaction_state_text(transaction.state, tr_) + " (" + transaction.state + ")",
+        transaction.event);
+    add(tr_("coordinator"), now_.node_name(transaction.coordinator));
+    add(tr_("producer id"), transaction.producer_id);
+    add(tr_("producer epoch"), transaction.producer_epoch);
+    if (!transaction.partitions.empty())
+        add(tr_("Partitions"), marked_partitions_text(transaction));
+    if (const auto& rejection = transaction.rejection)
+        add(tr_("last rejected request"), rejection_text(*rejection, tr_), rejection->event);
 }
 
 void Inspector::describe_group(const std::string& name) {
@@ -159,9 +205,29 @@ void Inspector::describe_event(trace::EventId id) {
     const trace::Event& event = run_.events()[*position];
     out_.title = event_line(event, run_.all(), tr_);
     out_.event = id;
+    if (const auto batch = trace::decode<trace::kinds::BatchAppended>(event))
+        describe_batch(event.node, *batch);
     add(trace::kind_name(event.kind.value()), fmt::format("#{}", id.value()));
     for (const trace::Field& field : trace::fields_of(event.kind.value(), event.payload))
         add(field.name, field.value);
+}
+
+// What has become of it by now.
+void Inspector::describe_batch(NodeId node, const trace::kinds::BatchAppended& batch) {
+    const auto found = now_.replicas->find({{batch.topic, batch.partition}, node});
+    if (found == now_.replicas->end()) return;
+    const trace::ReplicaPicture& log = *found->second;
+    if (const trace::TransactionalPicture* const part = log.transactional_at(batch.base)) {
+        add(part->is_marker() ? tr_("marker of a transaction") : tr_("transaction"),
+            outcome_word(log.outcome_of(*part), tr_));
+    }
+    for (Offset at = batch.base; at <= std::min(batch.last, batch.base + 7); ++at) {
+        if (log.is_removed(at, at)) {
+            add(tr_("offset %1", at), tr_("removed by compaction"));
+        } else if (const trace::RecordPicture* const record = record_at(now_, log.name, at)) {
+            add(tr_("offset %1", at), record_text(*record, tr_));
+        }
+    }
 }
 
 }  // namespace
@@ -188,10 +254,11 @@ bool changes(const trace::Event& event, const std::string& id) {
         const auto link = trace::decode<trace::kinds::LinkChanged>(event);
         return link && link_id(link->from, link->to) == id;
     }
-    if (kind_in(id) != "group") return true;
+    const bool is_group = kind_in(id) == "group";
+    if (!is_group && kind_in(id) != "transaction") return true;
     trace::AnyKind kind = trace::decode(event);
-    const auto* const group = kind.field<std::string>("group");
-    return group != nullptr && *group == name_in(id);
+    const auto* const name = kind.field<std::string>(is_group ? "group" : "transactional_id");
+    return name != nullptr && *name == name_in(id);
 }
 
 }  // namespace glasslog::gui

@@ -53,7 +53,8 @@ std::optional<std::pair<NodeId, NodeId>> link_in(std::string_view id) {
 std::optional<trace::PartitionName> partition_in(std::string_view id) {
     const std::string_view name = name_in(id);
     const std::size_t dash = name.rfind('-');
-    if ((kind_in(id) != "log" && kind_in(id) != "hw") || dash == name.npos) return std::nullopt;
+    const std::string_view kind = kind_in(id);
+    if ((kind != "log" && kind != "hw" && kind != "lso") || dash == name.npos) return std::nullopt;
     const auto index = parse_number(name.substr(dash + 1));
     if (!index) return std::nullopt;
     return trace::PartitionName{std::string(name.substr(0, dash)),

@@ -2,7 +2,8 @@
 
 // The ids of what a user can select, and a lesson can highlight. They are the same in all panes.
 //
-//   node:2   link:1:1001   log:orders-0   hw:orders-0   group:billing
+//   node:2   link:1:1001   log:orders-0   hw:orders-0   lso:orders-0   group:billing
+//   transaction:shop
 //   batch:EVENT   message:EVENT   request:EVENT   event:EVENT
 
 #include "core/trace/snapshot.hpp"

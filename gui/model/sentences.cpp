@@ -3,8 +3,10 @@
 #include "core/protocol/api.hpp"
 #include "core/protocol/errors.hpp"
 #include "core/trace/kinds/lesson.hpp"
+#include "core/trace/kinds/transaction_coordinator.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
+#include "gui/model/transactions.hpp"
 #include "gui/model/verdict.hpp"
 
 #include <algorithm>
@@ -68,6 +70,8 @@ const std::map<std::string_view, const char*> sentences = {
     {"produce_acked", tr_later("{topic}-{partition} {count} records acked from {base}")},
     {"produce_failed", tr_later("{topic}-{partition} {count} records failed, error {error}")},
     {"record_consumed", tr_later("{topic}-{partition} {count} records read from {from}")},
+    {"value_written", tr_later("{topic}-{partition} has written {key}={value} at {offset}")},
+    {"value_read", tr_later("{topic}-{partition} has read {key}={value} at {offset}")},
     {"group_changed",
      tr_later("group {group} is {state}, generation {generation}, {members} members")},
     {"group_loaded", tr_later("becomes the coordinator of group {group}")},
@@ -82,8 +86,6 @@ const std::map<std::string_view, const char*> sentences = {
     {"last_stable_offset_moved", tr_later("{topic}-{partition} last stable offset {to}")},
     {"offset_pending",
      tr_later("group {group} has the pending offset {offset} in {topic}-{partition}")},
-    {"transaction_changed",
-     tr_later("transaction {transactional_id} is {state}, epoch {producer_epoch}")},
     {"marker_confirmed",
      tr_later("transaction {transactional_id} is marked in {topic}-{partition}")},
     {"transaction_refused",
@@ -118,6 +120,7 @@ std::string value_text(const trace::Field& field,
     if (field.name == "leader" && field.value == "-1") return tr("none");
     if (field.name == "voters" && field.value.empty()) return tr("none");
     if (is_node || (is_end && has_peer)) return names.node_name(NodeId(std::int32_t(number)));
+    if (field.name == "error" && number > 0) return error_name(std::int16_t(number));
     if (field.name == "api_key") return api_name(std::int16_t(number));
     if (field.name == "change" || field.name == "role" || field.name == "state") return tr(value);
     if (field.name == "isr" || field.name == "voters")
@@ -196,6 +199,12 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
     const std::string kind = trace::kind_name(number);
     if (const auto violated = trace::decode<trace::kinds::InvariantViolated>(event))
         return "✕ " + violation_text(violated->name, violated->text, tr);
+    if (const auto changed = trace::decode<trace::kinds::TransactionChanged>(event)) {
+        return tr("transaction of %1: %2",
+                  changed->transactional_id,
+                  transaction_state_text(changed->state, tr)) +
+               " · " + tr("epoch %1", changed->producer_epoch);
+    }
     const auto found = sentences.find(kind);
     if (found == sentences.end()) return kind + " " + trace::fields_text(number, event.payload);
     std::string text = tr(found->second);

@@ -12,6 +12,7 @@
 #include "gui/scene/page_layout.hpp"
 #include "gui/scene/partition_logs_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
+#include "gui/scene/transactions_layout.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -169,6 +170,10 @@ std::span<const PaneSpec> pane_specs() {
         {"groups", tr_later("Consumer groups"), "Ctrl+3", make_picture<layout_groups>,
          [](const Session& s) { return shows(s, "groups"); },
          [](const Session& s) { return groups_height(s.run().all().groups->size()); }},
+        {"transactions", tr_later("Transactions"), "Ctrl+Shift+X",
+         make_picture<layout_transactions>,
+         [](const Session& s) { return shows(s, "transactions"); },
+         [](const Session& s) { return transactions_height(s.run().all().transactions->size()); }},
         {"quorum", tr_later("Metadata quorum"), "Ctrl+4", make_picture<layout_quorum>,
          [](const Session& s) { return shows(s, "quorum"); },
          [](const Session& s) { return double(quorum_height(voters_of(s.run().all()).size())); }},

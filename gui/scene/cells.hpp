@@ -11,7 +11,21 @@
 
 namespace glasslog::gui {
 
-enum class CellState : std::uint8_t { consumed, committed, unknown, above, unsure, lost, torn };
+// open, aborted: a record of such a transaction. removed: by compaction.
+enum class CellState : std::uint8_t {
+    consumed,
+    committed,
+    unknown,
+    open,
+    aborted,
+    commit_marker,
+    abort_marker,
+    removed,
+    above,
+    unsure,
+    lost,
+    torn,
+};
 
 void add_cell(
     Scene& scene, Box box, CellState state, const std::string& text, const std::string& id);

@@ -30,6 +30,12 @@ Family family_of(std::int16_t api_key, bool is_of_client) {
                    protocol::OffsetCommitRequest::key,
                    protocol::OffsetFetchRequest::key}))
         return Family::group;
+    if (is_one_of({protocol::AddPartitionsToTxnRequest::key,
+                   protocol::AddOffsetsToTxnRequest::key,
+                   protocol::TxnOffsetCommitRequest::key,
+                   protocol::EndTxnRequest::key,
+                   protocol::WriteTxnMarkersRequest::key}))
+        return Family::transaction;
     const bool is_quorum = is_one_of({protocol::VoteRequest::key,
                                       protocol::BeginQuorumEpochRequest::key,
                                       protocol::EndQuorumEpochRequest::key,
@@ -38,8 +44,13 @@ Family family_of(std::int16_t api_key, bool is_of_client) {
 }
 
 void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::string& id) {
-    const Color colors[] =
-        {Color::produce, Color::consume, Color::cure, Color::quorum, Color::secondary, Color::ink};
+    const Color colors[] = {Color::produce,
+                            Color::consume,
+                            Color::cure,
+                            Color::quorum,
+                            Color::secondary,
+                            Color::ink,
+                            Color::produce};
     const Color color = colors[int(family)];
     const Color line = family == Family::consume && !is_hollow ? Color::ink : color;
     const Look look = Look::framed(line, is_hollow ? 2.4 : 1, is_hollow ? Color::paper : color);
@@ -54,6 +65,8 @@ void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::
     if (family == Family::group) return scene.polygon(hexagon(box.adjusted(-2, 0, 2, 0)), look, id);
     if (family == Family::replicate)
         return scene.polygon(Polygon({at - y, at + x + y * 0.7, at - x + y * 0.7}), look, id);
+    if (family == Family::transaction)
+        return scene.polygon(Polygon({at + y, at + x - y * 0.7, at - x - y * 0.7}), look, id);
     scene.polygon(Polygon({at - y,
                            at + x * 0.95 - y * 0.3,
                            at + x * 0.6 + y * 0.8,

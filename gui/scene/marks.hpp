@@ -8,8 +8,9 @@
 
 namespace glasslog::gui {
 
-// Families of APIs, drawn as circle, square, triangle, diamond, hexagon, pentagon.
-enum class Family : std::uint8_t { produce, consume, replicate, quorum, group, other };
+// Families of APIs, drawn as circle, square, triangle, diamond, hexagon, pentagon, and a triangle
+// that points down.
+enum class Family : std::uint8_t { produce, consume, replicate, quorum, group, other, transaction };
 
 // A Fetch from a broker or controller replicates a log; one from a client consumes records.
 Family family_of(std::int16_t api_key, bool is_of_client);

@@ -8,6 +8,7 @@
 #include "gui/scene/map_layout.hpp"
 #include "gui/scene/partition_logs_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
+#include "gui/scene/transactions_layout.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -164,6 +165,7 @@ View view_of(const Run& run, Instant time, Size size, Translator tr) {
             .tr = tr,
             .highlights = stop == nullptr ? std::vector<std::string>() : stop->highlights,
             .has_disks = !run.is_sampled && shows_pane(run, time, "disk"),
+            .has_values = shows_pane(run, time, "values"),
             .is_lesson = !run.panes_at(time).empty()};
 }
 
@@ -175,6 +177,8 @@ bool shows_pane(const Run& run, Instant time, std::string_view pane) {
     const std::string& focus = run.head().focus;
     if (pane == "quorum") return focus.empty() ? !has_replication(all) : focus == "quorum";
     if (pane == "groups") return !all.groups->empty();
+    // Beside several groups, it would leave no room for the logs.
+    if (pane == "transactions") return !all.transactions->empty() && all.groups->size() <= 1;
     return pane != "metrics" || !run.head().has_narration;
 }
 
@@ -190,6 +194,8 @@ Scene layout_details(const View& view, const Run& run) {
         add(layout_quorum, quorum_height(voters_of(view.all).size()));
     if (shows_pane(run, view.time, "groups"))
         add(layout_groups, groups_height(view.all.groups->size()));
+    if (shows_pane(run, view.time, "transactions"))
+        add(layout_transactions, transactions_height(view.all.transactions->size()));
     const double rest = view.size.height - y;
     if (shows_pane(run, view.time, "logs") && rest >= lanes_height_min) add(layout_lanes, rest);
     return scene;
@@ -199,6 +205,8 @@ double details_height(const View& view, const Run& run) {
     double height = 0;
     if (shows_pane(run, view.time, "quorum")) height += quorum_height(voters_of(view.all).size());
     if (shows_pane(run, view.time, "groups")) height += groups_height(view.all.groups->size());
+    if (shows_pane(run, view.time, "transactions"))
+        height += transactions_height(view.all.transactions->size());
     if (shows_pane(run, view.time, "logs")) height += lanes_height(view);
     return height;
 }

@@ -5,6 +5,7 @@
 #include "gui/scene/cells.hpp"
 #include "gui/scene/groups_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
+#include "gui/scene/record_rows.hpp"
 #include "gui/scene/replicated_log_layout.hpp"
 
 #include <algorithm>
@@ -23,7 +24,7 @@ using trace::ReplicaPicture;
 constexpr double margin = 16;
 constexpr double label_width = 84;
 constexpr double end_width = 64;  // right of the cells: "end 1234"
-constexpr double legend_height = 54;
+constexpr double legend_height_min = 54;
 constexpr std::int64_t context_cells = 4;  // shown before the high watermark and the synced offset
 
 // The records of one cell; last is inclusive. batch: null when the trace does not have its append.
@@ -52,6 +53,11 @@ public:
         draw_header();
         draw_flag();
         draw_row();
+        if (has_transactions(view_, log_.name) && log_.is_high_watermark_known) {
+            const Box row(left(), y_ - sizes::cell_height, 0, sizes::cell_height + 4);
+            draw_last_stable(scene_, view_, log_, columns(), row);
+        }
+        y_ = draw_record_rows(scene_, view_, log_, columns(), y_ + 4) - 4;
         if (!view_.has_disks) {
             y_ += 8;
         } else {
@@ -85,6 +91,12 @@ private:
             return is_below(cell) && cell.first >= log_.log_end;
         });
         return left() + cell_width_ * static_cast<double>(below + (is_aligned() ? lost : 0));
+    }
+
+    Columns columns() const {
+        return {.first = cells_.empty() ? log_.log_end : cells_.front().first,
+                .x_of = [this](Offset offset) { return x_of(offset); },
+                .is_by_record = !is_by_batch_};
     }
 
     bool has_tail() const { return log_.synced < log_.log_end; }
@@ -132,7 +144,7 @@ void Lane::choose_cells() {
     Offset end = log_.log_end;
     if (!log_.lost.empty()) end = std::max(end, log_.lost.back().last + 1);
     const double widest = Letters::small(Color::ink).width(std::to_string(end.value()));
-    cell_width_ = std::max(cell_width_, widest + 6);
+    cell_width_ = std::max({cell_width_, widest + 6, width_of_values(view_, log_.name)});
     Offset interesting = view_.has_disks ? std::min(log_.synced, log_.log_end) : log_.log_end;
     if (log_.is_high_watermark_known) interesting = std::min(interesting, log_.high_watermark);
     is_by_batch_ = end - interesting + context_cells > room();
@@ -252,7 +264,7 @@ void Lane::draw_row() {
         scene_.text_at({left() - 14, middle}, "…", Letters::strong(Color::secondary));
     double x = left();
     for (const Cell& cell : cells_) {
-        draw_cell(cell, x, state_of(cell));
+        draw_cell(cell, x, refined_state(log_, cell.first, cell.last, state_of(cell)));
         x += cell_width_;
     }
     add_bracket(scene_, x, y_, y_ + sizes::cell_height);
@@ -320,7 +332,7 @@ void Lane::draw_client(const ClientPicture& client) {
     if (is_producer && client.acked == client.unasked) return;  // acks=0, or nothing acknowledged
     const Color color = is_producer ? Color::produce : Color::consume;
     add_position(scene_, {mark_x(at), y_}, color, position_text(view_, client));
-    y_ += 19;
+    y_ = draw_table(scene_, view_, client, y_ + 19);
 }
 
 // Returns the y below the lanes of its replicas.
@@ -336,16 +348,32 @@ double draw_partition(Scene& scene,
     return end;
 }
 
+bool has_tombstone(const View& view) {
+    return view.has_values && std::ranges::any_of(*view.now.records, [](const auto& partition) {
+               return std::ranges::any_of(*partition.second,
+                                          [](const auto& one) { return one.second.is_tombstone; });
+           });
+}
+
+// Transactions have more states of cells, which need another line or two.
+double legend_height_of(const View& view) {
+    if (view.all.transactions->empty()) return legend_height_min;
+    return legend_height_min + (view.size.width < 640 ? 34 : 0);
+}
+
 void draw_legend(Scene& scene, const View& view, std::set<CellState> states, bool has_more) {
-    Legend legend(scene, margin, scene.size().height - legend_height + 12);
-    // Beside the committed offsets of groups, "committed" records would be misunderstood.
-    if (!view.now.groups->empty() && states.erase(CellState::committed) > 0) {
+    Legend legend(scene, margin, scene.size().height - legend_height_of(view) + 12);
+    const bool has_ids = !view.all.transactions->empty();
+    // Beside committed offsets or transactions, "committed" records would be misunderstood.
+    if ((!view.now.groups->empty() || has_ids) && states.erase(CellState::committed) > 0) {
         const Point at = legend.add(24, view.tr("not consumed yet"));
         add_cell(scene, {at.x, at.y - 8, 20, 16}, CellState::committed, {}, {});
     }
     explain_cells(scene, legend, states, view.tr);
     legend.add(0, view.tr("HW = high watermark"));
+    if (has_ids) legend.add(0, view.tr("LSO = last stable offset"));
     legend.add(0, view.tr("] = log end"));
+    if (has_tombstone(view)) legend.add(0, view.tr("null = tombstone"));
     bool has_follower = false;
     bool has_synced = false;
     for (const auto& [key, log] : *view.now.replicas) {
@@ -397,14 +425,14 @@ double lanes_height(const View& view) {
     double y = 4;
     for (const Replicas& replicas : logs | std::views::take(8))
         y = draw_partition(scene, view, replicas, y, states);
-    return std::max(y + legend_height, lanes_height_min);
+    return std::max(y + legend_height_of(view), lanes_height_min);
 }
 
 Scene layout_lanes(const View& view) {
     Scene scene(view.size);
     std::set<CellState> states;
     const std::vector<Replicas> logs = partitions_in_order(view);
-    const double bottom = view.size.height - legend_height;
+    const double bottom = view.size.height - legend_height_of(view);
     double y = 4;
     std::size_t at = std::min(view.skipped, logs.size());
     for (; at < logs.size(); ++at) {

@@ -3,6 +3,7 @@
 #include "gui/model/roles.hpp"
 #include "gui/model/sentences.hpp"
 #include "gui/scene/groups_layout.hpp"
+#include "gui/scene/record_rows.hpp"
 
 #include <algorithm>
 
@@ -62,8 +63,15 @@ public:
         const double rows = y_;
         for (const ReplicaPicture* log : replicas_)
             draw_row(*log);
-        draw_epochs(rows);
+        const ReplicaPicture& main = leader_ == nullptr ? *newest_ : *leader_;
+        const Columns columns{first_, [this](Offset at) { return x_of(at); }, per_cell_ == 1};
+        if (leader_ != nullptr && has_transactions(view_, main.name)) {
+            const Box all(left, rows, 0, y_ - rows - 4);
+            stable_flag_ = draw_last_stable(scene_, view_, main, columns, all);
+        }
+        draw_epochs(main, rows);
         draw_watermark(rows);
+        y_ = draw_record_rows(scene_, view_, main, columns, y_);
         draw_clients();
         y_ = draw_committed_offsets(scene_, view_, newest_->name, y_, [this](Offset offset) {
             return x_of(offset);
@@ -102,7 +110,7 @@ private:
     void draw_truncated(const ReplicaPicture& log);
     void draw_truncation_note(const ReplicaPicture& log);
     void draw_end(const ReplicaPicture& log);
-    void draw_epochs(double top);
+    void draw_epochs(const ReplicaPicture& log, double top);
     void draw_watermark(double top);
     void draw_clients();
 
@@ -121,6 +129,7 @@ private:
     std::int64_t per_cell_ = 1;
     double cell_width_ = sizes::cell_width;
     std::set<CellState> states_;
+    Box stable_flag_;
 };
 
 // The high watermark and the ends of all running replicas are visible.
@@ -135,7 +144,7 @@ void ReplicatedLog::choose_columns() {
         if (log->state == LogState::open) interesting = std::min(interesting, log->log_end);
     }
     const double widest = Letters::small(Color::ink).width(std::to_string(end_.value()));
-    cell_width_ = std::max(cell_width_, widest + 6);
+    cell_width_ = std::max({cell_width_, widest + 6, width_of_values(view_, newest_->name)});
     const double width = view_.size.width - left - end_width - margin;
     const auto room = std::max<std::int64_t>(6, std::int64_t(width / cell_width_));
     for (int i = 0; (end_ - interesting) / per_cell_ + context_cells > room; ++i)
@@ -235,7 +244,7 @@ void ReplicatedLog::draw_row(const ReplicaPicture& log) {
 
 // Where the records from `from` to `end` change their state first.
 Offset ReplicatedLog::end_of_state(const ReplicaPicture& log, Offset from, Offset end) const {
-    Offset upto = end;
+    Offset upto = end_of_refined_state(log, from, end);
     for (const Offset limit : {consumed_, committed_in(log), log.is_unsure ? log.synced : end}) {
         if (from < limit) upto = std::min(upto, limit);
     }
@@ -247,7 +256,7 @@ void ReplicatedLog::draw_cells(const ReplicaPicture& log) {
         const Offset end = std::min(cell + per_cell_, log.log_end);
         for (Offset from = std::max(cell, log.log_start); from < end;) {
             const Offset upto = end_of_state(log, from, end);
-            const CellState state = state_of(log, upto - 1);
+            const CellState state = refined_state(log, from, upto - 1, state_of(log, upto - 1));
             states_.insert(state);
             const double x = x_of(from);
             const Box box(x, y_, x_of(upto) - x, cell_height);
@@ -299,8 +308,7 @@ void ReplicatedLog::draw_end(const ReplicaPicture& log) {
 }
 
 // A dotted line where the records of a new leader begin.
-void ReplicatedLog::draw_epochs(double top) {
-    const ReplicaPicture& log = leader_ == nullptr ? *newest_ : *leader_;
+void ReplicatedLog::draw_epochs(const ReplicaPicture& log, double top) {
     const BatchPicture* before = nullptr;
     for (const BatchPicture& batch : log.recent) {
         const bool is_new = before != nullptr && before->leader_epoch != batch.leader_epoch;
@@ -313,7 +321,8 @@ void ReplicatedLog::draw_epochs(double top) {
         const double width = letters.width(text);
         const double flag = x_of(committed_);  // of the high watermark, about 70 wide
         const bool is_covered = flag < x + width + 6 && x < flag + 70;
-        scene_.text_at({is_covered ? x - width - 4 : x + 3, top - 12}, text, letters);
+        const Box box(is_covered ? x - width - 4 : x + 3, top - 18, width, 12);
+        if (!box.intersects(stable_flag_)) scene_.text_at({box.x, top - 12}, text, letters);
     }
 }
 
@@ -337,7 +346,7 @@ void ReplicatedLog::draw_clients() {
         const Offset at = is_producer ? client->acked_upto : client->consumed_upto;
         const Color color = is_producer ? Color::produce : Color::consume;
         add_position(scene_, {x_of(at), y_}, color, position_text(view_, *client));
-        y_ += 17;
+        y_ = draw_table(scene_, view_, *client, y_ + 17);
     }
 }
 

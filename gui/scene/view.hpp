@@ -25,6 +25,7 @@ struct View {
     std::vector<trace::MessagePicture> moving = {};  // added to those of `now`, or replace them
     std::size_t skipped = 0;                         // partitions above the visible ones
     bool has_disks = true;    // false: what is synced is unknown, or not part of the lesson
+    bool has_values = true;   // false: keys and values are not part of the lesson
     bool is_lesson = false;   // internal topics and details of a single broker are left out
     bool is_compact = false;  // for a phone: the map has no legend, and its nodes are closer
 

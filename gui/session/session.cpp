@@ -315,6 +315,7 @@ View Session::view(Size size) const {
             .highlights = std::move(highlights),
             .has_disks = !branch().is_sampled() &&
                          (is_detailed || is_changed() || shows_pane(run(), time_, "disk")),
+            .has_values = is_detailed || shows_pane(run(), time_, "values"),
             .is_lesson = !is_detailed && !run().panes_at(time_).empty()};
 }
 

@@ -29,22 +29,22 @@ struct Arrangement {
 // In the order of Layout. The timeline is below all columns.
 constexpr Arrangement arrangements[] = {
     {{{{35, "map"},
-       {42, "comparison browser quorum groups logs message"},
+       {42, "comparison browser quorum groups transactions logs message"},
        {23, "lesson metrics inspector faults narration events"}}},
      "events",
      ""},
     {{{{33, "map"},
-       {39, "comparison browser quorum groups logs metrics message"},
+       {39, "comparison browser quorum groups transactions logs metrics message"},
        {28, "lesson faults narration events inspector"}}},
      "lesson",
      "metrics inspector"},
     {{{{34, "map"},
-       {36, "comparison browser quorum groups logs metrics"},
+       {36, "comparison browser quorum groups transactions logs metrics"},
        {30, "lesson faults narration events inspector message"}}},
      "events inspector message metrics timeline",
      ""},
     {{{{35, "map"},
-       {42, "comparison browser quorum groups logs metrics"},
+       {42, "comparison browser quorum groups transactions logs metrics"},
        {23, "lesson faults narration events inspector message"}}},
      "events inspector message metrics timeline",
      ""}};
@@ -138,10 +138,12 @@ void Docks::arrange(Layout layout) {
 bool Docks::is_wanted(const PaneSpec& spec, const std::string& alone) const {
     const Arrangement& arrangement = arrangements[std::size_t(layout_)];
     const std::string_view name = spec.name;
-    const bool is_beside_alone = name == "lesson" || name == "timeline" ||
-                                 (name == "groups" && alone == "logs" && alone_.empty());
+    const bool is_beside_alone =
+        name == "lesson" || name == "timeline" ||
+        (lists("groups transactions", name) && alone == "logs" && alone_.empty());
     if (name == alone) return true;
-    if (!alone_.empty() && !is_beside_alone && lists("map logs groups quorum metrics", name))
+    if (!alone_.empty() && !is_beside_alone &&
+        lists("map logs groups transactions quorum metrics", name))
         return false;
     if (const auto chosen = chosen_.find(spec.name); chosen != chosen_.end()) return chosen->second;
     if ((!alone.empty() && !is_beside_alone) || lists(arrangement.hidden, name)) return false;
