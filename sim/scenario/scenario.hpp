@@ -138,11 +138,15 @@ struct ReassignLoad {
     Duration every = Duration::seconds(1);
 };
 
+// How the trace has the value of each record (lessons/values.hpp): not at all, as "7", as "p1/7".
+enum class TracedValues : std::uint8_t { none, numbers, names };
+
 struct LoadSpec {
     std::string client;
     std::string topic;  // of producers, consumers and reassignments
     std::variant<ProduceLoad, ConsumeLoad, MemberLoad, TopicsLoad, VotersLoad, ReassignLoad> work;
     TextPlace place;
+    TracedValues values = TracedValues::none;
 };
 
 // --- random faults

@@ -6,6 +6,7 @@
 #include "sim/scenario/groups/member_parser.hpp"
 #include "sim/scenario/lessons/changes.hpp"
 #include "sim/scenario/lessons/lesson_parser.hpp"
+#include "sim/scenario/lessons/values.hpp"
 #include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/scenario_cluster.hpp"
 #include "sim/scenario/setting_parser.hpp"
@@ -98,6 +99,7 @@ public:
                                          {}}};
         }
         TRY(check_focus());
+        choose_traced_values(scenario_);
         TRY(read_branches());
         return std::move(scenario_);
     }

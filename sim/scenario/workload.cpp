@@ -1,6 +1,7 @@
 #include "sim/scenario/workload.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "sim/scenario/lessons/values.hpp"
 #include "sim/scenario/storage/numbered_record.hpp"
 
 #include <fmt/format.h>
@@ -256,11 +257,14 @@ void ProducerProgram::produce_one() {
     client::NewRecord record = numbered_record(load_, work_, number);
     history_.set_key(load_.client, number, record);
     ++outstanding_;
+    auto written = value_to_write(load_, record);
     const auto taken = producers_.back()->produce(
         std::move(record),
-        gate_.wrap([this, number](Expected<client::RecordPlace, client::ClientError> place) {
+        gate_.wrap([this, number, written = std::move(written)](
+                       Expected<client::RecordPlace, client::ClientError> place) {
             --outstanding_;
             if (place) {
+                trace_written(runtime_.trace, written, *place);
                 history_.acked(load_.client, number, *place);
             } else {
                 history_.failed(load_.client, number);
@@ -330,8 +334,10 @@ void ConsumerProgram::poll() {
                 retry_ = runtime_.executor.at(later, [this] { poll(); });
                 return;
             }
-            for (const client::ConsumedRecord& record : *got)
+            for (const client::ConsumedRecord& record : *got) {
+                trace_read(runtime_.trace, load_, record);
                 history_.consumed(load_.client, record);
+            }
             for (std::int32_t i = 0; i < partitions_ && history_.has_transactions(); ++i) {
                 const TopicPartition partition{load_.topic, PartitionIndex(i)};
                 if (const auto position = consumer_.position(partition))

@@ -77,11 +77,13 @@ Expected<void, InputError> take_ask_translation(TokenReader& line, AskStep& ask)
 }
 
 Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabulary& words) {
-    if (line.skip("high-watermark")) {
+    const bool is_watermark = line.skip("high-watermark");
+    if (is_watermark || line.skip("last-stable")) {
         TRY(line.take_sign("("));
         std::string partition = TRY(line.take_name("a partition", words.partitions));
         TRY(line.take_sign(")"));
-        return Highlight{HighlightKind::high_watermark, std::move(partition)};
+        return Highlight{is_watermark ? HighlightKind::high_watermark : HighlightKind::last_stable,
+                         std::move(partition)};
     }
     const std::string word = line.peek().text;
     if (word == "{" || line.is_at_call() || std::ranges::count(words.nodes, word) > 0)
@@ -89,7 +91,9 @@ Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabula
     std::vector<std::string> names = words.nodes;
     names.insert(names.end(), words.partitions.begin(), words.partitions.end());
     names.insert(names.end(), words.groups.begin(), words.groups.end());
-    TRY(line.take_name("high-watermark(PARTITION), or a node, partition or group", names));
+    TRY(line.take_name(
+        "high-watermark(PARTITION), last-stable(PARTITION), or a node, partition or group",
+        names));
     const bool is_group = std::ranges::count(words.groups, word) > 0;
     return Highlight{is_group ? HighlightKind::group : HighlightKind::log, word};
 }
@@ -140,12 +144,8 @@ Expected<Step, InputError> take_lesson_step(TokenReader& line,
         return Step(std::move(step));
     }
     if (word == "show") {
-        static const std::vector<std::string> panes{"map",
-                                                    "logs",
-                                                    "groups",
-                                                    "quorum",
-                                                    "metrics",
-                                                    "disk"};
+        static const std::vector<std::string>
+            panes{"map", "logs", "groups", "transactions", "quorum", "metrics", "disk", "values"};
         ShowStep step;
         do {
             step.panes.push_back(TRY(line.take_one_of(panes)));
@@ -226,8 +226,13 @@ std::string print_lesson_step(const RevealStep& /*step*/) {
 std::string print_lesson_step(const HighlightStep& step) {
     std::string out = "highlight";
     for (const Highlight& target : step.targets) {
-        const bool is_call = target.kind == HighlightKind::high_watermark;
-        out += is_call ? fmt::format(" high-watermark({})", target.name) : " " + target.name;
+        if (target.kind == HighlightKind::high_watermark) {
+            out += fmt::format(" high-watermark({})", target.name);
+        } else if (target.kind == HighlightKind::last_stable) {
+            out += fmt::format(" last-stable({})", target.name);
+        } else {
+            out += " " + target.name;
+        }
     }
     return out;
 }

@@ -94,6 +94,7 @@ void Narrator::perform(const HighlightStep& step) {
     for (const auto& [kind, name] : step.targets) {
         if (kind == HighlightKind::log) targets.push_back("log:" + name);
         if (kind == HighlightKind::high_watermark) targets.push_back("hw:" + name);
+        if (kind == HighlightKind::last_stable) targets.push_back("lso:" + name);
         if (kind == HighlightKind::group) targets.push_back("group:" + name);
         if (kind != HighlightKind::node) continue;
         for (const NodeId node : find_nodes_(name))

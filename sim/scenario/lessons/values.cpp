@@ -1,0 +1,85 @@
+#include "sim/scenario/lessons/values.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr std::size_t traced_bytes_max = 32;
+
+bool shows_values(const Block& block) {
+    return std::ranges::any_of(block.steps, [](const Step& step) {
+        const auto* const show = std::get_if<ShowStep>(&step);
+        return show != nullptr && std::ranges::count(show->panes, "values") > 0;
+    });
+}
+
+// Key and number identify a record if each producer of the topic has its own single key.
+TracedValues values_of(const Scenario& scenario, const std::string& topic, bool is_shown) {
+    std::set<std::string> keys;
+    std::size_t producer_count = 0;
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const work = std::get_if<ProduceLoad>(&load.work);
+        if (work == nullptr || load.topic != topic) continue;
+        is_shown = is_shown || work->key_count > 0;
+        ++producer_count;
+        if (!work->key.empty()) keys.insert(work->key);
+    }
+    if (!is_shown) return TracedValues::none;
+    const bool is_unique = producer_count == 1 || keys.size() == producer_count;
+    return is_unique ? TracedValues::numbers : TracedValues::names;
+}
+
+std::string traced_text(const std::optional<Bytes>& bytes) {
+    return bytes ? std::string(as_text(bytes->view()).substr(0, traced_bytes_max)) : std::string();
+}
+
+// record_value() begins with "p1/7 ".
+std::string traced_value(const LoadSpec& load, const std::optional<Bytes>& value) {
+    std::string text = traced_text(value);
+    text.erase(std::min(text.find(' '), text.size()));
+    if (load.values == TracedValues::numbers) text.erase(0, text.find('/') + 1);
+    return text;
+}
+
+}  // namespace
+
+void choose_traced_values(Scenario& scenario) {
+    const bool is_shown = std::ranges::any_of(scenario.blocks, shows_values);
+    for (LoadSpec& load : scenario.loads)
+        load.values = values_of(scenario, load.topic, is_shown);
+}
+
+std::optional<trace::kinds::ValueWritten> value_to_write(const LoadSpec& load,
+                                                         const client::NewRecord& record) {
+    if (load.values == TracedValues::none) return std::nullopt;
+    return trace::kinds::ValueWritten{.topic = record.topic,
+                                      .key = traced_text(record.key),
+                                      .value = traced_value(load, record.value),
+                                      .is_tombstone = !record.value};
+}
+
+void trace_written(runtime::Trace& sink,
+                   std::optional<trace::kinds::ValueWritten> written,
+                   const client::RecordPlace& place) {
+    if (!written || place.offset == no_offset) return;
+    written->partition = place.partition.partition;
+    written->offset = place.offset;
+    trace::emit(sink, *written);
+}
+
+void trace_read(runtime::Trace& sink, const LoadSpec& load, const client::ConsumedRecord& record) {
+    if (load.values == TracedValues::none) return;
+    trace::emit(
+        sink,
+        trace::kinds::ValueRead{.topic = record.partition.topic,
+                                .partition = record.partition.partition,
+                                .offset = record.offset,
+                                .key = traced_text(record.key),
+                                .value = traced_value(load, record.value),
+                                .is_tombstone = !record.value,
+                                .is_in_memory = std::get<ConsumeLoad>(load.work).is_repeating});
+}
+
+}  // namespace glasslog::sim
