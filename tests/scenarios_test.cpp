@@ -85,6 +85,11 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/retention.scenario", "expected log-start(orders-0) > 0"},
         {"lessons/twins/high-watermark.scenario", "expected lost(p1) == 0"},
         {"lessons/twins/fourth-broker.scenario", "expected in-sync-on(b4) > 0"},
+        {"lessons/twins/idempotence.scenario", "expected duplicated(p2) == 0"},
+        {"lessons/twins/transaction.scenario", "expected consumed(reader) == 6"},
+        {"lessons/twins/zombie.scenario", "expected consumed(reader) == 3"},
+        {"lessons/twins/read-committed.scenario", "expected aborted-read(careful) == 0"},
+        {"lessons/twins/compaction.scenario", "expected keys(shop) == 2"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
         {"lessons/twins/power-loss.scenario", "the log could not be read within 30.000s: orders-"},
         {"lessons/twins/process-crash.scenario", "acked records of p1 are lost"}};

@@ -189,6 +189,34 @@ TEST_F(LessonTest, ShowsARefusedCommitAndRepeatedRecords) {
                 HasSubstr("twice: 10\nlast refused commit: c1, UNKNOWN_MEMBER_ID"));
 }
 
+TEST_F(LessonTest, ShowsTheDuplicateOfAProducerWithoutIdempotence) {
+    open_lesson("idempotence");
+
+    show_stop(3);
+
+    EXPECT_THAT(words("logs"), HasSubstr("p1/2\np2/2\np1/2\n"));
+}
+
+TEST_F(LessonTest, ShowsTheRejectedZombieAndWhoHasWrittenEachTransaction) {
+    open_lesson("zombie");
+
+    show_stop(3);
+
+    EXPECT_THAT(words("transactions"), HasSubstr("rejected: epoch 0, PRODUCER_FENCED"));
+    EXPECT_THAT(words("logs"), HasSubstr("p1: aborted\np2: open"));
+}
+
+TEST_F(LessonTest, ShowsATableThatIsLostAndRebuiltFromACompactedLog) {
+    open_lesson("compaction");
+
+    show_stop(3);
+    EXPECT_THAT(words("logs"), HasSubstr("table of shop: empty"));
+
+    show_stop(4);
+    EXPECT_THAT(words("logs"), HasSubstr("value\nrice\n0\nmilk\nnull\ntea\n4\n"));
+    EXPECT_THAT(words("logs"), HasSubstr("table of shop: rice=0, tea=4"));
+}
+
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
     open_lesson("leader-crash");
 
