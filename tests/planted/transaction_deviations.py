@@ -68,10 +68,10 @@ DEVIATIONS = {
         "return is_valid || DEVIATES ? WireError::none"),
     "the horizon of a tombstone counts from its timestamp": (
         "core/storage/compaction/batch_filter.cpp",
-        "    if (!horizon) horizon = new_horizon();\n    latest_horizon_",
+        "unmapped_tombstone_, facts.base_offset);\n        return std::nullopt;\n    }\n",
+        "unmapped_tombstone_, facts.base_offset);\n        return std::nullopt;\n    }\n"
         "    if (!horizon && DEVIATES)\n"
-        "        horizon = facts.max_timestamp + Duration::milliseconds(plan_.request.policy.delete_retention_ms);\n"
-        "    if (!horizon) horizon = new_horizon();\n    latest_horizon_"),
+        "        horizon = facts.max_timestamp + Duration::milliseconds(plan_.request.policy.delete_retention_ms);\n"),
     "an abort marker also aborts earlier transactions": (
         "core/storage/compaction/transaction_survey.cpp",
         "next->second <= facts.base_offset;",

@@ -54,7 +54,8 @@ Violation check_change(const Transaction& before, const Transaction& after) {
     if (!has_same_id && before.producer.epoch < epoch_max) return "NewIdOnlyWhenExhausted";
     if (before.phase == Phase::ongoing && !includes(after.partitions, before.partitions))
         return "PartitionsKeptUntilComplete";
-    if (is_prepared(after.phase) && after.client_version >= 2 && after.producer == before.producer)
+    if (is_prepared(after.phase) && after.client_version >= 2 &&
+        after.producer == before.producer && before.producer.epoch <= epoch_max)
         return "OneEpochPerTransaction";
     return std::nullopt;
 }

@@ -133,6 +133,12 @@ Outcome repeat_end(const Transaction& stored, const EndTransaction& request) {
     return {stored.producer};
 }
 
+// The coordinator has aborted the transaction with the last epoch, and had no new id to give.
+bool was_aborted_at_last_epoch(const Transaction& stored, Producer producer) {
+    return stored.phase == Phase::complete_abort && stored.producer.epoch > epoch_max &&
+           producer == Producer{stored.producer.id, epoch_max};
+}
+
 Outcome prepare(const Step& step, const EndTransaction& request) {
     Transaction next =
         successor(step, request.commits ? Phase::prepare_commit : Phase::prepare_abort);
@@ -205,6 +211,10 @@ Outcome decide(const Step& step, const AddPartitions& request) {
 Outcome decide(const Step& step, const EndTransaction& request) {
     if (request.bumps_epoch && step.entry && is_predecessor(step.entry->stored, request.producer))
         return repeat_end(step.entry->stored, request);
+    // As at any other epoch, the producer continues after its own abort (KAFKA-20090).
+    if (request.bumps_epoch && step.entry &&
+        was_aborted_at_last_epoch(step.entry->stored, request.producer))
+        return request.commits ? Outcome{WireError::invalid_txn_state} : prepare(step, request);
     if (const WireError error = check_producer(step, request.producer); error != WireError::none)
         return {error};
     if (step.entry->stored.phase == Phase::ongoing) return prepare(step, request);

@@ -68,13 +68,16 @@ bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
            log::elapsed_ms(since, request.now) > request.policy.lag_ms_max;
 }
 
-// The active segment is never cleaned, so max.compaction.lag.ms limits its age.
+// The active segment is never cleaned, so max.compaction.lag.ms limits its age. Producers choose
+// timestamps, so only their differences count; these also cover the time before a restart.
 bool PartitionLog::Cleaner::must_roll(const CompactionRequest& request) const {
     const Segment& active = log_.segments_.back();
     if (active.size_bytes == 0) return false;
     const WallTime first = active.first_timestamp.value_or(WallTime());
-    const WallTime since = first.milliseconds() < 0 ? active.created_at : first;
-    return log::elapsed_ms(since, request.now) > request.policy.lag_ms_max;
+    const std::int64_t span_ms =
+        first.milliseconds() < 0 ? 0 : log::elapsed_ms(first, active.largest.timestamp);
+    const std::int64_t age_ms = log::elapsed_ms(active.created_at, request.now);
+    return std::max(span_ms, age_ms) > request.policy.lag_ms_max;
 }
 
 std::optional<std::uint32_t> PartitionLog::Cleaner::need(const CompactionRequest& request) const {

@@ -172,11 +172,24 @@ TEST_F(TransactionCoordinatorTest, NeverGivesAProducerTheEpochThatFences) {
     lab.pass(Duration::milliseconds(timeout_ms));
     lab.settle();
 
-    EXPECT_EQ(error_of(end({last, false, true})), WireError::producer_fenced);
+    EXPECT_EQ(error_of(end({last, true, true})), WireError::invalid_txn_state);
     EXPECT_EQ(error_of(add(bumped(last), orders({0}))), WireError::producer_fenced);
     const Producer next = std::get<Producer>(init(last));
     EXPECT_EQ(next.epoch, ProducerEpoch(0));
     EXPECT_EQ(std::get<Producer>(init(last)), next);
+}
+
+TEST_F(TransactionCoordinatorTest, AnAbortAfterATimeoutAtTheLastEpochGivesANewId) {
+    const Producer last = begin_exhausted();
+    lab.pass(Duration::milliseconds(timeout_ms));
+    lab.settle();
+
+    const Producer next = std::get<Producer>(end({last, false, true}));
+    lab.settle();
+
+    EXPECT_NE(next.id, last.id);
+    EXPECT_EQ(std::get<Producer>(end({last, false, true})), next);
+    EXPECT_EQ(error_of(add(next, orders({0}))), WireError::none);
 }
 
 TEST_F(TransactionCoordinatorTest, TheTimeoutCountsFromTheFirstPartitionAcrossAFailOver) {

@@ -206,6 +206,7 @@ TEST_F(CleanerTest, WaitsForTheMinimumLagAndTheDirtyRatio) {
 TEST_F(CleanerTest, RollsAndCompactsAfterTheMaximumLag) {
     lab_.request.policy.lag_ms_max = 100;
     lab_.request.policy.dirty_ratio_min = million;
+    lab_.request.now = lab_.log().segments().back().created_at;
     lab_.write({.words = {"a=1", "a=2"}});
     compact_after(100);
     EXPECT_FALSE(lab_.log().has_sealed_segment());
@@ -215,6 +216,23 @@ TEST_F(CleanerTest, RollsAndCompactsAfterTheMaximumLag) {
     compact_after(0);
 
     EXPECT_EQ(lab_.text(), "1:a=2");
+}
+
+TEST_F(CleanerTest, TheMaximumLagDoesNotCompareTimestampsWithTheClock) {
+    lab_.request.policy.lag_ms_max = 100;
+    const WallTime now = lab_.log().segments().back().created_at;
+    const auto write_and_check = [&](std::int64_t timestamp_ms) {
+        lab_.request.now = WallTime::from_milliseconds(timestamp_ms);
+        lab_.write({.words = {"a=1"}});
+        lab_.request.now = now;
+        compact_after(0);
+    };
+
+    write_and_check(5000);
+    EXPECT_FALSE(lab_.log().has_sealed_segment());
+
+    write_and_check(5101);
+    EXPECT_TRUE(lab_.log().has_sealed_segment());
 }
 
 TEST_F(CleanerTest, DoesNotBringBackADeletedValueIfTheCheckpointIsTooHigh) {
