@@ -7,6 +7,10 @@ namespace {
 
 constexpr std::int16_t epoch_bump_version = 2;
 
+// As Record::replaced: a new producer has caused the abort, so the next epoch is not for the old
+// one.
+constexpr Producer nobody;
+
 // The stored transaction, as the basis of the next record.
 Transaction successor(const Step& step, Phase phase) {
     Transaction next = step.entry->stored;
@@ -48,7 +52,7 @@ Outcome with_new_id(const Step& step, const InitProducer& request) {
 Outcome abort_for_init(const Step& step, const InitProducer& request) {
     Record record =
         fencing_abort(step, step.options.rules.epoch_at_init, "a producer has requested an epoch");
-    record.replaced = request.current;
+    record.replaced = request.current.value_or(nobody);
     return {WireError::concurrent_transactions, std::move(record)};
 }
 
@@ -209,11 +213,11 @@ Outcome decide(const Step& step, const AddPartitions& request) {
 }
 
 Outcome decide(const Step& step, const EndTransaction& request) {
-    if (request.bumps_epoch && step.entry && is_predecessor(step.entry->stored, request.producer))
+    const bool may_continue = request.bumps_epoch && step.entry && step.entry->replaced != nobody;
+    if (may_continue && is_predecessor(step.entry->stored, request.producer))
         return repeat_end(step.entry->stored, request);
     // As at any other epoch, the producer continues after its own abort (KAFKA-20090).
-    if (request.bumps_epoch && step.entry &&
-        was_aborted_at_last_epoch(step.entry->stored, request.producer))
+    if (may_continue && was_aborted_at_last_epoch(step.entry->stored, request.producer))
         return request.commits ? Outcome{WireError::invalid_txn_state} : prepare(step, request);
     if (const WireError error = check_producer(step, request.producer); error != WireError::none)
         return {error};

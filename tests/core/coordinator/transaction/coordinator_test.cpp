@@ -179,6 +179,14 @@ TEST_F(TransactionCoordinatorTest, NeverGivesAProducerTheEpochThatFences) {
     EXPECT_EQ(std::get<Producer>(init(last)), next);
 }
 
+TEST_F(TransactionCoordinatorTest, AReplacedProducerCannotTakeTheEpochThatFencesIt) {
+    const Producer zombie = begin();
+    EXPECT_EQ(error_of(init()), WireError::concurrent_transactions);
+    lab.settle();
+
+    EXPECT_EQ(error_of(end({zombie, false, true})), WireError::producer_fenced);
+}
+
 TEST_F(TransactionCoordinatorTest, AnAbortAfterATimeoutAtTheLastEpochGivesANewId) {
     const Producer last = begin_exhausted();
     lab.pass(Duration::milliseconds(timeout_ms));

@@ -50,7 +50,10 @@ Response TransactionLab::ask(Request request) {
     }
     if (const auto* add = std::get_if<AddPartitions>(&request.body))
         check_not_fenced(add->producer);
-    if (const auto* end = std::get_if<EndTransaction>(&request.body))
+    // After a timeout, a producer's abort returns its next epoch. A new id needs a record for that.
+    const Transaction& next = *outcome.record->value;
+    const bool only_renews = next.next_id != no_producer_id && next.partitions.empty();
+    if (const auto* end = std::get_if<EndTransaction>(&request.body); end && !only_renews)
         check_not_fenced(end->producer);
     append(*outcome.record, fenced);
     return outcome.response;

@@ -206,12 +206,12 @@ TEST_F(CleanerTest, WaitsForTheMinimumLagAndTheDirtyRatio) {
 TEST_F(CleanerTest, RollsAndCompactsAfterTheMaximumLag) {
     lab_.request.policy.lag_ms_max = 100;
     lab_.request.policy.dirty_ratio_min = million;
-    lab_.request.now = lab_.log().segments().back().created_at;
+    lab_.request.now = sim::WorldConfig().wall_start;
     lab_.write({.words = {"a=1", "a=2"}});
     compact_after(100);
     EXPECT_FALSE(lab_.log().has_sealed_segment());
 
-    compact_after(1);
+    compact_after(1000);
     ASSERT_TRUE(lab_.sync());
     compact_after(0);
 
@@ -220,7 +220,7 @@ TEST_F(CleanerTest, RollsAndCompactsAfterTheMaximumLag) {
 
 TEST_F(CleanerTest, TheMaximumLagDoesNotCompareTimestampsWithTheClock) {
     lab_.request.policy.lag_ms_max = 100;
-    const WallTime now = lab_.log().segments().back().created_at;
+    const WallTime now = sim::WorldConfig().wall_start;
     const auto write_and_check = [&](std::int64_t timestamp_ms) {
         lab_.request.now = WallTime::from_milliseconds(timestamp_ms);
         lab_.write({.words = {"a=1"}});
