@@ -147,6 +147,14 @@ void LogCleaner::compacted(const PartitionId& id,
                            const Expected<void, IoError>& outcome) {
     Replica* const replica = replicas_.find(id);
     if (replica == nullptr || replica->log().clean_end() <= before) resting_.insert(id);
+    if (replica != nullptr && replica->log().clean_end() > before) {
+        trace::log(runtime_.trace,
+                   trace::LogLevel::info,
+                   "storage",
+                   fmt::format("compacted {} up to offset {}",
+                               storage::partition_directory_name(replica->name()),
+                               replica->log().clean_end()));
+    }
     if (replica != nullptr && !outcome) {
         if (outcome.error().code != IoCode::full || replica->log().failure()) {
             replica->fail(outcome.error());

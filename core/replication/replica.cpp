@@ -121,10 +121,12 @@ void Replica::resign() {
 }
 
 void Replica::configure(const metadata::TopicSettings& settings) {
-    if (settings == setup_.settings) return;
-    setup_.settings = settings;
-    log_.set_config(log_config(settings, setup_.options));
-    if (partition_) run({Configure{partition_config(settings, setup_.options.replica_lag_max)}});
+    if (std::exchange(setup_.settings, settings) != settings) {
+        log_.set_config(log_config(settings, setup_.options));
+        if (partition_)
+            run({Configure{partition_config(settings, setup_.options.replica_lag_max)}});
+    }
+    // The cleaner has further settings, such as max.compaction.lag.ms.
     if (may_compact()) listener_.on_readable(*this);
 }
 

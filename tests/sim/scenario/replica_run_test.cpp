@@ -55,6 +55,15 @@ TEST(ReplicaRunTest, EachExhibitFailsAndHoldsWithItsCorrection) {
     }
 }
 
+TEST(ReplicaRunTest, ANewMaximumLagStartsTheCompactionOfAnIdleLog) {
+    EXPECT_TRUE(
+        holds("cluster brokers b1 log.cleaner.backoff.ms=100\n"
+              "topic orders cleanup.policy=compact\n"
+              "load p1 produce orders keys 1 count 3\n"
+              "at 1s set orders max.compaction.lag.ms=100\n"
+              "when compacted(orders-0) == 2 within 2s\nend at 4s\n"));
+}
+
 TEST(ReplicaRunTest, AGroupContinuesAtANewCoordinator) {
     EXPECT_TRUE(
         holds("cluster brokers 3 controllers 1\n"
