@@ -18,7 +18,7 @@
 
 namespace glasslog::client {
 
-// auto.offset.reset: what to do when the position is not in the log.
+// auto.offset.reset: what to do when the position is not in the log, or of a deleted topic.
 enum class OutOfRange : std::uint8_t { earliest, latest, fail };
 
 // isolation.level. read_committed: without aborted records, and only up to the last stable offset.

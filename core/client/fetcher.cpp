@@ -116,6 +116,12 @@ bool Consumer::Fetcher::may_fetch(const Position& position) const {
     return !position.is_asked && position.chunks.size() < chunks_max;
 }
 
+bool Consumer::Fetcher::is_recreated(const TopicPartition& partition,
+                                     const Position& position) const {
+    const Uuid id = cluster_.view().find_topic(partition.topic)->id;
+    return !id.is_zero() && !position.topic_id.is_zero() && id != position.topic_id;
+}
+
 void Consumer::Fetcher::pump() {
     const Instant now = runtime_.clock.now();
     std::map<NodeId, std::vector<Positions::iterator>> wanted;
@@ -133,6 +139,9 @@ void Consumer::Fetcher::pump() {
             want_metadata();
         } else if (position.looking_for.has_value()) {
             look_up(*leader, entry->first, position);
+        } else if (is_recreated(entry->first, position)) {
+            out_of_range(entry->first, position);
+            pump_soon();
         } else if (!fetching_.contains(*leader)) {
             wanted[*leader].push_back(entry);
         }
@@ -245,6 +254,7 @@ void Consumer::Fetcher::fetch(NodeId leader, const std::vector<Positions::iterat
         const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
         asked.push_back({partition, position.generation, epoch});
         entry->second.is_asked = true;
+        entry->second.topic_id = id;
     }
     fetching_.insert(leader);
     ++counters_.fetch_count;
@@ -345,6 +355,7 @@ void Consumer::Fetcher::out_of_range(const TopicPartition& partition, Position& 
         return;
     }
     ++counters_.reset_count;
+    position.topic_id = {};
     position.consumed_epoch = no_leader_epoch;
     if (config_.out_of_range == OutOfRange::latest) {
         position.looking_for = Latest{};

@@ -78,6 +78,7 @@ private:
         std::optional<StartAt> looking_for;  // until ListOffsets returns
         bool is_asked = false;               // a Fetch or ListOffsets is in flight
         std::uint64_t generation = 0;        // ignores responses to requests from before a seek
+        Uuid topic_id;  // that the offsets belong to; zero until the first Fetch
         Offset consumed = no_offset;
         Offset decoded = no_offset;
         Offset fetched = no_offset;
@@ -109,6 +110,7 @@ private:
     void start_at(Position& position, const StartAt& start);
     void pump_soon();
     void pump();
+    bool is_recreated(const TopicPartition& partition, const Position& position) const;
     bool may_fetch(const Position& position) const;
 
     void look_up(NodeId leader, const TopicPartition& partition, Position& position);

@@ -213,6 +213,22 @@ TEST_F(TransactionTest, AProcessorRepeatsAPollThatWasNotCommitted) {
     EXPECT_THAT(read("out"), ElementsAre("second try"));
 }
 
+TEST_F(TransactionTest, AProcessorStartsAgainInATopicThatWasRecreated) {
+    Processor processor(*runtime_, cluster_, processor_config());
+    EXPECT_TRUE(store(producers_.emplace_back(*runtime_, cluster_, config_), "old"));
+    EXPECT_THAT(poll(processor), ElementsAre("old"));
+    EXPECT_TRUE(call(processor, &Processor::commit));
+    Admin admin(*runtime_, cluster_);
+
+    EXPECT_TRUE(result_of<void>([&](auto done) { admin.delete_topic("in", std::move(done)); }));
+    EXPECT_TRUE(result_of<CreatedTopic>([&](auto done) {
+        admin.create_topic({.name = "in", .partition_count = 1}, std::move(done));
+    }));
+    EXPECT_TRUE(store(producers_.emplace_back(*runtime_, cluster_, config_), "new"));
+
+    EXPECT_THAT(poll(processor), ElementsAre("new"));
+}
+
 TEST_F(TransactionTest, AProcessorCannotCommitAfterARejectedResult) {
     Producer plain(*runtime_, cluster_, {});
     EXPECT_TRUE(store(plain, "a"));
