@@ -9,6 +9,8 @@
 namespace glasslog::sim {
 namespace {
 
+constexpr std::int64_t record_count_max = 50'000'000;  // of one producer
+
 std::string_view next_word(std::string_view& rest) {
     const std::size_t end = std::min(rest.find(' '), rest.size());
     const std::string_view word = rest.substr(0, end);
@@ -62,6 +64,9 @@ Expected<void, InputError> HistoryReader::entry(std::string_view text) {
 Expected<void, InputError> HistoryReader::producer(std::string_view& rest) {
     const std::string producer = TRY(name(rest));
     const std::int64_t count = TRY(number(rest));
+    if (count > record_count_max)
+        return Unexpected{
+            error(fmt::format("{} records", count), fmt::format("at most {}", record_count_max))};
     const std::string_view mode = next_word(rest);
     if (mode != "idempotent" && mode != "plain")
         return Unexpected{error(fmt::format("unknown mode '{}'", mode), "idempotent or plain")};
@@ -116,7 +121,11 @@ Expected<void, InputError> HistoryReader::input(std::string_view& rest) {
     TransactionalClient& client = history_.transactions().client(producer);
     if (client.transactions.empty())
         return Unexpected{error(producer + " has no transaction", "a transaction entry before")};
-    client.group = TRY(name(rest));
+    const std::string group = TRY(name(rest));
+    if (!client.group.empty() && client.group != group)
+        return Unexpected{
+            error(producer + " has inputs of two groups", "the group " + client.group)};
+    client.group = group;
     const client::RecordPlace at = TRY(place(rest));
     history_.transactions().processed(producer, {at.partition, at.offset});
     return {};

@@ -12,6 +12,7 @@
 #include "sim/scenario/setting_parser.hpp"
 #include "sim/scenario/step_parser.hpp"
 #include "sim/scenario/token_reader.hpp"
+#include "sim/scenario/transactions/transaction_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -201,10 +202,11 @@ private:
         const TextPlace place = line.place();
         into = TRY(line.take_word("a name"));
         if (names_.insert(into).second) return {};
-        return Unexpected{line.error_at(place,
-                                        fmt::format("the name '{}' is already used", into),
-                                        "an unused name",
-                                        {})};
+        return Unexpected{
+            line.error_at(place,
+                          fmt::format("the name '{}' is already used", into),
+                          "an unused name",
+                          "'brokers N' and 'controllers N' use the names b1, … and c1, …")};
     }
 
     static bool is_cluster_word(const TokenReader& line) {
@@ -385,6 +387,9 @@ private:
         } else {
             load.work = ReassignLoad{TRY(take_every(line))};
         }
+        if (const std::string conflict = conflict_of(load, scenario_.loads); !conflict.empty())
+            return Unexpected{
+                line.error_at(load.place, conflict, {}, "it cannot process each record once")};
         scenario_.loads.push_back(std::move(load));
         return {};
     }

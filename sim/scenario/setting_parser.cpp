@@ -100,6 +100,7 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line) {
                                    "later"};
     ProduceLoad load;
     while (!line.is_at_end()) {
+        if (load.transaction_records == 0) TRY(reject_transaction_option(line, "transaction N"));
         const std::string word = TRY(line.take_one_of(words));
         if (word == "rate") load.rate_per_second = TRY(take_rate(line));
         if (word == "rate") load.every.reset();

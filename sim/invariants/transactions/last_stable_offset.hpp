@@ -21,7 +21,8 @@ struct StableOffsets {
 };
 
 // After a restart, a marker in the log counts before it is committed. That is safe, because its
-// decision is committed; so the offset may pass such a transaction.
+// decision is committed; so the offset may pass such a transaction. It follows a new log start when
+// the deletion has completed.
 inline std::optional<std::string> last_stable_offset_exact(const ProducerLedgers& producers,
                                                            const PartitionLedger& partition,
                                                            const StableOffsets& reported) {
@@ -29,7 +30,7 @@ inline std::optional<std::string> last_stable_offset_exact(const ProducerLedgers
     Offset highest = reported.high_watermark;
     for (const auto& [id, open] : partition.open) {
         const Offset first = std::max(open.first, reported.log_start);
-        lowest = std::min(lowest, first);
+        lowest = std::min(lowest, open.first);
         if (!producers.at(id).decisions.contains(open.number)) highest = std::min(highest, first);
     }
     if (lowest <= reported.last_stable && reported.last_stable <= highest) return std::nullopt;

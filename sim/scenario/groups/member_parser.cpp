@@ -32,6 +32,7 @@ Expected<void, InputError> take_member_option(TokenReader& line,
     }
     if (!load.output.empty())
         words.insert(words.end(), transaction_words().begin(), transaction_words().end());
+    if (load.output.empty()) TRY(reject_transaction_option(line, "writes TOPIC"));
     const std::string word = TRY(line.take_one_of(words));
     if (word == "read-committed") load.is_read_committed = true;
     if (word == "writes") load.output = TRY(line.take_name("a topic defined above", topics));

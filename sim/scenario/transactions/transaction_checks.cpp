@@ -58,7 +58,8 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
             one.replicas.erase(node);
     }
     kind.match(
-        [&](const kinds::LogOpened& e) { of(e).replicas[node].log_start = e.log_start; },
+        [&](const kinds::LogOpened& e) { of(e).replicas[node] = {.log_start = e.log_start}; },
+        [&](const kinds::PartitionDeleted& e) { of(e).replicas.erase(node); },
         [&](const kinds::LogStartMoved& e) { of(e).replicas[node].log_start = e.to; },
         [&](const kinds::LeaderChanged& e) { of(e).replicas[node].is_leader = e.leader == node; },
         [&](const kinds::HighWatermarkMoved& e) { see_high_watermark(node, of(e), e.to); },

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace glasslog::sim {
 
 const std::vector<std::string>& transaction_words() {
@@ -11,6 +13,16 @@ const std::vector<std::string>& transaction_words() {
                                                 "timeout",
                                                 "keeps-epoch"};
     return words;
+}
+
+Expected<void, InputError> reject_transaction_option(const TokenReader& line,
+                                                     const std::string& needed) {
+    if (std::ranges::count(transaction_words(), line.peek().text) == 0) return {};
+    return Unexpected{
+        line.error_at(line.place(),
+                      fmt::format("'{}' in a load without transactions", line.peek().text),
+                      fmt::format("'{}' before it", needed),
+                      {})};
 }
 
 Expected<void, InputError> take_transaction_option(TokenReader& line,
@@ -40,6 +52,20 @@ const TransactionOptions* transactions_of(const LoadSpec& load) {
         return producer->transaction_records > 0 ? &producer->transactions : nullptr;
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     return member != nullptr && !member->output.empty() ? &member->transactions : nullptr;
+}
+
+std::string conflict_of(const LoadSpec& load, const std::vector<LoadSpec>& earlier) {
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    if (member == nullptr) return {};
+    if (member->output == load.topic) return "a member that writes to the topic that it reads";
+    if (member->transactions.abort_every == 1) return "a member that aborts every transaction";
+    for (const LoadSpec& one : earlier) {
+        const auto* const other = std::get_if<MemberLoad>(&one.work);
+        if (other != nullptr && other->group == member->group &&
+            other->output.empty() != member->output.empty())
+            return "a group in which only some members write";
+    }
+    return {};
 }
 
 std::string transactional_id_of(const LoadSpec& load) {

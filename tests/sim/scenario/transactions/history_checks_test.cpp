@@ -59,6 +59,20 @@ TEST_F(HistoryChecksTest, FindsALostTransaction) {
     EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
 }
 
+TEST_F(HistoryChecksTest, FindsAVisibleRecordThatIsNotInTheLog) {
+    commit_inputs();
+    read({"visible in 0 5 p/0 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, FindsAHiddenRecordWithoutATransaction) {
+    commit_inputs();
+    read({"log in 0 2 q/0 ", "log in 0 3 q/1 ", "visible in 0 3 q/1 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
 TEST_F(HistoryChecksTest, AReadProvesACommit) {
     read({"transaction p 0 2 unknown", "consumed c in 0 0 p/0 "});
 

@@ -59,6 +59,18 @@ TEST(TransactionChecksTest, ConditionsDescribeTransactions) {
     EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
 }
 
+TEST(TransactionChecksTest, RejectsMembersThatCannotProcessEachRecordOnce) {
+    for (const std::string rest : {"writes in",
+                                   "writes out abort-every 1",
+                                   "writes out commit auto",
+                                   "writes out\nload t2 consume in group g"}) {
+        EXPECT_FALSE(parse_scenario(
+            "cluster brokers b1\ntopic in\ntopic out\nload t1 consume in group g " + rest,
+            ""))
+            << rest;
+    }
+}
+
 // The response that confirms the partition is slow. Meanwhile p1 gives up and aborts, and the
 // marker arrives on a faster connection (KAFKA-14884). Random faults do not find this order.
 TEST(TransactionChecksTest, ABatchIsRejectedIfItsMarkerOvertakesItsVerification) {
