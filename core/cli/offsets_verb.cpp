@@ -135,6 +135,7 @@ void add_offsets_verb(CLI::App& app, Action& action) {
     verb->add_flag("--json", flags->is_json, "Print a JSON array");
     add_client_flags(*verb, flags->client);
     verb->footer(
+        "RECORDS counts offsets, also those of markers and of compacted records.\n"
         "Examples:\n"
         "  glasslog offsets orders\n"
         "  glasslog offsets orders --time 1767225600000 --json");

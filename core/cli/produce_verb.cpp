@@ -27,6 +27,7 @@ struct ProduceFlags {
     ClientFlags client;
     std::string topic;
     std::string key_separator;
+    std::optional<std::string> null_marker;
     std::vector<std::string> headers;  // name=value
     std::optional<std::int32_t> partition;
     std::string acks = "all";
@@ -106,7 +107,13 @@ public:
         text_.erase(0, at_);
         at_ = 0;
         text_ += as_text(chunk->view());
-        return text_.size() <= line_bytes_max;
+        if (text_.size() <= line_bytes_max) return true;
+        error_ = IoError{IoCode::full,
+                         "standard input",
+                         0,
+                         fmt::format("a line has more than {} bytes", line_bytes_max)};
+        text_.clear();
+        return false;
     }
 
     // The next complete line; at the end of input, also a last line without a newline.
@@ -214,7 +221,9 @@ private:
         if (flags_.is_quiet && may_continue()) return;
         std::string rest;
         if (const std::uint64_t count = line_count_ - committed_count_; count > 0)
-            rest = fmt::format(", {} {}", count, is_in_doubt() ? "in doubt" : "aborted");
+            rest = fmt::format(", {} {}",
+                               counted(count, "record"),
+                               is_in_doubt() ? "in doubt" : "aborted");
         fmt::print(stderr,
                    "{} committed in {}{}\n",
                    counted(committed_count_, "record"),
@@ -307,7 +316,7 @@ private:
             record.key = Bytes::copy_of(as_bytes(line.substr(0, separator)));
             line.remove_prefix(separator + flags_.key_separator.size());
         }
-        record.value = Bytes::copy_of(as_bytes(line));
+        if (line != flags_.null_marker) record.value = Bytes::copy_of(as_bytes(line));
         for (const std::string& header : flags_.headers) {
             const std::size_t equals = std::min(header.find('='), header.size());
             client::Header added{.key = header.substr(0, equals), .value = {}};
@@ -451,6 +460,10 @@ void add_produce_verb(CLI::App& app, Action& action) {
     verb->add_option("--key-separator TEXT",
                      flags->key_separator,
                      "Separates key and value in a line; without it records have no key");
+    verb->add_option(
+        "--null-marker TEXT",
+        flags->null_marker,
+        "A value with this text is sent as null: in a compacted topic, it deletes its key");
     verb->add_option("--header NAME=VALUE",
                      flags->headers,
                      "Header added to every record; can be repeated");

@@ -28,11 +28,13 @@ constexpr Duration failure_backoff = Duration::milliseconds(100);
 // A rebalance or a timeout also causes errors that are not retriable, but not without progress
 // in between.
 constexpr int rejection_count_max = 10;
+constexpr Duration rejection_memory = Duration::seconds(600);
 
 struct CopyFlags {
     ReadFlags source;
     std::string target;
     TransactionFlags transaction;
+    std::string compression = "none";
     bool is_json = false;
 };
 
@@ -53,6 +55,7 @@ private:
     Expected<void, ClientError> write(client::ConsumedRecord record);
     bool is_at_end() const;
     void explain_wait();
+    void report_resets();
     void report() const;
 
     Instant now() const { return session_.runtime().clock.now(); }
@@ -66,6 +69,7 @@ private:
     Instant join_notice_at_;
     std::uint64_t record_count_ = 0;
     std::uint64_t transaction_count_ = 0;
+    std::uint64_t reset_count_ = 0;
     bool has_doubts_ = false;  // a failed commit may have succeeded
     bool is_interrupted_ = false;
 };
@@ -135,18 +139,30 @@ void Copy::explain_wait() {
     join_notice_at_ = Instant::never();
     fmt::print(stderr,
                "glasslog {0}: has no partitions yet\n"
-               "  a crashed member keeps its partitions until its session expires; see: glasslog "
-               "group describe {1}\n",
+               "  a crashed member keeps its partitions until its session expires "
+               "(--session-timeout, by default 45 s)\n  see: glasslog group describe {1}\n",
                copy_verb,
                config_.group.group_id);
+}
+
+void Copy::report_resets() {
+    const std::uint64_t count = processor_.consumer().consumer().counters().reset_count;
+    if (std::exchange(reset_count_, count) == count) return;
+    fmt::print(stderr,
+               "glasslog {}: the next records of {} were deleted, or the topic was created again; "
+               "continuing at its earliest record\n",
+               copy_verb,
+               flags_.source.topic);
 }
 
 Expected<void, ClientError> Copy::loop() {
     join_notice_at_ = now() + join_notice_delay;
     std::string last_failure;
+    Instant rejected_at;
     for (int rejection_count = 0; !is_interrupted_;) {
         const std::uint64_t count_before = record_count_;
         const auto copied = copy_once();
+        report_resets();
         if (copied && is_at_end()) break;
         explain_wait();
         if (record_count_ > count_before) {
@@ -156,7 +172,11 @@ Expected<void, ClientError> Copy::loop() {
         if (copied) continue;
         const client::TransactionState state = processor_.producer().transaction_state();
         has_doubts_ = has_doubts_ || state == client::TransactionState::in_doubt;
-        if (!is_retriable(copied.error())) ++rejection_count;
+        if (!is_retriable(copied.error())) {
+            const bool is_new = now() - rejected_at > rejection_memory;
+            rejected_at = now();
+            rejection_count = is_new ? 1 : rejection_count + 1;
+        }
         const bool has_started = state != client::TransactionState::uninitialized;
         if (processor_.is_fenced() || rejection_count >= (has_started ? rejection_count_max : 1))
             return copied;
@@ -203,6 +223,8 @@ Expected<client::ProcessorConfig, InputError> processor_config(const CopyFlags& 
     config.subscription.topics.insert(flags.source.topic);
     config.group = TRY(member_config(flags.source));
     TRY(apply_transaction_flags(flags.transaction, config.producer));
+    config.producer.compression = protocol::compression_named(flags.compression).value();
+    config.producer.request_bytes_max = config.producer.buffer_bytes_max / 2;  // the topic decides
     return config;
 }
 
@@ -243,6 +265,11 @@ void add_copy_verb(CLI::App& txn, Action& action) {
                    flags->source.stops_at_end,
                    "Exit after the records of the assigned partitions that were committed when "
                    "the command started");
+    verb->add_option("--compression,-z CODEC",
+                     flags->compression,
+                     "Compression of the copies: none, gzip, snappy, lz4 or zstd")
+        ->capture_default_str()
+        ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}));
     add_protocol_flags(*verb, flags->source.member);
     verb->add_flag("--json", flags->is_json, "Print the summary as a JSON object");
     add_client_flags(*verb, flags->source.client);

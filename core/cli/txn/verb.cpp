@@ -34,6 +34,7 @@ struct TxnFlags {
     std::optional<std::string> topic;
     std::optional<std::int32_t> partition;
     std::optional<std::string> state;
+    std::int64_t age_ms_min = 900'000;  // the default of transaction.max.timeout.ms
     bool is_hanging = false;
     bool is_json = false;
 };
@@ -91,6 +92,7 @@ private:
     Expected<Producers, ClientError> producers(const ByLeader& partitions);
     Expected<TransactionDescription, ClientError> description(const std::string& id);
     Expected<void, ClientError> add_summaries(Summaries& summaries);
+    std::vector<LeaderEpoch> coordinator_epochs();
     Expected<Producers, ClientError> hanging();
     Outcome abort_hanging();
     std::string age_text(WallTime time);
@@ -168,18 +170,47 @@ Expected<void, ClientError> TxnCommand::add_summaries(Summaries& summaries) {
     return result;
 }
 
+std::vector<LeaderEpoch> TxnCommand::coordinator_epochs() {
+    std::vector<LeaderEpoch> epochs;
+    if (const client::TopicView* const topic = view().find_topic(state_topic)) {
+        for (const auto& [index, partition] : topic->partitions)
+            epochs.push_back(partition.leader_epoch);
+    }
+    return epochs;
+}
+
 // A coordinator has a partition from before the first record of a transaction until its marker. So
-// a transaction hangs if it is open before and after a moment at which no coordinator has it.
+// a transaction hangs if it is open before and after a moment at which no coordinator has it. A
+// coordinator that moves meanwhile is in no list, so only the age makes this certain.
 Expected<Producers, ClientError> TxnCommand::hanging() {
     const ByLeader partitions = TRY(selected());
     const Producers before = TRY(producers(partitions));
     std::map<ProducerId, std::map<client::TopicPartition, Offset>> suspects;
+    const std::int64_t now_ms = session_.runtime().clock.wall().milliseconds();
+    std::uint64_t young_count = 0;
     for (const PartitionProducer& one : before) {
-        if (one.open_from) suspects[one.producer_id][one.partition] = *one.open_from;
+        if (!one.open_from) continue;
+        if (one.last_write.milliseconds() > now_ms - flags_.age_ms_min) {
+            ++young_count;
+        } else {
+            suspects[one.producer_id][one.partition] = *one.open_from;
+        }
+    }
+    if (young_count > 0) {
+        fmt::print(stderr,
+                   "glasslog txn: skipped {} with a record in the last {} ms; see --min-age\n",
+                   counted(young_count, "open transaction"),
+                   flags_.age_ms_min);
     }
     if (suspects.empty()) return Producers{};
+    const std::vector<LeaderEpoch> epochs = coordinator_epochs();
     Summaries summaries;
     TRY(add_summaries(summaries));
+    TRY(refresh());
+    if (coordinator_epochs() != epochs) {
+        return Unexpected{client::refused(WireError::not_coordinator,
+                                          "a coordinator has moved during the search; try again")};
+    }
     for (const TransactionSummary& one : summaries) {
         if (!suspects.contains(one.producer_id)) continue;
         const auto known = TRY(description(one.transactional_id));
@@ -293,7 +324,9 @@ TxnCommand::Outcome TxnCommand::abort() {
         const auto after = TRY(description(*flags_.id));
         fmt::print("{}\n", to_text(summary_json(after.summary)));
     } else {
-        fmt::print("aborted the open transaction of {}, and fenced its producer\n", *flags_.id);
+        fmt::print(
+            "fenced the producer of {}; its transaction is aborted unless it has just committed\n",
+            *flags_.id);
     }
     return ExitCode::done;
 }
@@ -355,6 +388,15 @@ void add_subject(CLI::App& verb, TxnFlags& flags, const std::string& about_topic
     verb.add_option("--topic NAME", flags.topic, about_topic)->excludes(id);
 }
 
+void add_age_flag(CLI::App& verb, TxnFlags& flags) {
+    verb.add_option("--min-age MS",
+                    flags.age_ms_min,
+                    "A transaction with a newer record does not count as hanging. Below the "
+                    "timeout of its producer, a live one may be taken for it")
+        ->capture_default_str()
+        ->check(CLI::Range(std::int64_t{0}, std::int64_t{INT32_MAX}));
+}
+
 void add_list_flags(CLI::App& verb, TxnFlags& flags) {
     auto* state = verb.add_option("--state NAME",
                                   flags.state,
@@ -368,6 +410,7 @@ void add_list_flags(CLI::App& verb, TxnFlags& flags) {
                   "will end; they block read_committed consumers")
         ->excludes(state);
     verb.add_option("--topic NAME", flags.topic, "With --hanging: only in this topic");
+    add_age_flag(verb, flags);
     verb.footer(
         "Examples:\n"
         "  glasslog txn list --state Ongoing\n"
@@ -402,6 +445,7 @@ void add_txn_verb(CLI::App& app, Action& action) {
 
     verb = txn->add_subcommand("abort", "Abort an open transaction, and fence its producer");
     add_subject(*verb, *flags, "Abort the hanging transactions of this topic, and no others");
+    add_age_flag(*verb, *flags);
     verb->footer(
         "Exits with 1 if there is nothing to abort.\n"
         "Examples:\n"

@@ -47,12 +47,14 @@ commits_and_aborts() {
     expect 0 client produce orders --transactional-id shop --transaction-records 2 < <(seq 3)
     says '3 records committed in 2 transactions'
     expect 0 client produce orders --transactional-id shop --abort < <(seq 4 5)
-    says '0 records committed in 0 transactions, 2 aborted'
+    says '0 records committed in 0 transactions, 2 records aborted'
     expect 1 client produce orders --transactional-id shop < <(echo 6; head -c 2000000 /dev/zero)
-    says '1 aborted'
+    says '1 record aborted'
     says 'too large'
     expect 1 client produce orders --transactional-id shop <"$place"
     says 'cannot read the input'
+    expect 1 client produce orders --transactional-id shop -z zstd --batch-bytes 20000000 < <(head -c 20000000 /dev/zero)
+    says 'a line has more than'
     holds orders 1 2 3
     client consume orders --from-beginning -e | grep -x 5 >/dev/null || die "no aborted record"
     same <(seq 3) <(read_committed orders --group reader | sort -n)
@@ -72,9 +74,9 @@ describes_an_open_transaction() {
     says '"state": "Ongoing"'
     expect 0 client txn describe --topic orders --partition 0 --json
     grep -q '"open_from": [0-9]' "$place/said" || die "no open transaction: $(cat "$place/said")"
-    expect 0 client txn list --hanging --json
+    expect 0 client txn list --hanging --min-age 0 --json
     says '[]'
-    expect 1 client txn abort --topic orders
+    expect 1 client txn abort --topic orders --min-age 0
     says 'no hanging transaction'
     ends 0
     holds orders 1 2 3 7 8
@@ -84,7 +86,7 @@ interrupts_and_fences() {
     open_transaction orders shop 9
     kill -TERM "$child"
     ends 130
-    says '1 aborted'
+    says '1 record aborted'
     open_transaction orders shop 10
     expect 0 client txn abort shop
     ends 1
@@ -119,6 +121,10 @@ copies() {
     expect 0 client topic create table --config cleanup.policy=compact
     expect 1 client txn copy --from orders --to table --group keyless --transactional-id keyless
     says INVALID_RECORD
+    expect 0 client topic create large
+    expect 0 client produce large -z zstd --batch-bytes 2000000 < <(head -c 1500000 /dev/zero)
+    expect 0 client txn copy --from large --to archive --group large --transactional-id large -z zstd -e
+    says 'copied 1 record'
 }
 
 mistakes() {
@@ -142,9 +148,11 @@ aborts_a_hanging_transaction() {
     truncate -s 0 "$place"/data/__transaction_state-*/*.log
     rm "$place/data/.kafka_cleanshutdown"
     start 1
-    expect 0 client txn list --hanging
+    expect 1 client txn abort --topic orders
+    says 'skipped 1 open transaction'
+    expect 0 client txn list --hanging --min-age 0
     says orders-0
-    expect 0 client txn abort --topic orders --partition 0
+    expect 0 client txn abort --topic orders --partition 0 --min-age 0
     says 'which began at offset'
     holds orders 1 2 3 7 8 12 15 16 18
 }

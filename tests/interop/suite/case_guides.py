@@ -34,7 +34,7 @@ def run_first_steps(session):
     start = blocks[0][1].replace("127.0.0.1:9092", address).replace("/tmp/shop", "data")
     with shell(session, start, stderr=subprocess.DEVNULL):
         eventually(lambda: wire.api_versions(address), "the broker does not start")
-        more = [block for block in blocks_of("transactions.md") if block[0]]
+        more = [block for block in blocks_of("transactions.md") + blocks_of("compaction.md") if block[0]]
         run_blocks(session, blocks[1:] + more)
 
 
