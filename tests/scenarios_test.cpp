@@ -88,7 +88,7 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/idempotence.scenario", "expected duplicated(p2) == 0"},
         {"lessons/twins/transaction.scenario", "expected consumed(reader) == 6"},
         {"lessons/twins/zombie.scenario", "expected consumed(reader) == 3"},
-        {"lessons/twins/read-committed.scenario", "expected aborted-read(careful) == 0"},
+        {"lessons/twins/read-committed.scenario", "no-aborted-read violated"},
         {"lessons/twins/compaction.scenario", "expected keys(shop) == 2"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
         {"lessons/twins/power-loss.scenario", "the log could not be read within 30.000s: orders-"},

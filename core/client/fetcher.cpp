@@ -428,6 +428,7 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
                               std::vector<ConsumedRecord>& records,
                               std::size_t records_max) {
     const std::size_t before = records.size();
+    const Offset start = position.consumed;
     while (records.size() < records_max) {
         if (!position.records.empty()) {
             position.consumed = position.records.front().offset + 1;
@@ -455,13 +456,14 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
         if (!*decoded) position.chunks.pop_front();
     }
     const std::size_t taken = records.size() - before;
-    if (taken == 0) return;
-    position.consumed_epoch = records.back().leader_epoch;
+    // Markers and aborted records move the position, too.
+    if (taken == 0 && position.consumed == start) return;
+    if (taken > 0) position.consumed_epoch = records.back().leader_epoch;
     counters_.record_count += taken;
     trace::emit(runtime_.trace,
                 trace::kinds::RecordConsumed{.topic = partition.topic,
                                              .partition = partition.partition,
-                                             .from = records[before].offset,
+                                             .from = taken > 0 ? records[before].offset : start,
                                              .count = static_cast<std::int64_t>(taken),
                                              .next = position.consumed});
 }

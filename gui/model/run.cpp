@@ -1,6 +1,7 @@
 #include "gui/model/run.hpp"
 
 #include "core/trace/kinds/lesson.hpp"
+#include "core/trace/kinds/markers.hpp"
 #include "gui/model/sentences.hpp"
 #include "gui/model/verdict.hpp"
 
@@ -90,6 +91,8 @@ bool Run::append(std::vector<trace::Event> events) {
                       kinds::NodeStarted,
                       kinds::InvariantViolated>(event))
             note_mark(event, trace::decode(event));
+        if (is_one_of<kinds::TransactionalBatch>(event)) has_transactions_ = true;
+        if (has_transactions_ && is_one_of<kinds::RecordConsumed>(event)) note_read(event);
     }
     const bool has_verdict = std::ranges::any_of(events, is_one_of<kinds::Verdict>);
     if (!timeline_.append(std::move(events))) return false;
@@ -168,6 +171,15 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
                  {violation_text(k.name, k.text, Language::english),
                   violation_text(k.name, k.text, Language::portuguese)});
         });
+}
+
+void Run::note_read(const trace::Event& event) {
+    if (reads_.size() == reads_max) return;
+    trace::decode(event).match([&](const kinds::RecordConsumed& k) {
+        if (k.from < Offset(0) || k.next < k.from || k.count <= 0) return;
+        const trace::ReplicaKey reader{{k.topic, k.partition}, event.node};
+        reads_.push_back({event.time, reader, k.from, k.next, k.count});
+    });
 }
 
 Instant Run::story_end() const {

@@ -60,6 +60,18 @@ struct Head {
     bool has_question = false;
 };
 
+// What one poll of a consumer has returned from one partition: `count` of the offsets from `from`
+// up to `next`, exclusive.
+struct Read {
+    Instant time;
+    trace::ReplicaKey reader;
+    Offset from;
+    Offset next;
+    std::int64_t count = 0;
+};
+
+inline constexpr std::size_t reads_max = 2'000;
+
 // The events of a run so far, and what is derived from them while they arrive.
 class Run {
 public:
@@ -104,6 +116,9 @@ public:
     // The panes of the last `show` step up to `time`, or else of the first one; empty without any.
     std::vector<std::string> panes_at(Instant time) const;
 
+    // The first reads_max reads since the first transactional batch.
+    const std::vector<Read>& reads() const { return reads_; }
+
     // The first violated invariant.
     std::optional<trace::EventId> violation() const { return violation_; }
 
@@ -119,6 +134,7 @@ public:
 private:
     void note_lesson(const trace::Event& event, const trace::AnyKind& kind);
     void note_mark(const trace::Event& event, const trace::AnyKind& kind);
+    void note_read(const trace::Event& event);
     Stop& stop_at(Instant time);
 
     std::optional<trace::TraceHeader> header_;
@@ -126,6 +142,8 @@ private:
     trace::Timeline timeline_;
     std::vector<Mark> marks_;
     std::vector<Stop> stops_;
+    std::vector<Read> reads_;
+    bool has_transactions_ = false;
     std::map<Instant, std::vector<std::string>> panes_;
     std::optional<trace::EventId> violation_;
     std::optional<trace::EventId> loss_;

@@ -5,9 +5,31 @@
 #include "core/trace/snapshot.hpp"
 #include "gui/model/language.hpp"
 
+#include <map>
+#include <set>
 #include <string>
 
 namespace glasslog::gui {
+
+class Run;
+
+// The last request for a transactional id that its coordinator has rejected.
+struct RejectedRequest {
+    NodeId client = no_node;  // if the trace does not have the request
+    std::int16_t api_key = -1;
+    bool is_past = false;  // the state of the transaction has changed since
+};
+
+// What transactions mean for clients. A snapshot does not have it, only the events before it.
+struct TransactionEffects {
+    std::map<NodeId, std::int64_t> aborted_reads;     // records, by consumer
+    std::map<std::string, RejectedRequest> rejected;  // by transactional id
+    std::set<NodeId> fenced;                          // producers
+};
+
+// now: the snapshot of the run at `time`. Aborted reads are left out if the run has too many reads
+// or transactional batches to count them.
+TransactionEffects transaction_effects(const Run& run, const trace::Snapshot& now, Instant time);
 
 // "open", "committed" or "aborted".
 std::string outcome_word(trace::Outcome outcome, Translator tr);

@@ -34,8 +34,25 @@ std::string count_text(const std::string& verdict, Translator tr) {
     return verdict.find("expected duplicated(") < at ? tr("records are stored twice") : "";
 }
 
+// For "line 30: expected consumed(c1) == 6, but the left side was 7 and the right side 6", and the
+// same with keys(); empty for other verdicts.
+std::string expectation_text(const std::string& verdict, Translator tr) {
+    const std::vector<std::string> words = split(verdict, ' ');
+    constexpr std::size_t word_count = 17;
+    if (words.size() != word_count || words[2] != "expected" || words[4] != "==") return {};
+    const std::vector<std::string> call = split(words[3].substr(0, words[3].size() - 1), '(');
+    if (call.size() != 2) return {};
+    const std::string& found = words[11];
+    const std::string& wanted = words.back();
+    if (call[0] == "consumed")
+        return tr("records that %1 has received: %2 instead of %3", call[1], found, wanted);
+    if (call[0] != "keys") return {};
+    return tr("keys in the table of %1: %2 instead of %3", call[1], found, wanted);
+}
+
 // The text of `else fail` if the verdict ends with one, else the verdict without its line number.
-std::string failure_text(const std::string& verdict) {
+std::string failure_text(const std::string& verdict, Translator tr) {
+    if (std::string text = expectation_text(verdict, tr); !text.empty()) return text;
     const std::size_t reason = verdict.rfind(" (");
     if (reason != verdict.npos && verdict.ends_with(')'))
         return verdict.substr(reason + 2, verdict.size() - reason - 3);
@@ -53,6 +70,7 @@ std::string violation_text(const std::string& name, const std::string& text, Tra
                          text.find("are lost") != std::string::npos;
     if (name == "at-least-once") return tr("a consumer group has skipped records");
     if (name == "at-most-once") return tr("a consumer group has processed records twice");
+    if (name == "no-aborted-read") return tr("a consumer has received an aborted record");
     if (text.ends_with("are stored twice")) return tr("records are stored twice");
     if (!is_loss) return name + ": " + text;
     return lost == 1 ? tr("1 acknowledged record was lost")
@@ -87,7 +105,12 @@ Bilingual explain_loss(const Run& run) {
 std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr) {
     const std::vector<std::string> violations = violation_texts(scenario, tr);
     if (!scenario.is_held) return violations.empty() ? "" : tr("✕ failed: %1", violations.front());
-    if (!*scenario.is_held) return tr("✕ failed: %1", scenario.verdict);
+    if (!*scenario.is_held) {
+        std::string text = expectation_text(scenario.verdict, tr);
+        if (scenario.verdict.starts_with("no-aborted-read") && !violations.empty())
+            text = violations.front();
+        return tr("✕ failed: %1", text.empty() ? scenario.verdict : text);
+    }
     if (!violations.empty()) return tr("✓ as expected: %1", join(violations, "; "));
     return tr("✓ holds: all promises of the scenario");
 }
@@ -101,7 +124,7 @@ std::string outcome_text(const Run& run, Translator tr) {
         return "✕ " + text;
     const bool is_story_changed =
         run.head().has_narration && run.head().changed_at < Instant::never();
-    if (!is_story_changed) return "✕ " + failure_text(scenario.verdict);
+    if (!is_story_changed) return "✕ " + failure_text(scenario.verdict, tr);
     return tr("no promise was broken, but the story went differently");
 }
 

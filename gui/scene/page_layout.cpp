@@ -157,7 +157,8 @@ std::vector<Scene> Handout::finish() {
 
 View view_of(const Run& run, Instant time, Size size, Translator tr) {
     const Stop* const stop = lesson_at(run, time).stop;
-    return {.now = run.at(time),
+    const trace::Snapshot now = run.at(time);
+    return {.now = now,
             .all = run.all(),
             .time = time,
             .size = size,
@@ -166,7 +167,8 @@ View view_of(const Run& run, Instant time, Size size, Translator tr) {
             .highlights = stop == nullptr ? std::vector<std::string>() : stop->highlights,
             .has_disks = !run.is_sampled && shows_pane(run, time, "disk"),
             .has_values = shows_pane(run, time, "values"),
-            .is_lesson = !run.panes_at(time).empty()};
+            .is_lesson = !run.panes_at(time).empty(),
+            .effects = transaction_effects(run, now, time)};
 }
 
 bool shows_pane(const Run& run, Instant time, std::string_view pane) {

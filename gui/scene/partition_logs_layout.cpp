@@ -43,8 +43,7 @@ public:
             if (key.name == log.name && !is_hidden(view.now, key.node))
                 clients_.push_back(&*client);
         }
-        for (const ClientPicture* client : clients_)
-            consumed_upto_ = std::max(consumed_upto_, client->consumed_upto);
+        consumed_upto_ = consumed_end(view, clients_);
         choose_cells();
     }
 
@@ -364,9 +363,15 @@ double legend_height_of(const View& view) {
 void draw_legend(Scene& scene, const View& view, std::set<CellState> states, bool has_more) {
     Legend legend(scene, margin, scene.size().height - legend_height_of(view) + 12);
     const bool has_ids = !view.all.transactions->empty();
-    // Beside committed offsets or transactions, "committed" records would be misunderstood.
-    if ((!view.now.groups->empty() || has_ids) && states.erase(CellState::committed) > 0) {
-        const Point at = legend.add(24, view.tr("not consumed yet"));
+    const bool has_table = std::ranges::any_of(*view.all.clients, [](const auto& entry) {
+        return entry.second->table.has_value();
+    });
+    // Beside committed offsets, transactions or tables, "committed" records would be misunderstood.
+    const bool is_ambiguous =
+        !view.now.groups->empty() || has_ids || (has_table && view.has_values);
+    if (is_ambiguous && states.erase(CellState::committed) > 0) {
+        const Point at =
+            legend.add(24, has_ids ? view.tr("not consumed by all") : view.tr("not consumed yet"));
         add_cell(scene, {at.x, at.y - 8, 20, 16}, CellState::committed, {}, {});
     }
     explain_cells(scene, legend, states, view.tr);

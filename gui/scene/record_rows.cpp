@@ -2,6 +2,7 @@
 
 #include "gui/model/partitions.hpp"
 #include "gui/model/transactions.hpp"
+#include "gui/scene/groups_layout.hpp"
 
 #include <algorithm>
 
@@ -139,6 +140,17 @@ bool has_transactions(const View& view, const trace::PartitionName& partition) {
     const auto has_some = [](const ReplicaPicture* log) { return !log->transactional.empty(); };
     return std::ranges::any_of(replicas_of(view.all, partition), has_some) ||
            std::ranges::any_of(replicas_of(view.now, partition), has_some);
+}
+
+Offset consumed_end(const View& view, const std::vector<const trace::ClientPicture*>& clients) {
+    std::vector<Offset> positions;
+    const bool needs_all = !clients.empty() && has_transactions(view, clients.front()->name);
+    for (const trace::ClientPicture* client : clients) {
+        if (!needs_all || (client->produced == 0 && !is_former_owner(view.now, *client)))
+            positions.push_back(client->consumed_upto);
+    }
+    if (positions.empty()) return Offset(0);
+    return needs_all ? std::ranges::min(positions) : std::ranges::max(positions);
 }
 
 bool has_values(const View& view, const trace::PartitionName& partition) {

@@ -29,7 +29,11 @@ Offset end_of_refined_state(const trace::ReplicaPicture& log, Offset from, Offse
 // True if the log has had transactions at any time of the run, so that its rows do not move.
 bool has_transactions(const View& view, const trace::PartitionName& partition);
 
-// The same for keys and values, if the view shows them.
+// Records below it are drawn as consumed: by any of the clients, or in a log with transactions by
+// all consumers, because their isolation levels can differ.
+Offset consumed_end(const View& view, const std::vector<const trace::ClientPicture*>& clients);
+
+// The same as has_transactions() for keys and values, if the view shows them.
 bool has_values(const View& view, const trace::PartitionName& partition);
 
 // The width that a cell needs for the keys and values below it.

@@ -53,8 +53,8 @@ public:
         for (const auto& [key, client] : *view.now.clients) {
             if (key.name != newest_->name || is_hidden(view.now, key.node)) continue;
             clients_.push_back(&*client);
-            consumed_ = std::max(consumed_, client->consumed_upto);
         }
+        consumed_ = consumed_end(view, clients_);
         choose_columns();
     }
 

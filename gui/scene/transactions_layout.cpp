@@ -1,5 +1,6 @@
 #include "gui/scene/transactions_layout.hpp"
 
+#include "gui/model/sentences.hpp"
 #include "gui/model/transactions.hpp"
 
 #include <algorithm>
@@ -23,6 +24,23 @@ void draw_parts(Scene& scene, Box line, std::vector<std::string> parts, const Le
     if (!parts.empty()) scene.text(line, join(parts, " · "), letters);
 }
 
+// It is red until the state of the transaction changes.
+void draw_rejection(Scene& scene, const View& view, const std::string& name, Box line) {
+    const auto found = view.effects.rejected.find(name);
+    const RejectedRequest request =
+        found == view.effects.rejected.end() ? RejectedRequest() : found->second;
+    std::vector<std::string> parts{
+        rejection_text(*view.now.transactions->at(name)->rejection, view.tr)};
+    if (request.client != no_node) {
+        const std::string client = view.now.node_name(request.client);
+        parts.insert(parts.begin(), view.tr("%1 of %2", api_name(request.api_key), client));
+    }
+    parts.front() = request.is_past ? view.tr("rejected earlier: %1", parts.front())
+                                    : view.tr("rejected: %1", parts.front());
+    const Color color = request.is_past ? Color::secondary : Color::trouble;
+    draw_parts(scene, line, parts, Letters::small(color, !request.is_past));
+}
+
 void draw_transaction(Scene& scene, const View& view, const std::string& name, Box box) {
     const TransactionPicture& transaction = *view.now.transactions->at(name);
     const std::string id = "transaction:" + name;
@@ -44,11 +62,7 @@ void draw_transaction(Scene& scene, const View& view, const std::string& name, B
     if (!transaction.partitions.empty()) facts.push_back(marked_partitions_text(transaction));
     facts.push_back(transaction.state);
     draw_parts(scene, line.translated(0, 18), facts, Letters::small(Color::ink));
-    if (!transaction.rejection) return;
-    draw_parts(scene,
-               line.translated(0, 34),
-               {view.tr("rejected: %1", rejection_text(*transaction.rejection, view.tr))},
-               Letters::small(Color::trouble, true));
+    if (transaction.rejection) draw_rejection(scene, view, name, line.translated(0, 34));
 }
 
 }  // namespace
@@ -79,6 +93,13 @@ Scene layout_transactions(const View& view) {
         scene.text_at({16, box.top() + 4}, view.tr("+%1 more", names.size() - drawn), letters);
     scene.highlight(view.highlights);
     return scene;
+}
+
+std::string client_note(const View& view, NodeId client) {
+    if (view.effects.fenced.contains(client)) return view.tr("⊘ fenced");
+    const auto found = view.effects.aborted_reads.find(client);
+    if (found == view.effects.aborted_reads.end()) return {};
+    return found->second == 1 ? view.tr("1 aborted") : view.tr("%1 aborted", found->second);
 }
 
 Box draw_coordinator_label(Scene& scene, const View& view, NodeId broker, Box box) {

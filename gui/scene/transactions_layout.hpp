@@ -18,4 +18,7 @@ Scene layout_transactions(const View& view);
 // Returns the box of the label, or an empty one.
 Box draw_coordinator_label(Scene& scene, const View& view, NodeId broker, Box box);
 
+// "⊘ fenced" for a producer, "3 aborted" for a consumer that has read such records; else empty.
+std::string client_note(const View& view, NodeId client);
+
 }  // namespace glasslog::gui

@@ -5,6 +5,7 @@
 #include "core/trace/snapshot.hpp"
 #include "gui/model/language.hpp"
 #include "gui/model/objects.hpp"
+#include "gui/model/transactions.hpp"
 #include "gui/scene/scene.hpp"
 
 #include <string>
@@ -28,6 +29,7 @@ struct View {
     bool has_values = true;   // false: keys and values are not part of the lesson
     bool is_lesson = false;   // internal topics and details of a single broker are left out
     bool is_compact = false;  // for a phone: the map has no legend, and its nodes are closer
+    TransactionEffects effects = {};
 
     View sized(Size other) const {
         View view = *this;

@@ -316,7 +316,8 @@ View Session::view(Size size) const {
             .has_disks = !branch().is_sampled() &&
                          (is_detailed || is_changed() || shows_pane(run(), time_, "disk")),
             .has_values = is_detailed || shows_pane(run(), time_, "values"),
-            .is_lesson = !is_detailed && !run().panes_at(time_).empty()};
+            .is_lesson = !is_detailed && !run().panes_at(time_).empty(),
+            .effects = transaction_effects(run(), now_, time_)};
 }
 
 // The future of a lesson stays hidden; with several runs, only until the last answer was seen.

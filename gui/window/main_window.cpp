@@ -68,7 +68,6 @@ MainWindow::MainWindow(std::unique_ptr<Source> source,
     statusBar()->addWidget(status_ = plain_label());
     statusBar()->addWidget(problem_ = plain_label(), 1);
     statusBar()->setSizeGripEnabled(false);
-    problem_->setWordWrap(true);
     problem_->setTextInteractionFlags(Qt::TextSelectableByMouse);
     blank_ = new QWidget(this);
     blank_->setAutoFillBackground(true);
@@ -403,6 +402,9 @@ void MainWindow::refresh_texts() {
                                 ? ""
                                 : shown(verdict_text(*known.scenario, session_->tr));
     problem_->setText(!report_.isEmpty() ? report_ : !problem.isEmpty() ? problem : verdict);
+    // A label that can wrap asks for several lines, even if its text is short.
+    problem_->setWordWrap(problem_->fontMetrics().horizontalAdvance(problem_->text()) >
+                          width() / 2);
     const bool is_bad = report_.isEmpty() && (!problem.isEmpty() || verdict.startsWith("✕"));
     set_color(problem_,
               QPalette::WindowText,

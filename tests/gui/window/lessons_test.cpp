@@ -202,17 +202,78 @@ TEST_F(LessonTest, ShowsTheRejectedZombieAndWhoHasWrittenEachTransaction) {
 
     show_stop(3);
 
-    EXPECT_THAT(words("transactions"), HasSubstr("rejected: epoch 0, PRODUCER_FENCED"));
+    EXPECT_THAT(words("transactions"),
+                HasSubstr("rejected: EndTxn of p1 · epoch 0, PRODUCER_FENCED"));
     EXPECT_THAT(words("logs"), HasSubstr("p1: aborted\np2: open"));
+
+    show_stop(4);
+
+    EXPECT_THAT(words("transactions"), HasSubstr("rejected earlier: EndTxn of p1"));
+    EXPECT_THAT(words("map"), HasSubstr("p1\n3 acked\n⊘ fenced"));
+    EXPECT_THAT(words("map"), HasSubstr("p2\n3 acked\n3 sent"));
+}
+
+TEST_F(LessonTest, ShowsWhoHasReadAbortedRecords) {
+    open_lesson("read-committed");
+
+    show_stop(2);
+    EXPECT_THAT(words("map"), Not(HasSubstr("aborted")));
+    EXPECT_THAT(words("logs"), HasSubstr("not consumed by all"));
+
+    show_stop(4);
+    EXPECT_THAT(words("map"), HasSubstr("hasty\n6 read\n3 aborted"));
+    EXPECT_THAT(words("map"), Not(HasSubstr("3 read\n3 aborted")));
+    EXPECT_THAT(words("logs"), HasSubstr("hasty: consumed below 7"));
+}
+
+TEST_F(LessonTest, AConsumerMovesPastAnAbortedTransaction) {
+    open_lesson("transaction");
+
+    show_stop(2);
+    EXPECT_THAT(words("transactions"), HasSubstr("CompleteCommit"));
+
+    show_stop(4);
+    EXPECT_THAT(words("logs"), HasSubstr("reader: consumed below 8"));
+    EXPECT_THAT(words("map"), Not(HasSubstr("aborted")));
+}
+
+TEST_F(LessonTest, TheProducersContinueIfAUserCrashesTheLeaderEarly) {
+    open_lesson("idempotence");
+    show_stop(1);
+
+    session().act({"crash leader(orders-0)"});
+    settle();
+    press("End");
+
+    EXPECT_THAT(words("map"), HasSubstr("p1\n3 acked"));
+    EXPECT_THAT(words("map"), HasSubstr("p2\n3 acked"));
+    EXPECT_THAT(words("map"), HasSubstr("reader\n6 read"));
+}
+
+TEST_F(LessonTest, TheTwinsOfTransactionsAndCompactionFailWithATranslatedSentence) {
+    const std::pair<const char*, const char*> twins[] = {
+        {"transaction", "✕ registros que reader recebeu: 7 em vez de 6"},
+        {"zombie", "✕ registros que reader recebeu: 6 em vez de 3"},
+        {"read-committed", "✕ um consumidor recebeu um registro abortado"},
+        {"compaction", "✕ chaves na tabela de shop: 1 em vez de 2"}};
+
+    for (const auto& [name, result] : twins) {
+        open_lesson(std::string("twins/") + name);
+        window_->set_language(Language::portuguese);
+        press("End");
+
+        EXPECT_EQ(session().result(), result);
+    }
 }
 
 TEST_F(LessonTest, ShowsATableThatIsLostAndRebuiltFromACompactedLog) {
     open_lesson("compaction");
 
-    show_stop(3);
-    EXPECT_THAT(words("logs"), HasSubstr("table of shop: empty"));
-
     show_stop(4);
+    EXPECT_THAT(words("logs"), HasSubstr("table of shop: empty"));
+    EXPECT_THAT(words("logs"), Not(HasSubstr("committed")));
+
+    show_stop(5);
     EXPECT_THAT(words("logs"), HasSubstr("value\nrice\n0\nmilk\nnull\ntea\n4\n"));
     EXPECT_THAT(words("logs"), HasSubstr("table of shop: rice=0, tea=4"));
 }
