@@ -180,7 +180,10 @@ bool ProcessorProgram::leave(UniqueFunction<void()> done) {
 void ProcessorProgram::poll() {
     using Records = std::vector<client::ConsumedRecord>;
     has_transaction_ = false;
-    if (left_ || processor_->is_fenced()) {
+    // A static member that has its id from a former coordinator is fenced by the next, as in Kafka.
+    const auto& failure = processor_->consumer().last_failure();
+    const bool is_replaced = failure && failure->code == protocol::WireError::fenced_instance_id;
+    if (left_ || is_replaced || processor_->is_fenced()) {
         return processor_->close([this](const Result& /*aborted*/) {
             is_closed_ = true;
             left_ ? left_() : handle_fencing();
