@@ -206,12 +206,12 @@ TEST_F(CleanerTest, WaitsForTheMinimumLagAndTheDirtyRatio) {
 TEST_F(CleanerTest, RollsAndCompactsAfterTheMaximumLag) {
     lab_.request.policy.lag_ms_max = 100;
     lab_.request.policy.dirty_ratio_min = million;
-    lab_.request.now = sim::WorldConfig().wall_start;
+    lab_.request.now = lab_.log().segments().back().largest_timestamp;  // its creation
     lab_.write({.words = {"a=1", "a=2"}});
     compact_after(100);
     EXPECT_FALSE(lab_.log().has_sealed_segment());
 
-    compact_after(1000);
+    compact_after(1);
     ASSERT_TRUE(lab_.sync());
     compact_after(0);
 
