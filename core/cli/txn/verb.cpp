@@ -181,7 +181,8 @@ std::vector<LeaderEpoch> TxnCommand::coordinator_epochs() {
 
 // A coordinator has a partition from before the first record of a transaction until its marker. So
 // a transaction hangs if it is open before and after a moment at which no coordinator has it. A
-// coordinator that moves meanwhile is in no list, so only the age makes this certain.
+// coordinator that moves meanwhile is in no list. Two checks guard against that, and neither is
+// certain: metadata can be stale, and the age is that of the producer's timestamp.
 Expected<Producers, ClientError> TxnCommand::hanging() {
     const ByLeader partitions = TRY(selected());
     const Producers before = TRY(producers(partitions));
