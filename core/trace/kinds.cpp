@@ -11,6 +11,7 @@
 #include "core/trace/kinds/markers.hpp"
 #include "core/trace/kinds/records.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 
 #include <fmt/format.h>
 
@@ -127,7 +128,16 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::TransactionalBatch,
                           kinds::MarkerAppended,
                           kinds::LastStableOffsetMoved,
-                          kinds::OffsetPending>;
+                          kinds::OffsetPending,
+                          kinds::ZnodeChanged,
+                          kinds::ZnodeWriteRejected,
+                          kinds::SessionChanged,
+                          kinds::SessionRenewed,
+                          kinds::WatchChanged,
+                          kinds::WatchFired,
+                          kinds::SessionSeen,
+                          kinds::RoleClaimed,
+                          kinds::TokenChecked>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {
