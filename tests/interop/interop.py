@@ -124,19 +124,25 @@ def enter_environment():
     if not python.exists():
         raise Skip(f"{python} does not exist: {place.SETUP_HINT}")
     if os.path.realpath(sys.prefix) != os.path.realpath(python.parent.parent):
-        os.execv(python, [str(python), os.path.abspath(__file__), *sys.argv[1:]])
+        os.execv(python, [str(python), os.path.abspath(sys.argv[0]), *sys.argv[1:]])
 
 
-def main():
+def run_test():
+    enter_environment()
+    options = parse(sys.argv[1:])
+    from suite.session import Session
+    with Session(options.test, options) as session:
+        tests()[options.test](session)
+    return options.test
+
+
+def main(run=run_test):
+    """The exit status of `run`, which returns the name of the test that it has run."""
     sys.dont_write_bytecode = True
     try:
-        enter_environment()
-        options = parse(sys.argv[1:])
-        from suite.session import Session
         began = time.monotonic()
-        with Session(options.test, options) as session:
-            tests()[options.test](session)
-        say(f"{options.test}: passed in {time.monotonic() - began:.1f} s")
+        name = run()
+        say(f"{name}: passed in {time.monotonic() - began:.1f} s")
         return 0
     except Skip as reason:
         say(f"skipped: {reason}")

@@ -8,7 +8,8 @@
 #   tests/interop/setup.sh --with PART [DIR]
 #
 # A PART takes minutes or needs another toolchain, so it is installed by the test that needs it:
-# kafkajs, confluent-js, franz-go, sarama, librdkafka-suite, kafka-python-suite.
+# kafkajs, confluent-js, franz-go, sarama, librdkafka-suite, kafka-python-suite; and for zookeeper/:
+# zookeeper, zookeeper-classes, kafka39, kazoo, kazoo-suite.
 set -euo pipefail
 part=
 if [ "${1:-}" = --with ]; then
@@ -138,6 +139,27 @@ install_kafka_python_suite() {
         echo 'ExternalService = SpawnedService = lambda *_: None' >test/service.py
 }
 
+zookeeper_pom="$here/zookeeper/pom.xml"
+
+fetch_profile() {
+    rm -rf "$dir/$1/lib" &&
+        mvn -q -B -f "$zookeeper_pom" "-P$1" dependency:copy-dependencies \
+            "-DoutputDirectory=$dir/$1/lib"
+}
+
+install_zookeeper() { fetch_profile zookeeper; }
+
+install_kafka39() { fetch_profile kafka39; }
+
+install_zookeeper_classes() {
+    rm -rf "$dir/zookeeper/classes" &&
+        javac -cp "$dir/zookeeper/lib/*" -d "$dir/zookeeper/classes" "$here"/zookeeper/java/*.java
+}
+
+install_kazoo() { "$dir/venv/bin/pip" install kazoo==2.11.0; }
+
+install_kazoo_suite() { "$dir/venv/bin/pip" install -r "$here/zookeeper/requirements.txt"; }
+
 if [ -n "$part" ]; then
     case "$part" in
     kafkajs) once npm_packages "$packages" ;;
@@ -146,6 +168,10 @@ if [ -n "$part" ]; then
     franz-go) once franz_go "$here"/members/go/* ;;
     sarama) once sarama "$here"/members/sarama/* ;;
     kafka-python-suite) once kafka_python_suite "$here/requirements.txt" ;;
+    zookeeper | kafka39) once "$part" "$zookeeper_pom" ;;
+    zookeeper-classes) once zookeeper_classes "$zookeeper_pom" "$here"/zookeeper/java/*.java ;;
+    kazoo) once kazoo "$here/requirements.txt" ;;
+    kazoo-suite) once kazoo_suite "$here"/{,zookeeper/}requirements.txt ;;
     *) say "unknown part '$part'"; exit 2 ;;
     esac
     exit 0

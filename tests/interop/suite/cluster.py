@@ -33,7 +33,36 @@ def random_id():
             return text
 
 
-class Node(OwnBroker):
+class Process(OwnBroker):
+    """A numbered server that a test may also pause."""
+
+    def is_running(self):
+        return self.process is not None and self.process.poll() is None
+
+    def pause(self):
+        self.process.send_signal(signal.SIGSTOP)
+        self.is_paused = True
+        deadline = time.monotonic() + ASK_SECONDS
+        while self.state_of_process() != "T":
+            check(time.monotonic() < deadline, f"node {self.id} does not stop at SIGSTOP")
+            time.sleep(0.001)
+
+    def resume(self):
+        self.process.send_signal(signal.SIGCONT)
+        self.is_paused = False
+
+    def end(self):
+        """Kills it in any state."""
+        if self.is_running():
+            self.kill()
+
+    def state_of_process(self):
+        """The letter of /proc: R, S, T (stopped), Z."""
+        with open(f"/proc/{self.process.pid}/stat", encoding="ascii") as stat:
+            return stat.read().rsplit(")", 1)[1].split()[0]
+
+
+class Node(Process):
     """One process of a cluster, with its own data directory."""
 
     def __init__(self, cluster, number, kind):
@@ -96,33 +125,8 @@ class Node(OwnBroker):
                        *self.arguments]
         return self.cluster.network.inside(self.id, command) if self.cluster.network else command
 
-    def is_running(self):
-        return self.process is not None and self.process.poll() is None
-
-    def pause(self):
-        self.process.send_signal(signal.SIGSTOP)
-        self.is_paused = True
-        deadline = time.monotonic() + ASK_SECONDS
-        while self.state_of_process() != "T":
-            check(time.monotonic() < deadline, f"node {self.id} does not stop at SIGSTOP")
-            time.sleep(0.001)
-
-    def resume(self):
-        self.process.send_signal(signal.SIGCONT)
-        self.is_paused = False
-
-    def end(self):
-        """Kills it in any state."""
-        if self.is_running():
-            self.kill()
-
     def ask(self, address=None):
         return questions.Connection(address or self.address, ASK_SECONDS)
-
-    def state_of_process(self):
-        """The letter of /proc: R, S, T (stopped), Z."""
-        with open(f"/proc/{self.process.pid}/stat", encoding="ascii") as stat:
-            return stat.read().rsplit(")", 1)[1].split()[0]
 
 
 def kafka_command(*arguments):
@@ -135,7 +139,47 @@ def kafka_command(*arguments):
     return command
 
 
-class Cluster:
+class ProcessGroup:
+    """The Processes in `nodes`, with their files in `scratch`, perhaps on a `network`."""
+
+    def node(self, number):
+        return self.nodes[number - 1]
+
+    def running(self):
+        return [n for n in self.nodes if n.is_running()]
+
+    def __exit__(self, kind, _problem, _trace):
+        self._close(is_kept=kind is not None and not issubclass(kind, Skip))
+
+    def _close(self, is_kept):
+        for node in self.nodes:
+            node.end()
+        if not is_kept:
+            shutil.rmtree(self.scratch, ignore_errors=True)
+            return
+        say(f"logs and data of the nodes are kept in {self.scratch}; last lines of the logs:")
+        for node in self.nodes:
+            say(f"-- node {node.id} ({node.kind})\n{node.log_tail(8)}")
+
+    def strike(self, victim, fault):
+        if fault == "kill":
+            victim.kill()
+        elif fault == "pause":
+            victim.pause()
+        else:
+            self.network.cut(victim.id)
+            check(self.network.is_cut(victim.id), f"node {victim.id} is not cut off")
+
+    def heal(self, victim, fault):
+        if fault == "kill":
+            victim.start()
+        elif fault == "pause":
+            victim.resume()
+        else:
+            self.network.mend(victim.id)
+
+
+class Cluster(ProcessGroup):
     """`kinds` of the nodes from id 1 on; `config` is for all of them. Entered, it runs. is_static:
     its voters stand in the configuration files, not in the log."""
 
@@ -159,17 +203,11 @@ class Cluster:
         for kind in kinds:
             self.nodes.append(Node(self, len(self.nodes) + 1, kind))
 
-    def node(self, number):
-        return self.nodes[number - 1]
-
     def controllers(self):
         return [n for n in self.nodes if n.is_voter]
 
     def brokers(self):
         return [n for n in self.nodes if n.broker]
-
-    def running(self):
-        return [n for n in self.nodes if n.is_running()]
 
     def __enter__(self):
         try:
@@ -185,19 +223,6 @@ class Cluster:
             self._close(is_kept=True)
             raise
         return self
-
-    def __exit__(self, kind, _problem, _trace):
-        self._close(is_kept=kind is not None and not issubclass(kind, Skip))
-
-    def _close(self, is_kept):
-        for node in self.nodes:
-            node.end()
-        if not is_kept:
-            shutil.rmtree(self.scratch, ignore_errors=True)
-            return
-        say(f"logs and data of the nodes are kept in {self.scratch}; last lines of the logs:")
-        for node in self.nodes:
-            say(f"-- node {node.id} ({node.kind})\n{node.log_tail(8)}")
 
     def format(self, nodes, release=None, is_late=False):
         """By our own verb when the program has it, else by Kafka's tool. A broker, and a controller
@@ -243,25 +268,6 @@ class Cluster:
                 node.process.wait(max(0.1, deadline - time.monotonic()))
             except subprocess.TimeoutExpired:
                 node.kill()
-
-    # ---- faults of one node
-
-    def strike(self, victim, fault):
-        if fault == "kill":
-            victim.kill()
-        elif fault == "pause":
-            victim.pause()
-        else:
-            self.network.cut(victim.id)
-            check(self.network.is_cut(victim.id), f"node {victim.id} is not cut off")
-
-    def heal(self, victim, fault):
-        if fault == "kill":
-            victim.start()
-        elif fault == "pause":
-            victim.resume()
-        else:
-            self.network.mend(victim.id)
 
     # ---- the state of the cluster
 
