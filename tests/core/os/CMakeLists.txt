@@ -3,6 +3,9 @@ glasslog_test(os_test LABEL fast
         reactor/timer_queue_test.cpp
     DEPENDS glasslog_os)
 glasslog_test(web_server_test LABEL fast SOURCES http/web_server_test.cpp DEPENDS glasslog_os_web)
+glasslog_test(security_test LABEL fast
+    SOURCES security/jaas_test.cpp security/key_store_test.cpp security/sasl_server_test.cpp security/tls_transport_test.cpp
+    DEPENDS glasslog_os_security)
 glasslog_test(os_cost_test LABEL fast
     SOURCES cost_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp
     DEPENDS glasslog_os)

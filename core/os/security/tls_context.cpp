@@ -1,0 +1,114 @@
+#include "core/os/security/tls_context.hpp"
+
+#include <algorithm>
+#include <openssl/ssl.h>
+
+namespace glasslog::os {
+namespace {
+
+Expected<void, InputError> use_key(SSL_CTX* context, const StoreFile& file) {
+    const KeyStore store = TRY(read_key_store(file));
+    const char* const expected = "a private key with its certificate";
+    if (store.chain.empty()) {
+        const char* const what = store.key ? "it has no certificate" : "it has no private key";
+        return Unexpected{InputError{file.path, what, expected, {}}};
+    }
+    bool is_usable = SSL_CTX_use_certificate(context, store.chain.front().get()) == 1 &&
+                     SSL_CTX_use_PrivateKey(context, store.key.get()) == 1 &&
+                     SSL_CTX_check_private_key(context) == 1;
+    for (std::size_t i = 1; is_usable && i < store.chain.size(); ++i)
+        is_usable = SSL_CTX_add1_chain_cert(context, store.chain[i].get()) == 1;
+    if (is_usable) return {};
+    return Unexpected{InputError{file.path, take_openssl_error(), expected, {}}};
+}
+
+Expected<void, InputError> use_trust(SSL_CTX* context, const StoreFile& file) {
+    const KeyStore store = TRY(read_key_store(file));
+    const char* const expected = "the certificates of the trusted CAs";
+    if (store.trusted.empty())
+        return Unexpected{InputError{file.path, "it has no certificate", expected, {}}};
+    X509_STORE* const anchors = SSL_CTX_get_cert_store(context);
+    // As in Java, a trusted certificate need not be a root.
+    X509_STORE_set_flags(anchors, X509_V_FLAG_PARTIAL_CHAIN);
+    for (const Certificate& certificate : store.trusted) {
+        if (X509_STORE_add_cert(anchors, certificate.get()) != 1)
+            return Unexpected{InputError{file.path, take_openssl_error(), expected, {}}};
+    }
+    return {};
+}
+
+// Older versions may be listed, as in many existing files, but stay disabled.
+Expected<void, InputError> use_protocols(SSL_CTX* context, const std::vector<std::string>& names) {
+    const auto allows = [&names](const char* name) {
+        return names.empty() || std::ranges::count(names, name) > 0;
+    };
+    if (!allows("TLSv1.2") && !allows("TLSv1.3")) {
+        return Unexpected{
+            InputError{"TLS protocols", "none is supported", "TLSv1.2 or TLSv1.3", {}}};
+    }
+    SSL_CTX_set_min_proto_version(context, allows("TLSv1.2") ? TLS1_2_VERSION : TLS1_3_VERSION);
+    SSL_CTX_set_max_proto_version(context, allows("TLSv1.3") ? TLS1_3_VERSION : TLS1_2_VERSION);
+    return {};
+}
+
+// OpenSSL has one list for TLS 1.2 and one for TLS 1.3. A version with an empty list is disabled.
+Expected<void, InputError> use_cipher_suites(SSL_CTX* context,
+                                             const std::vector<std::string>& names) {
+    if (names.empty()) return {};
+    std::string for_1_2;
+    std::string for_1_3;
+    for (const std::string& name : names) {
+        const std::string own_name = OPENSSL_cipher_name(name.c_str());
+        if (own_name == "(NONE)") {
+            return Unexpected{InputError{"TLS cipher suites",
+                                         fmt::format("'{}' is not supported", name),
+                                         "names such as TLS_AES_256_GCM_SHA384",
+                                         "list them with: openssl ciphers -stdname"}};
+        }
+        (own_name == name ? for_1_3 : for_1_2) += own_name + ":";
+    }
+    SSL_CTX_set_options(context, for_1_2.empty() ? SSL_OP_NO_TLSv1_2 : 0);
+    SSL_CTX_set_options(context, for_1_3.empty() ? SSL_OP_NO_TLSv1_3 : 0);
+    if (SSL_CTX_set_ciphersuites(context, for_1_3.c_str()) == 1 &&
+        (for_1_2.empty() || SSL_CTX_set_cipher_list(context, for_1_2.c_str()) == 1))
+        return {};
+    return Unexpected{InputError{"TLS cipher suites", take_openssl_error(), {}, {}}};
+}
+
+}  // namespace
+
+TlsContext::TlsContext(const TlsConfig& config)
+    : context_(SSL_CTX_new(TLS_method()), SSL_CTX_free),
+      client_auth_(config.client_auth),
+      handshake_timeout_(config.handshake_timeout) {
+    CHECK(context_ != nullptr);
+    // Many clients close without close_notify. Both protocols detect a truncated frame themselves.
+    SSL_CTX_set_options(get(),
+                        SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET | SSL_OP_IGNORE_UNEXPECTED_EOF |
+                            SSL_OP_CIPHER_SERVER_PREFERENCE);
+    SSL_CTX_set_session_cache_mode(get(), SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_num_tickets(get(), 0);
+    SSL_CTX_set_mode(get(), SSL_MODE_RELEASE_BUFFERS);
+}
+
+Expected<TlsContext, InputError> TlsContext::create(const TlsConfig& config) {
+    // With the CAs of the system, every owner of a public certificate could log in.
+    if (config.client_auth != ClientAuth::none && !config.trust_store) {
+        return Unexpected{InputError{"TLS",
+                                     "client certificates cannot be verified without a trust store",
+                                     {},
+                                     "set a trust store, or disable client authentication"}};
+    }
+    TlsContext context(config);
+    TRY(use_protocols(context.get(), config.protocols));
+    TRY(use_cipher_suites(context.get(), config.cipher_suites));
+    if (config.key_store) TRY(use_key(context.get(), *config.key_store));
+    if (config.trust_store) {
+        TRY(use_trust(context.get(), *config.trust_store));
+    } else {
+        SSL_CTX_set_default_verify_paths(context.get());
+    }
+    return context;
+}
+
+}  // namespace glasslog::os
