@@ -21,7 +21,8 @@ std::vector<Apply> rules_by_number() {
                              partition_rules(),
                              quorum_rules(),
                              scenario_rules(),
-                             transaction_rules()}) {
+                             transaction_rules(),
+                             zookeeper_rules()}) {
         for (const Rule& rule : rules)
             table[rule.kind] = rule.apply;
     }

@@ -55,12 +55,14 @@ void node_crashed(const Step& step, const kinds::NodeCrashed& k) {
     close_logs(step, is_power ? LogState::uncertain : LogState::closed);
     close_external_connections(step);
     clear_tables(step);
+    end_zookeeper_process(step);
 }
 
 void node_stopped(const Step& step, const kinds::NodeStopped& /*k*/) {
     step.enter(NodeState::stopped).quorum = {};
     close_logs(step, LogState::closed);
     clear_tables(step);
+    end_zookeeper_process(step);
 }
 
 void node_paused(const Step& step, const kinds::NodePaused& /*k*/) {

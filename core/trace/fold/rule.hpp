@@ -42,5 +42,9 @@ std::span<const Rule> partition_rules();
 std::span<const Rule> quorum_rules();
 std::span<const Rule> scenario_rules();
 std::span<const Rule> transaction_rules();
+std::span<const Rule> zookeeper_rules();
+
+// Removes what the process of the event had in memory: a server's watches, a client's roles.
+void end_zookeeper_process(const Step& step);
 
 }  // namespace glasslog::trace

@@ -12,7 +12,8 @@
 namespace glasslog::trace::kinds {
 
 // change: "created", "changed", "deleted". data: at most its first 256 bytes. owner: the session of
-// an ephemeral znode, otherwise 0. by: the session of the request, 0 for the leader's own deletions.
+// an ephemeral znode, otherwise 0. by: the session of the request, 0 for the leader's own
+// deletions.
 struct ZnodeChanged {
     static constexpr KindFacts kind{320, "znode_changed", Level::state};
 

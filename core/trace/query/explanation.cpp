@@ -2,8 +2,10 @@
 
 #include "core/trace/kinds/fencing.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 #include "core/trace/query/event_index.hpp"
 #include "core/trace/query/why.hpp"
+#include "core/trace/snapshot/zookeeper_picture.hpp"
 
 #include <fmt/format.h>
 
@@ -122,8 +124,10 @@ public:
         node_ = event.node;
         const AnyKind kind = decode(event);
         if (const auto* fault = kind.as<kinds::FaultInjected>()) see_fault(fault->text);
+        if (const auto* session = kind.as<kinds::SessionChanged>()) see_session(*session);
         if (!subject_.has(node_)) return incident_;
         see_node(kind);
+        see_role(kind);
         if (!subject_.covers(event)) return incident_;
         see_group(kind);
         if (const auto partition = partition_of(event)) see_log(*partition, kind);
@@ -139,6 +143,8 @@ private:
     void see_fault(const std::string& text);
     void see_node(const AnyKind& kind);
     void see_disk(const kinds::DiskCrashed& file);
+    void see_session(const kinds::SessionChanged& change);
+    void see_role(const AnyKind& kind);
     void see_group(const AnyKind& kind);
     void see_log(const PartitionName& partition, const AnyKind& kind);
     void see_log_end(const PartitionName& partition, Offset end, std::string_view reason);
@@ -199,6 +205,34 @@ void Chronicle::see_disk(const kinds::DiskCrashed& file) {
                          partition.text(),
                          file.kept_bytes));
     }
+}
+
+// Of the reports of all servers, only the first.
+void Chronicle::see_session(const kinds::SessionChanged& change) {
+    const SessionPicture* const session = names_.zookeeper->session(change.session);
+    if (change.change != "expired" || session == nullptr || session->event != incident_.id) return;
+    if (!subject_.has(session->client)) return;
+    incident_.sentence =
+        session->client == no_node
+            ? fmt::format("The ZooKeeper session {:#x} expired", std::uint64_t(change.session))
+            : fmt::format("The ZooKeeper session of {} expired", names_.node_name(session->client));
+}
+
+void Chronicle::see_role(const AnyKind& kind) {
+    kind.match(
+        [&](const kinds::RoleClaimed& k) {
+            if (k.state == "won") note(fmt::format("won {} with the token {}", k.path, k.token));
+            if (k.state == "resigned") note(fmt::format("gave up {}", k.path));
+        },
+        [&](const kinds::TokenChecked& k) {
+            if (k.token >= k.newest_token) return;
+            note(fmt::format("{} {} from {} with the token {}, which is older than {}",
+                             k.is_accepted ? "accepted" : "rejected",
+                             k.what,
+                             names_.node_name(NodeId(k.from)),
+                             k.token,
+                             k.newest_token));
+        });
 }
 
 void Chronicle::see_group(const AnyKind& kind) {
@@ -281,13 +315,16 @@ std::vector<Incident> most_relevant(const std::vector<Incident>& all) {
 
 // Whether the event is the result of a check, or typically follows a timeout or a restart.
 bool is_symptom(const AnyKind& kind) {
+    if (const auto* k = kind.as<kinds::SessionChanged>()) return k->change == "expired";
+    if (const auto* k = kind.as<kinds::ZnodeChanged>()) return k->change == "deleted" && k->by == 0;
+    if (const auto* k = kind.as<kinds::TokenChecked>()) return k->token < k->newest_token;
     return kind.is<kinds::InvariantViolated>() || kind.is<kinds::Expectation>() ||
            kind.is<kinds::Verdict>() || kind.is<kinds::RecoveryCut>() ||
            kind.is<kinds::LogOpened>() || kind.is<kinds::LogTruncated>() ||
            kind.is<kinds::LeaderChanged>() || kind.is<kinds::IsrChanged>() ||
            kind.is<kinds::ProduceFailed>() || kind.is<kinds::BrokerFenced>() ||
            kind.is<kinds::QuorumRoleChanged>() || kind.is<kinds::MemberRemoved>() ||
-           kind.is<kinds::CommitRefused>();
+           kind.is<kinds::CommitRefused>() || kind.is<kinds::RoleClaimed>();
 }
 
 Incident as_recorded(const Event& event, const Snapshot& names) {

@@ -1,6 +1,7 @@
 #include "core/trace/snapshot/snapshot.hpp"
 
 #include "core/base/check.hpp"
+#include "core/trace/snapshot/zookeeper_picture.hpp"
 
 #include <fmt/format.h>
 
@@ -135,7 +136,7 @@ bool operator==(const Snapshot& a, const Snapshot& b) {
            a.clients == b.clients && a.connections == b.connections && a.requests == b.requests &&
            a.in_flight == b.in_flight && a.dropped == b.dropped && a.links == b.links &&
            a.scenario == b.scenario && a.groups == b.groups && a.transactions == b.transactions &&
-           a.records == b.records;
+           a.records == b.records && a.zookeeper == b.zookeeper;
 }
 
 }  // namespace glasslog::trace

@@ -195,6 +195,8 @@ inline constexpr std::size_t dropped_max = 64;
 // How long a dropped message is kept.
 inline constexpr Duration dropped_shown = Duration::milliseconds(600);
 
+struct ZookeeperPicture;  // zookeeper_picture.hpp
+
 struct Snapshot {
     Snapshot();
 
@@ -214,6 +216,7 @@ struct Snapshot {
     CopyOnWrite<std::vector<LinkPicture>> links;
     std::uint64_t overflow_count = 0;  // messages beyond in_flight_max
     CopyOnWrite<ScenarioPicture> scenario;
+    CopyOnWrite<ZookeeperPicture> zookeeper;
 
     // "b1"; "node 7" if the trace does not contain its start; "world" for -1.
     std::string node_name(NodeId id) const;

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/trace/fold/fold.hpp"
+#include "core/trace/snapshot/zookeeper_picture.hpp"
 
 #include <algorithm>
 
@@ -18,11 +19,15 @@ bool is_earlier(const Event& a, const Event& b) {
 std::size_t keyframe_distance(const Snapshot& snapshot) {
     const std::size_t batches =
         std::min<std::size_t>(snapshot.replicas->size() * recent_batches_max, 8192);
-    return std::max(
-        Timeline::keyframe_events,
-        batches + snapshot.nodes->size() + snapshot.replicas->size() + snapshot.clients->size() +
-            snapshot.connections->size() + snapshot.requests->size() + snapshot.links->size() +
-            snapshot.in_flight->size() + snapshot.groups->size() + snapshot.transactions->size());
+    const ZookeeperPicture& zookeeper = *snapshot.zookeeper;
+    const std::size_t of_zookeeper =
+        zookeeper.child_count_max + zookeeper.sessions->size() + zookeeper.watches->size();
+    return std::max(Timeline::keyframe_events,
+                    batches + of_zookeeper + snapshot.nodes->size() + snapshot.replicas->size() +
+                        snapshot.clients->size() + snapshot.connections->size() +
+                        snapshot.requests->size() + snapshot.links->size() +
+                        snapshot.in_flight->size() + snapshot.groups->size() +
+                        snapshot.transactions->size());
 }
 
 }  // namespace
