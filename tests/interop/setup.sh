@@ -156,9 +156,9 @@ install_zookeeper_classes() {
         javac -cp "$dir/zookeeper/lib/*" -d "$dir/zookeeper/classes" "$here"/zookeeper/java/*.java
 }
 
-install_kazoo() { "$dir/venv/bin/pip" install kazoo==2.11.0; }
+install_kazoo() { "$dir/venv/bin/python" -m pip install kazoo==2.11.0; }
 
-install_kazoo_suite() { "$dir/venv/bin/pip" install -r "$here/zookeeper/requirements.txt"; }
+install_kazoo_suite() { "$dir/venv/bin/python" -m pip install -r "$here/zookeeper/requirements.txt"; }
 
 if [ -n "$part" ]; then
     case "$part" in

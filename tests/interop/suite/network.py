@@ -75,8 +75,8 @@ class Network:
     def mend(self, node):
         for other in self._others(node):
             for here, there in ((node, other), (other, node)):
-                self._ip("-n", self.namespace(here), "neigh", "del", self.address(there),
-                         "dev", "eth0")
+                self._ip("-n", self.namespace(here), "neigh", "flush", "to", self.address(there),
+                         "dev", "eth0", "nud", "all")
 
     def is_cut(self, node):
         text = self._ip("-n", self.namespace(node), "neigh")

@@ -8,6 +8,7 @@ from suite.broker import free_port
 from suite.cluster import Process, ProcessGroup
 from suite.outcome import Failure, Skip, check
 from zookeeper import jars
+from zookeeper.client import Client, close_session
 
 CONFIG = {"tickTime": 2000, "initLimit": 10, "syncLimit": 5, "maxClientCnxns": 0,
           "admin.enableServer": "false", "4lw.commands.whitelist": "*"}
@@ -164,6 +165,20 @@ class Ensemble(ProcessGroup):
             check(time.monotonic() < deadline, f"waited {seconds} s for {what}")
             time.sleep(0.05)
         return found
+
+    def call(self, node, *requests):
+        """The replies of one server, in a session of their own. After a lost connection it sends
+        all requests again."""
+        def attempt():
+            client = Client()
+            try:
+                client.connect(node.address)
+                return [client.call(request) for request in (*requests, close_session())][:-1]
+            except OSError:
+                return None
+            finally:
+                client.disconnect()
+        return self.wait(f"replies of server {node.id}", attempt)
 
     def wait_for_leader(self):
         return self.wait("a leader", self.leader)
