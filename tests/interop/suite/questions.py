@@ -52,6 +52,10 @@ def compact_text(value):
     return varint(len(data) + 1) + data
 
 
+def compact_array(rows):
+    return varint(len(rows) + 1) + b"".join(rows)
+
+
 def id_text(raw):
     """A Kafka uuid as its tools print it."""
     return base64.urlsafe_b64encode(raw).decode().rstrip("=")
@@ -134,9 +138,13 @@ class Connection:
         reader.tags()
         return reader
 
-    def create_topic(self, name, timeout_ms=5000):
-        """(error code, topic id) of a topic with one partition and one replica."""
-        topic = compact_text(name) + struct.pack(">ih", 1, 1) + varint(1) + varint(1) + b"\0"
+    def create_topic(self, name, timeout_ms=5000, replicas=()):
+        """(error code, topic id) of a topic with one partition and one replica, or with the given
+        brokers for each partition."""
+        rows = [struct.pack(">i", index) + compact_array([struct.pack(">i", n) for n in brokers])
+                + b"\0" for index, brokers in enumerate(replicas)]
+        size = struct.pack(">ih", -1, -1) if rows else struct.pack(">ih", 1, 1)
+        topic = compact_text(name) + size + compact_array(rows) + varint(1) + b"\0"
         answer = self.ask(CREATE_TOPICS, 7, varint(2) + topic
                           + struct.pack(">ib", timeout_ms, 0) + b"\0")
         answer.take("i")
@@ -156,6 +164,25 @@ class Connection:
         answer.varint()
         _, error, _, offset = answer.take("ihqq")
         return None if error else offset
+
+    def not_served(self, partitions):
+        """Those of [(topic, index)] for which this node rejects ListOffsets."""
+        rows = {}
+        for topic, index in partitions:
+            rows.setdefault(topic, []).append(struct.pack(">iiq", index, -1, -2) + b"\0")
+        topics = [compact_text(name) + compact_array(row) + b"\0" for name, row in rows.items()]
+        answer = self.ask(LIST_OFFSETS, 6,
+                          struct.pack(">ib", -1, 0) + compact_array(topics) + b"\0")
+        answer.take("i")
+        rejected = []
+        for _ in range(answer.varint() - 1):
+            name = answer.text()
+            for _ in range(answer.varint() - 1):
+                index, error, *_ = answer.take("ihqqi")
+                answer.tags()
+                rejected += [(name, index)] if error else []
+            answer.tags()
+        return rejected
 
     def coordinator(self, group):
         """The id of the group's coordinator, or None."""
@@ -206,9 +233,11 @@ class Connection:
             return name, error
         return dict(answer.array(row))
 
-    def metadata(self):
-        """The View of all topics."""
-        answer = self.ask(METADATA, 12, varint(0) + b"\0\0" + b"\0")
+    def metadata(self, names=None):
+        """The View of the named topics, or of all."""
+        asked = varint(0) if names is None else compact_array(
+            [bytes(16) + compact_text(name) + b"\0" for name in names])
+        answer = self.ask(METADATA, 12, asked + b"\0\0" + b"\0")
         answer.take("i")
 
         def broker(reader):

@@ -327,3 +327,13 @@ def check_history(binary, path):
     check(done.returncode == 0, lambda: f"the history in {path} is wrong:\n{done.stdout[-2000:]}"
                                         f"{done.stderr[-2000:]}")
     return done.stdout
+
+
+def audit(cluster, topic, producers, consumers):
+    """Reads the whole topic, and checks the history of the clients against it."""
+    log = OurConsumer(cluster.binary, cluster.bootstrap(), topic, "--exit-at-end")
+    check(log.process.wait(END_SECONDS) == 0, "the log cannot be read")
+    log.reader.join()
+    path = cluster.scratch / "history"
+    write_history(path, topic, producers, consumers, log.seen)
+    return check_history(cluster.binary, path).strip()

@@ -27,6 +27,9 @@ TESTS = {
     "curator": "case_curator.run",
     "faults": "case_faults.run",
     "bench": "case_bench.run",
+    "kills": "kafka.kills.run",
+    "tree": "kafka.tree.run",
+    "failover": "kafka.failover.run",
 }
 
 
@@ -38,9 +41,11 @@ def parse():
                         default=str(place.ROOT / "build" / "release" / "bin" / "glasslog"))
     parser.add_argument("--apache", action="store_true", help="use Apache ZooKeeper's ensemble")
     parser.add_argument("--rounds", type=int, metavar="N", help="number of faults or measurements")
-    parser.add_argument("--count", type=int, metavar="N", help="bench: number of znodes")
+    parser.add_argument("--count", type=int, metavar="N", help="znodes of bench, partitions of failover")
     parser.add_argument("--only", metavar="NAME,...", type=lambda text: text.split(","),
                         help="run these parts of the test")
+    parser.add_argument("--brokers", choices=("apache", "ours", "mixed"), default="apache",
+                        help="kills, tree: whose Kafka brokers (default apache)")
     parser.add_argument("--seed", type=int, default=1, help="seed of random choices (default 1)")
     return parser.parse_args()
 

@@ -252,16 +252,7 @@ class Witnesses:
             logs = [batches.read(node.data / f"{self.topic}-{partition}", end)
                     for node in self.cluster.nodes]
             check(logs[0] == logs[1] == logs[2], f"the replicas of partition {partition} differ")
-        self.check_history()
-
-    def check_history(self):
-        binary, path = self.cluster.binary, self.cluster.scratch / "history"
-        audit = traffic.OurConsumer(binary, self.cluster.bootstrap(), self.topic, "--exit-at-end")
-        check(audit.process.wait(traffic.END_SECONDS) == 0, "the log cannot be read")
-        audit.reader.join()
-        traffic.write_history(path, self.topic, self.producers, {"consumer": self.consumer.seen},
-                              audit.seen)
-        traffic.check_history(binary, path)
+        traffic.audit(self.cluster, self.topic, self.producers, {"consumer": self.consumer.seen})
 
     def close(self):
         for client in (*self.producers, self.consumer):

@@ -173,17 +173,9 @@ class Campaign:
                 consumer.check()
                 check(time.monotonic() < deadline, f"{name} is at {consumer.ends}, expected {ends}")
                 time.sleep(0.05)
-        self.check_history()
-
-    def check_history(self):
-        audit = traffic.OurConsumer(self.cluster.binary, self.cluster.bootstrap(), self.topic,
-                                    "--exit-at-end")
-        check(audit.process.wait(SERVED_SECONDS) == 0, "the log cannot be read")
-        audit.reader.join()
-        path = self.cluster.scratch / "history"
         consumed = {**self.read, **{name: c.seen for name, c in self.consumers.items()}}
-        traffic.write_history(path, self.topic, self.producers, consumed, audit.seen)
-        say("  " + traffic.check_history(self.cluster.binary, path).strip().replace("\n", "\n  "))
+        report = traffic.audit(self.cluster, self.topic, self.producers, consumed)
+        say("  " + report.replace("\n", "\n  "))
 
     def kill(self):
         for one in (*self.producers, *self.consumers.values()):
