@@ -1,0 +1,172 @@
+#include "core/zookeeper/tree/tree.hpp"
+
+#include "core/base/check.hpp"
+#include "core/zookeeper/tree/membership.hpp"
+#include "core/zookeeper/wire/codec.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::zookeeper {
+namespace {
+
+bool is_unused(const Znode& znode, std::int64_t time) {
+    if (znode.child_count > 0) return false;
+    if (znode.kind == ZnodeKind::container) return znode.created_count != 0;
+    return znode.kind == ZnodeKind::ttl && time > znode.mtime &&
+           std::uint64_t(time) - std::uint64_t(znode.mtime) > std::uint64_t(znode.ttl_ms);
+}
+
+// Takes the same time wherever the first difference is.
+bool is_same_password(std::string_view a, std::string_view b) {
+    if (a.size() != b.size()) return false;
+    int difference = 0;
+    for (std::size_t i = 0; i < a.size(); ++i)
+        difference |= a[i] ^ b[i];
+    return difference == 0;
+}
+
+std::string failed_path_of(const Request& request, const Reply& reply) {
+    for (std::size_t i = 0; i < reply.parts.size(); ++i) {
+        if (reply.parts[i].error != Error::ok) return request.parts[i].path;
+    }
+    return reply.error == Error::ok ? "" : request.path;
+}
+
+}  // namespace
+
+Tree::Tree(const Rules& rules) : rules_(rules) {
+    const std::vector<Acl> readable{
+        {static_cast<std::int32_t>(Permission::read), {"world", "anyone"}}};
+    state_.znodes.put("/", {.data = "", .child_count = 1});
+    state_.znodes.put("/zookeeper", {.data = "", .child_count = 2});
+    state_.znodes.put(quota_root, {.data = ""});
+    state_.znodes.put(config_path, {.data = "", .acl = readable, .version = -1, .aversion = -1});
+}
+
+void Tree::enter_epoch(LeaderEpoch epoch) {
+    // A full counter has carried into the epoch; the zxid must not go back then.
+    state_.zxid = std::max(state_.zxid, Zxid(std::int64_t{epoch.value()} << 32));
+}
+
+Outcome Tree::apply(const Command& command, const Stamp& stamp) {
+    enter_epoch(stamp.epoch);
+    switch (command.kind) {
+        case CommandKind::open_session:
+            return open_session(command, stamp);
+        case CommandKind::resume_session:
+            return resume_session(command, stamp);
+        case CommandKind::request:
+            return execute(command, stamp);
+        case CommandKind::expire_session:
+            return close_session(command, stamp);
+        case CommandKind::remove_unused:
+            return remove_unused(command, stamp);
+        case CommandKind::configure:
+            return configure(command, stamp);
+    }
+    UNREACHABLE();
+}
+
+Transaction Tree::begin(const Command& command, const Stamp& stamp) {
+    return Transaction(state_.znodes, {command, rules_, ++state_.zxid, stamp.time});
+}
+
+// A duplicate opens a second session, which has no client and expires.
+Outcome Tree::open_session(const Command& command, const Stamp& stamp) {
+    const bool is_full = std::ssize(state_.sessions) >= command.policy.session_count_max;
+    if (is_full || command.payload.size() != password_bytes) return {Verdict::rejected};
+    const auto zxid = static_cast<std::uint64_t>((++state_.zxid).value());
+    const auto server = static_cast<std::uint64_t>(command.server.value());
+    const SessionId id(static_cast<std::int64_t>(server << 56 | (zxid << 8 >> 8)));
+    const Session session{std::string(as_text(command.payload.view())),
+                          command.timeout_ms,
+                          command.connection,
+                          stamp.offset};
+    if (id == no_session || !state_.sessions.emplace(id, session).second)
+        return {Verdict::rejected};
+    return {Verdict::attached, id};
+}
+
+Outcome Tree::resume_session(const Command& command, const Stamp& stamp) {
+    const auto found = state_.sessions.find(command.session);
+    if (found == state_.sessions.end()) return {Verdict::rejected, command.session};
+    Session& session = found->second;
+    if (!is_same_password(session.password, as_text(command.payload.view())))
+        return {Verdict::rejected, command.session};
+    if (session.connection == command.connection) return {};
+    session = {session.password, command.timeout_ms, command.connection, stamp.offset};
+    return {Verdict::attached, command.session};
+}
+
+Outcome Tree::close_session(const Command& command, const Stamp& stamp) {
+    if (state_.sessions.erase(command.session) == 0) return {};
+    Transaction transaction = begin(command, stamp);
+    for (const std::string& path : state_.znodes.ephemerals_of(command.session))
+        transaction.erase(path);
+    return {.verdict = Verdict::closed,
+            .session = command.session,
+            .changes = transaction.take_changes()};
+}
+
+Outcome Tree::execute(const Command& command, const Stamp& stamp) {
+    const auto found = state_.sessions.find(command.session);
+    if (found == state_.sessions.end() || found->second.attached_at != command.attached_at)
+        return {Verdict::rejected, command.session};
+    if (command.sequence != found->second.next_sequence) return {};
+    ++found->second.next_sequence;
+
+    const RequestHeader header = peek_request(command.payload.view()).value_or(RequestHeader{});
+    const auto request = decode_request(command.payload.view());
+    Outcome outcome{Verdict::executed, command.session};
+    if (!request || !is_logged(request->op)) {
+        ++state_.zxid;
+        outcome.reply.error = Error::marshalling_error;
+    } else if (request->op == OpCode::close_session) {
+        outcome = close_session(command, stamp);
+    } else if (request->op == OpCode::sync) {
+        outcome.reply.path = request->path;
+    } else {
+        Transaction transaction = begin(command, stamp);
+        outcome.reply = transaction.execute(*request);
+        outcome.failed_path = failed_path_of(*request, outcome.reply);
+        outcome.changes = transaction.take_changes();
+    }
+    outcome.reply.op = header.op;
+    outcome.reply.xid = header.xid;
+    outcome.reply.zxid = state_.zxid;
+    return outcome;
+}
+
+// A client may have used the znode since the leader looked at it.
+Outcome Tree::remove_unused(const Command& command, const Stamp& stamp) {
+    const std::string path(as_text(command.payload.view()));
+    const Znode* const znode = state_.znodes.find(path);
+    if (znode == nullptr || !is_unused(*znode, stamp.time)) return {};
+    Transaction transaction = begin(command, stamp);
+    transaction.erase(path);
+    return {.verdict = Verdict::executed, .changes = transaction.take_changes()};
+}
+
+// Like the first configuration of ZooKeeper, it has no zxid.
+Outcome Tree::configure(const Command& command, const Stamp& stamp) {
+    const auto servers = parse_servers(as_text(command.payload.view()), '\n');
+    if (!servers) return {};
+    state_.znodes.set_data(config_path, config_text(*servers, Zxid(0)));
+    state_.znodes.edit(config_path).mtime = stamp.time;
+    return {Verdict::executed};
+}
+
+std::vector<std::string> Tree::unused_paths(std::int64_t time) const {
+    std::vector<std::string> paths;
+    for (const std::string& path : state_.znodes.perishable()) {
+        if (is_unused(*state_.znodes.find(path), time)) paths.push_back(path);
+    }
+    return paths;
+}
+
+std::string Tree::config() const {
+    return state_.znodes.find(config_path)->data.value_or("");
+}
+
+}  // namespace glasslog::zookeeper
