@@ -7,6 +7,7 @@
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/image_records.hpp"
 #include "core/metadata/image/log_entries.hpp"
+#include "core/raft/snapshot_schedule.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/shard/shard.hpp"
 #include "core/storage/job.hpp"
@@ -22,9 +23,6 @@ namespace glasslog::metadata {
 namespace {
 
 using protocol::WireError;
-
-// A peer that never stops fetching a snapshot must not let the log grow without limit.
-constexpr Duration snapshot_delay_max = Duration::seconds(600);
 
 // The requested level of kraft.version, if any. If it is named twice, the last one counts.
 std::optional<std::int16_t> kraft_version_asked(const Request& request) {
@@ -103,7 +101,7 @@ public:
           log_(runtime, directory, options_.quorum),
           publisher_(runtime),
           fold_(Image()),
-          last_snapshot_(runtime.clock.now()),
+          snapshots_(runtime.clock, log_),
           quorum_log_(log_),
           shard_options_{options_.controller, options_.batch, options_.on_step},
           shard_(runtime.clock,
@@ -157,7 +155,7 @@ public:
         if (is_change) return ask_quorum(*level, std::move(request), std::move(done));
         shard_.ask(std::move(request), std::move(done));
         // Otherwise the time of a snapshot is only checked when a batch is committed.
-        if (is_snapshot_late()) settle_soon();
+        if (snapshots_.is_late(snapshot_triggers())) settle_soon();
     }
 
     Uuid draw_id(const std::string& entity) {
@@ -211,8 +209,7 @@ private:
                          .detail = image.error().text()});
         }
         fold_ = ImageFold(std::move(*image));
-        applied_end_ = snapshot.id.end;
-        bytes_since_snapshot_ = 0;
+        snapshots_.loaded(snapshot.id);
         settle_soon();
     }
 
@@ -237,10 +234,7 @@ private:
                                   }},
                        entry);
         }
-        applied_end_ = batch.end;
-        applied_epoch_ = batch.epoch;
-        applied_time_ = view->max_timestamp();
-        bytes_since_snapshot_ += static_cast<std::int64_t>(batch.bytes.size());
+        snapshots_.applied(*view);
         settle_soon();
     }
 
@@ -257,37 +251,23 @@ private:
         image.controller = log_.state().leader;
         const bool is_another = image.controller != publisher_.image()->controller;
         if (image.offset > publisher_.image()->offset || is_another) {
-            publisher_.publish(std::move(image), applied_end_ <= traced_end_);
+            publisher_.publish(std::move(image), snapshots_.applied_end() <= traced_end_);
         }
         if (is_another && controller_changed_) controller_changed_();
-        shard_.commit(applied_end_);
+        shard_.commit(snapshots_.applied_end());
         snapshot_if_due();
     }
 
-    bool is_snapshot_late() const {
-        return options_.snapshot_after > Duration() && bytes_since_snapshot_ > 0 &&
-               runtime_.clock.now() - last_snapshot_ >= options_.snapshot_after;
+    raft::SnapshotTriggers snapshot_triggers() const {
+        return {.bytes = options_.snapshot_after_bytes, .age = options_.snapshot_after};
     }
 
     void snapshot_if_due() {
-        const bool is_due =
-            bytes_since_snapshot_ >= options_.snapshot_after_bytes || is_snapshot_late();
-        const bool is_busy = is_snapshotting_ || is_stopped_ || has_failed_;
-        if (!is_due || is_busy || fold_.is_in_transaction()) return;
-        const Instant now = runtime_.clock.now();
-        snapshot_deadline_ = std::min(snapshot_deadline_, now + snapshot_delay_max);
-        if (log_.is_sending_snapshot() && now < snapshot_deadline_) return;
-        snapshot_deadline_ = Instant::never();
-        is_snapshotting_ = true;
-        last_snapshot_ = now;
-        bytes_since_snapshot_ = 0;
-        log_.take_snapshot({.id = {applied_end_, applied_epoch_},
-                            .time = applied_time_,
-                            .values = snapshot_values(fold_.image())},
-                           gate_.wrap([this](Expected<void, IoError> taken) {
-                               is_snapshotting_ = false;
-                               if (!taken) fail(std::move(taken).error());
-                           }));
+        if (is_stopped_ || has_failed_ || fold_.is_in_transaction()) return;
+        snapshots_.take_if_due(
+            snapshot_triggers(),
+            [this] { return snapshot_values(fold_.image()); },
+            [this](IoError error) { fail(std::move(error)); });
     }
 
     // --- leadership
@@ -331,15 +311,8 @@ private:
     raft::ReplicatedLog log_;
     Publisher publisher_;
     ImageFold fold_;  // of all committed records
-    Offset applied_end_{0};
-    LeaderEpoch applied_epoch_{0};
-    std::int64_t applied_time_ = 0;  // of the newest batch, milliseconds since 1970
     Offset traced_end_{0};
-
-    Instant last_snapshot_;
-    Instant snapshot_deadline_ = Instant::never();  // of one that is due
-    std::int64_t bytes_since_snapshot_ = 0;
-    bool is_snapshotting_ = false;
+    raft::SnapshotSchedule snapshots_;
 
     QuorumLog quorum_log_;
     ControllerShard::Options shard_options_;
