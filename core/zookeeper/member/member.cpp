@@ -1,0 +1,269 @@
+// Connections, and the path of a write: from the client to the log, and from the log to the client.
+
+#include "core/zookeeper/member/member.hpp"
+
+#include "core/base/check.hpp"
+#include "core/zookeeper/tree/acl.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::zookeeper {
+namespace {
+
+constexpr std::size_t traced_data_bytes_max = 256;
+constexpr std::size_t small_write_bytes_max = 4096;
+
+const char* change_text(EventType type) {
+    if (type == EventType::created) return "created";
+    return type == EventType::deleted ? "deleted" : "changed";
+}
+
+const char* session_change_text(CommandKind kind) {
+    if (kind == CommandKind::open_session) return "opened";
+    if (kind == CommandKind::resume_session) return "resumed";
+    return kind == CommandKind::expire_session ? "expired" : "closed";
+}
+
+}  // namespace
+
+void Traffic::count_reply(Duration latency) {
+    latency_last = latency.milliseconds();
+    latency_min = reply_count++ == 0 ? latency_last : std::min(latency_min, latency_last);
+    latency_max = std::max(latency_max, latency_last);
+    latency_sum += latency_last;
+}
+
+Member::Member(MemberOptions options)
+    : options_(std::move(options)),
+      tree_(options_.rules),
+      state_{.expiry = Expiry(options_.tick)} {}
+
+MemberEffects Member::finish() {
+    return std::exchange(effects_, {});
+}
+
+std::optional<Member::Client> Member::find(ConnectionId id) {
+    const auto found = state_.connections.find(id);
+    if (found == state_.connections.end()) return std::nullopt;
+    return Client{id, found->second};
+}
+
+// ---------------------------------------------------------------------------------- connections
+
+void Member::open(Instant now, ConnectionId id, Peer peer) {
+    ClientConnection& connection = state_.connections[id];
+    connection.identities = {{"ip", peer.host}};
+    if (peer.certificate) connection.identities.push_back({"x509", *peer.certificate});
+    connection.peer = std::move(peer);
+    connection.timeout = options_.greeting_timeout;
+    connection.opened_at = connection.last_received = now;
+}
+
+MemberEffects Member::disconnect(ConnectionId id) {
+    close(id);
+    effects_.closings.clear();
+    return finish();
+}
+
+void Member::close(ConnectionId id, std::string reason) {
+    const auto client = find(id);
+    if (!client) return;
+    const SessionId session = client->connection.session;
+    while (!client->connection.unanswered.empty())
+        take_unanswered(*client);
+    for (const WatchEntry& watch : state_.watches.of(id))
+        remove_watch(watch, session);
+    state_.by_session.erase({session, id});
+    state_.connections.erase(id);
+    effects_.closings.push_back({id, std::move(reason)});
+}
+
+void Member::close_all() {
+    while (!state_.connections.empty())
+        close(state_.connections.begin()->first);
+}
+
+void Member::reset_connection_traffic() {
+    for (auto& [id, connection] : state_.connections)
+        connection.traffic = {};
+}
+
+void Member::send(const Client& client, RequestHeader header, Bytes frame) {
+    ++client.connection.traffic.sent_count;
+    ++state_.traffic.sent_count;
+    effects_.outputs.push_back({client.id, header, std::move(frame)});
+}
+
+void Member::reply(const Client& client, const Reply& answer, Duration latency) {
+    ClientConnection& connection = client.connection;
+    connection.last_request = {answer.xid, answer.op};
+    connection.last_zxid = answer.zxid;
+    connection.traffic.count_reply(latency);
+    state_.traffic.count_reply(latency);
+    send(client, connection.last_request, encode(answer));
+    for (const WatchEvent& event : std::exchange(connection.late_events, {}))
+        send(client, {notification_xid, OpCode::notification}, encode(notification(event)));
+}
+
+// -------------------------------------------------------------------------- from client to log
+
+bool Member::is_ready_for(ConnectionId id, ByteView frame) const {
+    const auto found = state_.connections.find(id);
+    if (found == state_.connections.end()) return true;
+    const ClientConnection& connection = found->second;
+    const bool has_room = state_.unanswered_count < options_.unanswered_count_max &&
+                          state_.unanswered_bytes < options_.unanswered_bytes_max;
+    if (connection.stage == Stage::attaching) return false;
+    if (connection.stage == Stage::greeting) return true;
+    const auto header = peek_request(frame);
+    if (!header || !is_logged(header->op)) return connection.unanswered.empty();
+    // A small write does not wait for those of other connections.
+    if (connection.unanswered.empty()) return has_room || frame.size() <= small_write_bytes_max;
+    return has_room && connection.attached_at != no_offset;
+}
+
+MemberEffects Member::receive(Instant now, ConnectionId id, const Bytes& frame) {
+    const auto client = find(id);
+    if (!client) return {};
+    ClientConnection& connection = client->connection;
+    CHECK(connection.stage == Stage::open);
+    ++connection.traffic.received_count;
+    ++state_.traffic.received_count;
+    connection.last_received = now;
+    if (!connection.is_local && !std::exchange(connection.is_active, true))
+        state_.active_sessions.push_back(connection.session);
+
+    const auto header = peek_request(frame.view());
+    if (!header) {
+        close(id, "a frame is too short for a request");
+    } else if (is_logged(header->op) && !connection.is_local &&
+               !lacks_sasl(connection, header->op)) {
+        submit(now,
+               *client,
+               {.kind = CommandKind::request,
+                .attached_at = connection.attached_at,
+                .sequence = connection.next_sequence++,
+                .identities = connection.identities,
+                .payload = Bytes::copy_of(frame.view())});
+    } else {
+        execute_locally(*client, *header, frame.view());
+    }
+    limit_watches();
+    return finish();
+}
+
+void Member::submit(Instant now, const Client& client, Command command) {
+    command.server = options_.id;
+    command.connection = client.id;
+    command.session = client.connection.session;
+    command.policy = options_.policy;
+    ++state_.unanswered_count;
+    state_.unanswered_bytes += command.payload.size();
+    client.connection.unanswered.push_back({command, now});
+    effects_.submit.push_back(std::move(command));
+}
+
+// Returns when the request was received.
+Instant Member::take_unanswered(const Client& client) {
+    const Unanswered first = std::move(client.connection.unanswered.front());
+    client.connection.unanswered.pop_front();
+    --state_.unanswered_count;
+    state_.unanswered_bytes -= first.command.payload.size();
+    return first.received_at;
+}
+
+std::vector<Command> Member::unanswered() const {
+    std::vector<Command> commands;
+    for (const auto& [id, connection] : state_.connections) {
+        for (const Unanswered& one : connection.unanswered)
+            commands.push_back(one.command);
+    }
+    return commands;
+}
+
+// -------------------------------------------------------------------------- from log to client
+
+MemberEffects Member::apply(Instant now, const Command& command, const Stamp& stamp) {
+    apply_command(now, command, stamp);
+    return finish();
+}
+
+void Member::apply_command(Instant now, const Command& command, const Stamp& stamp) {
+    const Outcome outcome = tree_.apply(command, stamp);
+    if (outcome.verdict == Verdict::skipped) return;
+    if (is_traced_) trace_outcome(command, outcome);
+    for (const Change& change : outcome.changes)
+        fire_watches(change);
+    if (options_.rules.watch == WatchRule::after_next_write) {
+        for (auto& [id, connection] : state_.connections) {
+            for (const WatchEntry& watch : std::exchange(connection.late_watches, {}))
+                state_.watches.add(watch);
+        }
+    }
+    if (command.kind == CommandKind::request) answer_write(now, command, outcome);
+    if (command.kind == CommandKind::open_session || command.kind == CommandKind::resume_session)
+        answer_attachment(command, outcome, stamp.offset);
+    if (outcome.verdict == Verdict::attached) restart_timeout(now, outcome.session);
+    if (outcome.verdict == Verdict::closed) {
+        state_.expiry.remove(outcome.session);
+        close_connections_of(outcome.session, ConnectionId());
+    }
+}
+
+void Member::answer_write(Instant now, const Command& command, const Outcome& outcome) {
+    const auto client = command.server == options_.id ? find(command.connection) : std::nullopt;
+    if (!client || client->connection.unanswered.empty()) return;
+    Reply answer = outcome.reply;
+    if (outcome.verdict == Verdict::rejected) {
+        if (options_.rules.moved == MovedRule::closes_connection) return close(client->id);
+        const RequestHeader header = peek_request(command.payload.view()).value_or(RequestHeader{});
+        constexpr Error session_moved{-118};
+        answer = {header.op, header.xid, tree_.state().zxid, session_moved};
+    }
+    reply(*client, answer, now - take_unanswered(*client));
+}
+
+MemberEffects Member::load(Instant now, Tree tree) {
+    close_all();
+    tree_ = std::move(tree);
+    state_.expiry = Expiry(options_.tick);
+    for (const auto& [id, session] : tree_.state().sessions)
+        restart_timeout(now, id);
+    return finish();
+}
+
+void Member::trace_outcome(const Command& command, const Outcome& outcome) {
+    const std::int64_t zxid = tree_.state().zxid.value();
+    const std::int64_t session = outcome.session.value();
+    if (outcome.verdict == Verdict::attached || outcome.verdict == Verdict::closed) {
+        effects_.events.push_back(trace::kinds::SessionChanged{zxid,
+                                                               session,
+                                                               session_change_text(command.kind),
+                                                               command.timeout_ms,
+                                                               command.server.value()});
+    }
+    const Error error = outcome.reply.first_error();
+    if (error != Error::ok && command.server == options_.id) {
+        effects_.events.push_back(trace::kinds::ZnodeWriteRejected{zxid,
+                                                                   session,
+                                                                   name(outcome.reply.op),
+                                                                   outcome.failed_path,
+                                                                   name(error)});
+    }
+    for (const Change& change : outcome.changes) {
+        if (change.type == EventType::children_changed) continue;
+        trace::kinds::ZnodeChanged event{zxid, change_text(change.type), change.path};
+        event.by = session;
+        if (const Znode* const znode = tree_.state().znodes.find(change.path)) {
+            // Traces are passed on to others, so they omit data that an ACL protects.
+            if (znode->data && permits(znode->acl, Permission::read, {}))
+                event.data = znode->data->substr(0, traced_data_bytes_max);
+            event.version = znode->version;
+            event.owner = znode->owner.value();
+        }
+        effects_.events.push_back(std::move(event));
+    }
+}
+
+}  // namespace glasslog::zookeeper

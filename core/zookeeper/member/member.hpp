@@ -1,0 +1,135 @@
+#pragma once
+
+// Member: one server of the ensemble, as a machine without I/O: its copy of the tree, its clients'
+// connections and watches, and on the leader the timeouts of all sessions.
+//
+//   client ──frame──> receive ──Command──> the leader's log ──> apply, on every server
+//      ^                 │ reads                                  │
+//      └─────────────────┴────────── events, then the reply ──────┘
+//
+// Replies keep the order of the requests, because a read is not received while writes of its
+// connection are unanswered: see is_ready_for().
+
+#include "core/zookeeper/member/state.hpp"
+#include "core/zookeeper/tree/tree.hpp"
+
+namespace glasslog::zookeeper {
+
+class Member {
+public:
+    explicit Member(MemberOptions options);
+
+    // --- connections. Unknown ids are ignored.
+
+    // id: never used before, on any server.
+    void open(Instant now, ConnectionId id, Peer peer);
+
+    // False if the frame must wait until a command is applied.
+    bool is_ready_for(ConnectionId id, ByteView frame) const;
+
+    // The first frame of a connection. password: random, for a new session.
+    MemberEffects greet(Instant now, ConnectionId id, ByteView frame, const std::string& password);
+
+    // A further frame, for which it is ready.
+    MemberEffects receive(Instant now, ConnectionId id, const Bytes& frame);
+
+    // The client or the driver has closed it. Its session lives on.
+    MemberEffects disconnect(ConnectionId id);
+
+    // --- the log
+
+    MemberEffects apply(Instant now, const Command& command, const Stamp& stamp);
+
+    void enter_epoch(LeaderEpoch epoch) { tree_.enter_epoch(epoch); }
+
+    // Replaces the tree with that of a snapshot. Closes all connections, whose watches would miss
+    // the changes in between.
+    MemberEffects load(Instant now, Tree tree);
+
+    // To submit again after a change of the leader, or after a failure to reach it.
+    std::vector<Command> unanswered() const;
+
+    // --- time and roles
+
+    // Call it with Role::leader for each epoch that this server leads.
+    MemberEffects enter(Instant now, Role role);
+
+    // On the leader: these sessions have sent something.
+    MemberEffects renew(Instant now, std::span<const SessionId> sessions);
+
+    // Call it every timer_interval(). wall: the time for znodes with a TTL.
+    MemberEffects on_timer(Instant now, WallTime wall);
+
+    Duration timer_interval() const { return options_.tick / 4; }
+
+    // MemberEffects::events are empty unless this is set.
+    void set_traced(bool is_traced) { is_traced_ = is_traced; }
+
+    void reset_server_traffic() { state_.traffic = {}; }
+
+    void reset_connection_traffic();
+
+    const Tree& tree() const { return tree_; }
+
+    const MemberState& state() const { return state_; }
+
+    const MemberOptions& options() const { return options_; }
+
+private:
+    using Stage = ClientConnection::Stage;
+
+    // A connection and its id, during one step.
+    struct Client {
+        ConnectionId id;
+        ClientConnection& connection;
+    };
+
+    // --- member.cpp
+    MemberEffects finish();
+    std::optional<Client> find(ConnectionId id);
+    void send(const Client& client, RequestHeader header, Bytes frame);
+    void reply(const Client& client, const Reply& answer, Duration latency = {});
+    void close(ConnectionId id, std::string reason = {});
+    void close_all();
+    void submit(Instant now, const Client& client, Command command);
+    Instant take_unanswered(const Client& client);
+    void apply_command(Instant now, const Command& command, const Stamp& stamp);
+    void answer_write(Instant now, const Command& command, const Outcome& outcome);
+    void trace_outcome(const Command& command, const Outcome& outcome);
+
+    // --- sessions.cpp
+    void begin_local_session(const Client& client, const std::string& password);
+    void attach(const Client& client, SessionId session);
+    void answer_greeting(const Client& client, const std::string& password);
+    void answer_attachment(const Command& command, const Outcome& outcome, Offset offset);
+    void close_connections_of(SessionId session, ConnectionId except);
+    void restart_timeout(Instant now, SessionId session);
+    void close_silent_connections(Instant now);
+    void expire_sessions(Instant now);
+
+    // --- requests.cpp
+    void execute_locally(const Client& client, const RequestHeader& header, ByteView frame);
+    Reply answer(const Client& client, const Request& request);
+    Reply read(const Client& client, const Request& request);
+    Error authenticate(const Client& client, const Request& request);
+    Reply continue_sasl(const Client& client, const Request& request);
+    bool lacks_sasl(const ClientConnection& connection, OpCode op) const;
+
+    // --- watching.cpp
+    void set_watch(const Client& client, WatchEntry watch);
+    void remove_watch(const WatchEntry& watch, SessionId session);
+    void trace_watch(const WatchEntry& watch, SessionId session, bool is_set);
+    Error remove_watches(const Client& client, const Request& request);
+    void restore_watches(const Client& client, const Request& request);
+    void fire_watches(const Change& change);
+    void notify(const Client& client, const WatchEvent& event);
+    void limit_watches();
+
+    MemberOptions options_;
+    Tree tree_;
+    MemberState state_;
+    MemberEffects effects_;  // of the current step
+    bool is_traced_ = false;
+};
+
+}  // namespace glasslog::zookeeper

@@ -1,0 +1,225 @@
+// Sessions: opening and resuming them, their timeouts, and what a change of the role does to them.
+
+#include "core/zookeeper/member/member.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::zookeeper {
+namespace {
+
+// Of one check; the others are deleted at the following timers.
+constexpr std::size_t unused_per_timer_max = 10'000;
+
+// The log never makes such an id: its epoch would be above 2^23.
+constexpr std::int64_t local_session_mark = 0x00ff'ff00'0000'0000;
+
+bool is_local_session(SessionId session) {
+    return (session.value() & local_session_mark) == local_session_mark;
+}
+
+}  // namespace
+
+MemberEffects Member::greet(Instant now,
+                            ConnectionId id,
+                            ByteView frame,
+                            const std::string& password) {
+    const auto client = find(id);
+    if (!client) return {};
+    ClientConnection& connection = client->connection;
+    ++connection.traffic.received_count;
+    ++state_.traffic.received_count;
+    const auto request = decode_connect_request(frame);
+    const bool checks_zxid = options_.rules.last_zxid == LastZxidRule::closes_connection;
+    if (!request) {
+        close(id, "the first frame is not a ConnectRequest");
+        return finish();
+    }
+    if (state_.role == Role::looking) {
+        close(id);
+        return finish();
+    }
+    if (checks_zxid && request->last_zxid_seen > tree_.state().zxid) {
+        close(id,
+              fmt::format("the client has seen zxid {}, and this server only {}; it must try "
+                          "another server, or be restarted if the data was deleted",
+                          hex(request->last_zxid_seen),
+                          hex(tree_.state().zxid)));
+        return finish();
+    }
+    connection.greeting = *request;
+    connection.greeting.password = request->password.value_or("").substr(0, password_bytes + 1);
+    connection.last_received = now;
+    connection.timeout = std::clamp(Duration::milliseconds(request->timeout_ms),
+                                    options_.session_timeout_min,
+                                    options_.session_timeout_max);
+    if (state_.role == Role::read_only) {
+        begin_local_session(*client, password);
+        return finish();
+    }
+    const bool is_new = request->session == no_session;
+    connection.stage = Stage::attaching;
+    connection.session = request->session;
+    submit(
+        now,
+        *client,
+        {.kind = is_new ? CommandKind::open_session : CommandKind::resume_session,
+         .timeout_ms = static_cast<std::int32_t>(connection.timeout.milliseconds()),
+         .payload = Bytes::copy_of(as_bytes(is_new ? password : *connection.greeting.password))});
+    const bool waits_for_log = checks_zxid && options_.rules.resume == ResumeRule::the_log;
+    if (!waits_for_log && tree_.state().sessions.contains(request->session)) {
+        attach(*client, request->session);
+        answer_greeting(*client, *connection.greeting.password);
+    }
+    return finish();
+}
+
+// Without a quorum nothing can be said about a session of the log, so its client must wait.
+void Member::begin_local_session(const Client& client, const std::string& password) {
+    const ConnectRequest& request = client.connection.greeting;
+    const bool is_new = request.session == no_session;
+    if (request.accepts_read_only != true || !(is_new || is_local_session(request.session)))
+        return close(client.id);
+    const auto own = static_cast<std::int64_t>(client.id.value() >> 24) | local_session_mark;
+    client.connection.is_local = true;
+    client.connection.session = is_new ? SessionId(own) : request.session;
+    answer_greeting(client, password);
+}
+
+void Member::attach(const Client& client, SessionId session) {
+    close_connections_of(session, client.id);
+    client.connection.session = session;
+    state_.by_session.emplace(session, client.id);
+}
+
+void Member::answer_greeting(const Client& client, const std::string& password) {
+    ClientConnection& connection = client.connection;
+    connection.stage = Stage::open;
+    ConnectResponse response{static_cast<std::int32_t>(connection.timeout.milliseconds()),
+                             connection.session,
+                             password};
+    if (connection.greeting.accepts_read_only) response.is_read_only = connection.is_local;
+    send(client, {0, OpCode::connect}, encode(response));
+}
+
+void Member::answer_attachment(const Command& command, const Outcome& outcome, Offset offset) {
+    const auto client = command.server == options_.id ? find(command.connection) : std::nullopt;
+    if (!client || client->connection.attached_at != no_offset) return;
+    ClientConnection& connection = client->connection;
+    if (connection.unanswered.empty()) return;
+    take_unanswered(*client);
+    if (outcome.verdict == Verdict::attached) {
+        connection.attached_at = offset;
+        attach(*client, outcome.session);
+        if (connection.stage == Stage::open) return;
+        return answer_greeting(*client, std::string(as_text(command.payload.view())));
+    }
+    if (command.kind == CommandKind::open_session)
+        return close(client->id, "the ensemble has too many sessions");
+    if (connection.stage == Stage::open) {
+        if (options_.rules.resume == ResumeRule::the_log) close(client->id);
+        return;
+    }
+    // Like ZooKeeper, even if the password is wrong.
+    close_connections_of(command.session, client->id);
+    ConnectResponse expired;
+    if (connection.greeting.accepts_read_only) expired.is_read_only = false;
+    send(*client, {0, OpCode::connect}, encode(expired));
+    close(client->id);
+}
+
+void Member::close_connections_of(SessionId session, ConnectionId except) {
+    std::vector<ConnectionId> others;
+    auto at = state_.by_session.lower_bound({session, ConnectionId(0)});
+    for (; at != state_.by_session.end() && at->first == session; ++at) {
+        if (at->second != except) others.push_back(at->second);
+    }
+    for (const ConnectionId id : others)
+        close(id);
+}
+
+// ------------------------------------------------------------------------------ time and roles
+
+MemberEffects Member::enter(Instant now, Role role) {
+    const Role before = std::exchange(state_.role, role);
+    if (role != before && (role <= Role::read_only || before == Role::read_only)) close_all();
+    if (role != Role::leader) return finish();
+    // The clients may have been unable to reach any server.
+    if (options_.rules.new_leader == NewLeaderRule::restarts_timeouts) {
+        for (const auto& [id, session] : tree_.state().sessions)
+            restart_timeout(now, id);
+    }
+    state_.next_unused_check = now + options_.unused_check_interval;
+    return finish();
+}
+
+void Member::restart_timeout(Instant now, SessionId session) {
+    const Duration timeout = Duration::milliseconds(tree_.state().sessions.at(session).timeout_ms);
+    const Instant end = state_.expiry.restart(session, now, timeout);
+    if (is_traced_ && state_.role == Role::leader)
+        effects_.events.push_back(
+            trace::kinds::SessionRenewed{session.value(), (end - now).milliseconds()});
+}
+
+MemberEffects Member::renew(Instant now, std::span<const SessionId> sessions) {
+    for (const SessionId session : sessions) {
+        // A session without a deadline is being closed.
+        if (state_.expiry.deadlines().contains(session)) restart_timeout(now, session);
+    }
+    return finish();
+}
+
+MemberEffects Member::on_timer(Instant now, WallTime wall) {
+    // This process was paused: what the clients have sent meanwhile is still unread.
+    if (const Instant last = std::exchange(state_.last_timer, now); last + options_.tick < now) {
+        state_.expiry.postpone(now - last);
+        for (auto& [id, connection] : state_.connections)
+            connection.last_received = now;
+    }
+    close_silent_connections(now);
+    std::vector<SessionId> active = std::exchange(state_.active_sessions, {});
+    for (const SessionId session : active) {
+        if (state_.expiry.deadlines().contains(session)) restart_timeout(now, session);
+    }
+    if (state_.role == Role::follower) effects_.renew = std::move(active);
+    expire_sessions(now);
+    if (state_.role != Role::leader || now < state_.next_unused_check) return finish();
+
+    const std::vector<std::string> unused = tree_.unused_paths(wall.milliseconds());
+    for (std::size_t i = 0; i < std::min(unused.size(), unused_per_timer_max); ++i) {
+        effects_.propose.push_back(
+            {.kind = CommandKind::remove_unused, .payload = Bytes::copy_of(as_bytes(unused[i]))});
+    }
+    if (unused.size() <= unused_per_timer_max)
+        state_.next_unused_check = now + options_.unused_check_interval;
+    return finish();
+}
+
+// The end of a session closes its connections. These have no session, or it lives on elsewhere.
+void Member::close_silent_connections(Instant now) {
+    std::vector<ConnectionId> silent;
+    for (auto& [id, connection] : state_.connections) {
+        connection.is_active = false;
+        const Duration grace = connection.stage == Stage::open ? options_.tick * 2 : Duration();
+        if (connection.last_received + connection.timeout + grace < now) silent.push_back(id);
+    }
+    for (const ConnectionId id : silent)
+        close(id);
+}
+
+void Member::expire_sessions(Instant now) {
+    const bool is_leader = state_.role == Role::leader;
+    if (!is_leader && options_.rules.expiry == ExpiryRule::the_leader) return;
+    for (const SessionId session : state_.expiry.take_expired(now)) {
+        const Command command{.kind = CommandKind::expire_session, .session = session};
+        if (is_leader) {
+            effects_.propose.push_back(command);
+        } else {
+            apply_command(now, command, {});
+        }
+    }
+}
+
+}  // namespace glasslog::zookeeper

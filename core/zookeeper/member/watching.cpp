@@ -1,0 +1,100 @@
+// Setting, removing and firing watches.
+
+#include "core/zookeeper/member/member.hpp"
+#include "core/zookeeper/tree/acl.hpp"
+#include "core/zookeeper/wire/watch_rules.hpp"
+
+#include <algorithm>
+
+namespace glasslog::zookeeper {
+namespace {
+
+// The event that a watch has missed since `seen`, while its client had no connection.
+std::optional<EventType> missed_event(WatchType type, const Znode* znode, Zxid seen) {
+    if (!fires_once(type)) return std::nullopt;
+    if (type == WatchType::exists) return znode ? std::optional(EventType::created) : std::nullopt;
+    if (znode == nullptr) return EventType::deleted;
+    if (type == WatchType::data && znode->mzxid > seen) return EventType::data_changed;
+    if (type == WatchType::children && znode->pzxid > seen) return EventType::children_changed;
+    return std::nullopt;
+}
+
+}  // namespace
+
+void Member::set_watch(const Client& client, WatchEntry watch) {
+    if (state_.watches.add(watch)) trace_watch(watch, client.connection.session, true);
+}
+
+void Member::remove_watch(const WatchEntry& watch, SessionId session) {
+    if (state_.watches.remove(watch)) trace_watch(watch, session, false);
+}
+
+void Member::trace_watch(const WatchEntry& watch, SessionId session, bool is_set) {
+    if (!is_traced_) return;
+    effects_.events.push_back(
+        trace::kinds::WatchChanged{session.value(), watch.path, name(watch.type), is_set});
+}
+
+// Also for checkWatches, which only looks for them.
+Error Member::remove_watches(const Client& client, const Request& request) {
+    const std::span<const WatchType> types = watch_types_of(request.mode);
+    Error result = types.empty() ? Error::marshalling_error : Error::no_watcher;
+    for (const WatchType type : types) {
+        const WatchEntry watch{request.path, client.id, type};
+        if (state_.watches.all().contains(watch)) result = Error::ok;
+        if (request.op == OpCode::remove_watches) remove_watch(watch, client.connection.session);
+    }
+    return result;
+}
+
+void Member::restore_watches(const Client& client, const Request& request) {
+    for (std::size_t index = 0; index < request.watches.size(); ++index) {
+        const auto type = static_cast<WatchType>(index);
+        for (const std::string& path : request.watches[index]) {
+            const auto missed = missed_event(type, tree_.state().znodes.find(path), request.zxid);
+            if (missed) {
+                notify(client, {*missed, path, Zxid(-1)});
+            } else {
+                set_watch(client, {path, client.id, type});
+            }
+        }
+    }
+}
+
+// A connection gets one event, however many of its watches fire.
+void Member::fire_watches(const Change& change) {
+    std::optional<ConnectionId> notified;
+    for (const WatchEntry& watch : state_.watches.fired_by(change.type, change.path)) {
+        const Client client = *find(watch.connection);
+        if (fires_once(watch.type)) remove_watch(watch, client.connection.session);
+        if (std::exchange(notified, client.id) == client.id) continue;
+        const Znode* const znode = tree_.state().znodes.find(change.path);
+        const auto& acl = znode && change.type != EventType::deleted ? znode->acl : change.acl;
+        if (options_.policy.skips_acl ||
+            permits(acl, Permission::read, client.connection.identities))
+            notify(client, {change.type, change.path, tree_.state().zxid});
+    }
+}
+
+void Member::notify(const Client& client, const WatchEvent& event) {
+    if (is_traced_) {
+        effects_.events.push_back(trace::kinds::WatchFired{event.zxid.value(),
+                                                           client.connection.session.value(),
+                                                           event.path,
+                                                           name(event.type)});
+    }
+    if (options_.rules.event == EventRule::after_next_reply)
+        return client.connection.late_events.push_back(event);
+    send(client, {notification_xid, OpCode::notification}, encode(notification(event)));
+}
+
+void Member::limit_watches() {
+    while (state_.watches.bytes() > options_.watch_bytes_max) {
+        const auto largest = std::ranges::max_element(state_.connections, {}, [&](const auto& one) {
+            return state_.watches.bytes_of(one.first);
+        });
+        close(largest->first, "the server has too many watches, and this client has the most");
+    }
+}
+
+}  // namespace glasslog::zookeeper

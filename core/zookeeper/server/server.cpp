@@ -1,0 +1,435 @@
+#include "core/zookeeper/server/server.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "core/raft/snapshot_schedule.hpp"
+#include "core/trace/log.hpp"
+#include "core/zookeeper/server/client_links.hpp"
+#include "core/zookeeper/server/four_letter_words.hpp"
+#include "core/zookeeper/server/quorum_port.hpp"
+#include "core/zookeeper/server/voters.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::zookeeper {
+namespace {
+
+// A batch ends with the command that reaches this size.
+constexpr std::size_t proposal_bytes_max = 512U << 10;
+
+// The leader refuses forwarded commands while this many records are not committed.
+constexpr std::int64_t uncommitted_count_max = 100'000;
+
+constexpr Duration resubmit_backoff = Duration::milliseconds(50);
+
+bool is_reconfig(const Command& command) {
+    const auto header = peek_request(command.payload.view());
+    return command.kind == CommandKind::request && header && header->op == OpCode::reconfig;
+}
+
+}  // namespace
+
+class Server::Core {
+public:
+    Core(const runtime::Runtime& runtime,
+         Config config,
+         ServerRules rules,
+         runtime::SecureTransport* secure)
+        : runtime_(runtime),
+          config_(std::move(config)),
+          rules_(std::move(rules)),
+          secure_(secure),
+          member_(config_.member),
+          directory_(runtime_, config_.directory + "/glasslog"),
+          forwarder_(runtime_, config_.timing().request_timeout, [this] { resubmit_soon(); }),
+          links_(runtime_,
+                 config_,
+                 member_,
+                 {[this](MemberEffects effects) { execute(std::move(effects)); },
+                  [this](std::string_view word) {
+                      return answer_word(word, member_, config_, facts());
+                  }}) {}
+
+    void start(UniqueFunction<void(Expected<Listening, IoError>)> done) {
+        started_ = std::move(done);
+        const NodeId id = config_.member.id;
+        const std::string cluster_id(ensemble_cluster_id);
+        storage::OpenDirectory how;
+        how.owner.cluster_id = cluster_id;
+        how.format = storage::MetaProperties{cluster_id, id, directory_id_of(id)};
+        directory_.open(how, gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
+            if (is_stopping_) return;
+            if (!opened) return fail(std::move(opened).error());
+            open_log(*opened);
+        }));
+    }
+
+    void stop(UniqueFunction<void()> done) {
+        is_stopping_ = true;
+        timer_.cancel();
+        resubmit_timer_.cancel();
+        forwarder_.reset();
+        links_.stop();
+        if (!log_) return runtime_.executor.post(std::move(done));
+        log_->stop(gate_.wrap([this, done = std::move(done)](bool is_clean) mutable {
+            if (!is_clean || has_failed_) return done();
+            directory_.close_clean(
+                BrokerEpoch(-1),
+                [done = std::move(done)](const Expected<void, IoError>&) mutable { done(); });
+        }));
+    }
+
+    void on_failure(UniqueFunction<void(IoError)> report) { failed_ = std::move(report); }
+
+    const Member& member() const { return member_; }
+
+    const raft::ReplicatedLog* log() const { return log_.get(); }
+
+private:
+    Instant now() const { return runtime_.clock.now(); }
+
+    // --- start
+
+    void open_log(const storage::OpenedDirectory& opened) {
+        if (opened.meta.node_id != config_.member.id) {
+            return fail({.subject = directory_.path(),
+                         .detail = fmt::format("the data belongs to server {}, but myid is {}; "
+                                               "correct myid, or use another dataDir",
+                                               opened.meta.node_id,
+                                               config_.member.id)});
+        }
+        raft::QuorumOptions options = quorum_options(config_, opened);
+        options.machine.rules = rules_.quorum;
+        options.on_step = rules_.on_quorum_step;
+        log_ = std::make_unique<raft::ReplicatedLog>(runtime_, directory_, std::move(options));
+        snapshots_.emplace(runtime_.clock, *log_);
+        raft::LogListener listener;
+        listener.on_snapshot = [this](raft::LoadedSnapshot snapshot) { load(snapshot); };
+        listener.on_batch = [this](const raft::CommittedBatch& batch) { apply(batch); };
+        listener.on_leadership = [this](LeaderEpoch) { lead(); };
+        listener.on_leadership_lost = [this](LeaderEpoch) { enter(Role::follower); };
+        listener.on_failure = [this](IoError error) { fail(std::move(error)); };
+        log_->start(std::move(listener), gate_.wrap([this](Expected<void, IoError> started) {
+            if (is_stopping_) return;
+            if (!started) return fail(std::move(started).error());
+            auto listening = listen();
+            if (!listening) return fail(std::move(listening).error());
+            leader_seen_at_ = now();
+            arm_timer();
+            std::exchange(started_, {})(std::move(*listening));
+        }));
+    }
+
+    Expected<Listening, IoError> listen() {
+        Listening bound;
+        if (!config_.servers.empty()) {
+            const ServerAddress& own = config_.servers.at(config_.member.id);
+            quorum_port_.emplace(runtime_, *log_, [this](Forwarded what) {
+                return receive(std::move(what));
+            });
+            const std::string host = config_.listens_on_all_addresses ? "0.0.0.0" : own.host;
+            bound.quorum = TRY(quorum_port_->listen({host, own.quorum_port}));
+        }
+        if (config_.client_endpoint)
+            bound.client = TRY(links_.listen(*config_.client_endpoint, nullptr));
+        if (config_.secure_endpoint && secure_)
+            bound.secure = TRY(links_.listen(*config_.secure_endpoint, secure_));
+        return bound;
+    }
+
+    void fail(IoError error) {
+        if (std::exchange(has_failed_, true)) return;
+        if (started_) return std::exchange(started_, {})(Unexpected{std::move(error)});
+        if (failed_) failed_(std::move(error));
+    }
+
+    // --- effects, and the way to the log
+
+    void execute(MemberEffects effects) {
+        for (const MemberEvent& event : effects.events)
+            std::visit([this](const auto& fields) { trace::emit(runtime_.trace, fields); }, event);
+        links_.write(effects);
+        for (const Command& command : effects.submit)
+            submit(command);
+        for (const Command& command : effects.propose)
+            propose(encode(command));
+        if (!effects.renew.empty() && find_leader()) forwarder_.add(effects.renew);
+    }
+
+    void submit(const Command& command) {
+        if (resubmit_timer_.is_armed()) return;
+        if (log_->is_active()) return propose(encode(command));
+        if (find_leader()) return forwarder_.add(encode(command));
+        resubmit_soon();
+    }
+
+    // False unless another server is known to be the leader.
+    bool find_leader() {
+        const raft::State& quorum = log_->state();
+        if (quorum.role != raft::Role::follower || quorum.leader_endpoints.empty()) return false;
+        const raft::Endpoint& leader = quorum.leader_endpoints.front();
+        if (!is_stopping_) forwarder_.set_leader({leader.host, leader.port});
+        return !is_stopping_;
+    }
+
+    void resubmit_soon() {
+        if (resubmit_timer_.is_armed() || is_stopping_) return;
+        resubmit_timer_ = runtime_.executor.at(now() + resubmit_backoff, [this] { resubmit(); });
+    }
+
+    // The tree skips the commands that the log already has.
+    void resubmit() {
+        resubmit_timer_.cancel();
+        forwarder_.reset();
+        for (const Command& command : member_.unanswered())
+            submit(command);
+    }
+
+    bool receive(Forwarded forwarded) {
+        if (!log_->is_active() || member_.state().role != Role::leader) return false;
+        execute(member_.renew(now(), forwarded.active_sessions));
+        if (log_->end() - log_->committed_end() > uncommitted_count_max) return false;
+        for (Bytes& command : forwarded.commands)
+            propose(std::move(command));
+        return true;
+    }
+
+    // The commands of one turn of the executor become one batch. If this server is no longer the
+    // leader by then, their servers submit them again in the next epoch.
+    void propose(Bytes record) {
+        if (!log_->is_active()) return;
+        if (config_.member.policy.allows_reconfig) record = judge_reconfig(std::move(record));
+        proposal_bytes_ += record.size();
+        proposal_.push_back(std::move(record));
+        if (proposal_bytes_ >= proposal_bytes_max) return append_proposal();
+        if (proposal_.size() == 1)
+            runtime_.executor.post(gate_.wrap([this] { append_proposal(); }));
+    }
+
+    void append_proposal() {
+        proposal_bytes_ = 0;
+        const std::vector<Bytes> records = std::exchange(proposal_, {});
+        if (!records.empty() && !log_->propose(records)) resubmit_soon();
+    }
+
+    // --- committed records
+
+    void load(const raft::LoadedSnapshot& snapshot) {
+        auto tree = Tree::of_snapshot(snapshot.values, config_.member.rules);
+        if (!tree) {
+            return fail(
+                {.subject = fmt::format("{}, snapshot {}", directory_.path(), snapshot.id.end),
+                 .detail = tree.error().text()});
+        }
+        snapshots_->loaded(snapshot.id);
+        execute(member_.load(now(), std::move(*tree)));
+        applied_epoch_ = snapshot.id.epoch;
+        follow_if_current();
+    }
+
+    void apply(const raft::CommittedBatch& batch) {
+        if (has_failed_) return;
+        const auto view = protocol::BatchView::read(batch.bytes.view());
+        member_.enter_epoch(batch.epoch);
+        member_.set_traced(runtime_.trace.wants(runtime::TraceLevel::state));
+        if (const auto applied = apply_records(*view); !applied) {
+            return fail({.subject = fmt::format("{}, offset {}", directory_.path(), batch.base),
+                         .detail = applied.error().text()});
+        }
+        snapshots_->applied(*view);
+        // Nothing of an earlier epoch can follow: what is unanswered now was lost with its leader.
+        if (std::exchange(applied_epoch_, batch.epoch) != batch.epoch && !is_own_epoch())
+            resubmit();
+        follow_if_current();
+        const std::int64_t tree_bytes = member_.tree().state().znodes.bytes();
+        snapshots_->take_if_due(
+            {.bytes = std::max(config_.snapshot_after_bytes, tree_bytes),
+             .record_count = config_.snapshot_after_count},
+            [this] { return member_.tree().snapshot(); },
+            [this](IoError error) { fail(std::move(error)); });
+    }
+
+    Expected<void, DecodeError> apply_records(const protocol::BatchView& batch) {
+        if (batch.is_control()) return {};
+        const auto section = protocol::RecordSection::open(batch, batch.size());
+        if (!section) return Unexpected{DecodeError{"the batch cannot be decompressed"}};
+        protocol::RecordIterator records = section->records();
+        while (records.next()) {
+            const ByteView value = records.record().value.value_or(ByteView());
+            if (!is_command(value)) continue;
+            const Command command = TRY(decode_command(value));
+            const Stamp stamp{batch.base_offset() + records.record().offset_delta,
+                              batch.leader_epoch(),
+                              batch.max_timestamp()};
+            execute(member_.apply(now(), command, stamp));
+            if (rules_.on_applied) rules_.on_applied(command, stamp, member_);
+        }
+        if (records.error()) return Unexpected{*records.error()};
+        return {};
+    }
+
+    // --- roles
+
+    bool is_own_epoch() const { return log_->state().role == raft::Role::leader; }
+
+    bool has_leader() const {
+        const raft::State& quorum = log_->state();
+        const bool follows =
+            quorum.role == raft::Role::follower && quorum.has_fetched && !quorum.is_leader_gone;
+        return log_->is_active() || (follows && applied_epoch_ == quorum.epoch);
+    }
+
+    void follow_if_current() {
+        const bool is_current = snapshots_->applied_end() >= log_->committed_end();
+        if (member_.state().role < Role::follower && !is_own_epoch() && has_leader() && is_current)
+            enter(Role::follower);
+    }
+
+    void lead() {
+        enter(Role::leader);
+        reconfig_end_ = Offset(0);
+        // With reconfigEnabled the log has the servers, once the first leader has written them.
+        const std::string own = config_text(config_.servers, Zxid(0));
+        const std::string logged = member_.tree().config();
+        if (own != logged &&
+            (logged.empty() || log_->state().kraft_version() < raft::dynamic_voters))
+            propose(encode(
+                Command{.kind = CommandKind::configure, .payload = Bytes::copy_of(as_bytes(own))}));
+        resubmit();
+    }
+
+    void enter(Role role) {
+        const Role before = member_.state().role;
+        leader_seen_at_ = now();
+        member_.set_traced(runtime_.trace.wants(runtime::TraceLevel::state));
+        execute(member_.enter(now(), role));
+        if (role == before) return;
+        constexpr std::array texts{"not serving clients: no majority of the servers can be reached",
+                                   "serving reads only: no majority of the servers can be reached",
+                                   "serving clients as a follower",
+                                   "serving clients as the leader"};
+        const auto level = role < Role::follower ? trace::LogLevel::warning : trace::LogLevel::info;
+        trace::log(runtime_.trace, level, "zookeeper", texts.at(static_cast<std::size_t>(role)));
+    }
+
+    void arm_timer() {
+        const Duration interval = member_.timer_interval();
+        const std::int64_t count = now().nanoseconds() / interval.nanoseconds() + 1;
+        timer_ = runtime_.executor.at(Instant() + interval * count, [this] { on_timer(); });
+    }
+
+    // Clients keep their connections during a short election.
+    void on_timer() {
+        arm_timer();
+        if (has_leader()) leader_seen_at_ = now();
+        const Role without_quorum = config_.has_read_only_mode ? Role::read_only : Role::looking;
+        const Duration patience = std::min(config_.member.tick, config_.timing().fetch_timeout) / 4;
+        if (now() - leader_seen_at_ > patience && member_.state().role != without_quorum)
+            enter(without_quorum);
+        follow_if_current();
+        execute(member_.on_timer(now(), runtime_.clock.wall()));
+        if (log_->is_active()) change_voters();
+    }
+
+    // --- reconfiguration
+
+    Liveness liveness() const { return {log_->state(), now() - config_.timing().fetch_timeout}; }
+
+    // Only the leader can tell whether the new participants are running.
+    Bytes judge_reconfig(Bytes record) {
+        auto command = decode_command(record.view());
+        if (!command || !is_reconfig(*command)) return record;
+        const auto request = decode_request(command->payload.view());
+        if (!request) return record;
+        const auto servers = reconfigured(member_.tree().config(), *request);
+        if (snapshots_->applied_end() < reconfig_end_) {
+            command->refusal = Error::reconfig_in_progress;
+        } else if (servers && !has_quorum(*servers, liveness())) {
+            command->refusal = Error::new_config_no_quorum;
+        }
+        reconfig_end_ = log_->end() + std::ssize(proposal_) + 1;
+        return encode(*command);
+    }
+
+    void change_voters() {
+        const raft::State& quorum = log_->state();
+        if (quorum.kraft_version() < raft::dynamic_voters || quorum.leading.change) return;
+        const auto wanted = parse_servers(member_.tree().config(), '\n');
+        if (!wanted || wanted->empty()) return;
+        // After a failure, the next timer tries again.
+        std::visit(overloaded{[](std::monostate) {},
+                              [this]<typename Change>(const Change& change) {
+                                  log_->handle(change, [](typename Change::Response) {});
+                              }},
+                   next_voter_change(*wanted, liveness()));
+    }
+
+    ServerFacts facts() const {
+        const raft::State& quorum = log_->state();
+        ServerFacts result{now(), runtime_.clock.wall(), !quorum.is_voter()};
+        result.log_bytes = snapshots_->bytes_since_snapshot();
+        const auto is_live = [this](const raft::Progress& one) {
+            return liveness().is_live(one.key.id);
+        };
+        result.synced_follower_count = std::ranges::count_if(quorum.leading.voters, is_live);
+        result.learner_count =
+            result.synced_follower_count + std::ranges::count_if(quorum.leading.observers, is_live);
+        return result;
+    }
+
+    runtime::Runtime runtime_;
+    Config config_;
+    ServerRules rules_;
+    runtime::SecureTransport* secure_;
+    Member member_;
+    storage::LogDirectory directory_;
+    std::unique_ptr<raft::ReplicatedLog> log_;  // set when the directory is open
+    std::optional<raft::SnapshotSchedule> snapshots_;
+    std::optional<QuorumPort> quorum_port_;
+    Forwarder forwarder_;
+    ClientLinks links_;
+
+    std::vector<Bytes> proposal_;
+    std::size_t proposal_bytes_ = 0;
+    LeaderEpoch applied_epoch_ = no_leader_epoch;
+    Offset reconfig_end_{0};  // after the last reconfig that this leader has proposed
+    Instant leader_seen_at_;
+
+    UniqueFunction<void(Expected<Listening, IoError>)> started_;
+    UniqueFunction<void(IoError)> failed_;
+    bool is_stopping_ = false;
+    bool has_failed_ = false;
+    runtime::Timer timer_;
+    runtime::Timer resubmit_timer_;  // armed while commands may be lost; none is submitted then
+    runtime::Gate gate_;
+};
+
+Server::Server(const runtime::Runtime& runtime,
+               Config config,
+               ServerRules rules,
+               runtime::SecureTransport* secure)
+    : core_(std::make_unique<Core>(runtime, std::move(config), std::move(rules), secure)) {}
+
+Server::~Server() = default;
+
+void Server::start(UniqueFunction<void(Expected<Listening, IoError>)> done) {
+    core_->start(std::move(done));
+}
+
+void Server::on_failure(UniqueFunction<void(IoError)> report) {
+    core_->on_failure(std::move(report));
+}
+
+void Server::stop(UniqueFunction<void()> done) {
+    core_->stop(std::move(done));
+}
+
+const Member& Server::member() const {
+    return core_->member();
+}
+
+const raft::ReplicatedLog* Server::log() const {
+    return core_->log();
+}
+
+}  // namespace glasslog::zookeeper
