@@ -8,6 +8,7 @@
 #include "core/cli/broker/node_flags.hpp"
 #include "core/cli/broker/output/broker_trace.hpp"
 #include "core/cli/broker/output/log_line.hpp"
+#include "core/cli/broker/output/trace_flusher.hpp"
 #include "core/cli/broker/output/trace_output.hpp"
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/session.hpp"
@@ -51,38 +52,12 @@ constexpr const char* broker_examples =
 constexpr const char* ring_needs_one =
     "--trace ring: supports one reactor only; use --trace FILE, or --reactors 1";
 
-// Writes buffered events regularly, so that a program that follows the file sees the events of idle
-// reactors, too.
-class Flusher {
-public:
-    Flusher(const runtime::Runtime& runtime, BrokerTrace& trace)
-        : runtime_(runtime), trace_(trace) {
-        arm();
-    }
-
-private:
-    static constexpr Duration interval = Duration::milliseconds(100);
-    static constexpr Duration idle_interval = Duration::seconds(1);
-
-    void arm() {
-        const Duration wait = trace_.is_wanted() ? interval : idle_interval;
-        timer_ = runtime_.executor.at(runtime_.clock.now() + wait, [this] {
-            if (trace_.is_wanted()) trace_.flush();
-            arm();
-        });
-    }
-
-    runtime::Runtime runtime_;
-    BrokerTrace& trace_;
-    runtime::Timer timer_;
-};
-
-std::vector<std::unique_ptr<Flusher>> flushers_of(os::OsNode& node,
-                                                  const std::vector<BrokerTrace*>& traces) {
-    std::vector<std::unique_ptr<Flusher>> flushers;
+std::vector<std::unique_ptr<TraceFlusher>> flushers_of(os::OsNode& node,
+                                                       const std::vector<BrokerTrace*>& traces) {
+    std::vector<std::unique_ptr<TraceFlusher>> flushers;
     for (const runtime::Runtime& runtime : node.runtimes()) {
         const auto index = static_cast<std::size_t>(runtime.reactor.value());
-        flushers.push_back(std::make_unique<Flusher>(runtime, *traces.at(index)));
+        flushers.push_back(std::make_unique<TraceFlusher>(runtime, *traces.at(index)));
     }
     return flushers;
 }
@@ -281,7 +256,7 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     limit_connections(*config);
     for (const std::string& warning : static_setting_warnings(*config))
         print_line(*config, trace::LogLevel::warning, warning);
-    auto output = TraceOutput::open(flags.trace, *config, os::OsClock().origin());
+    auto output = TraceOutput::open(flags.trace, config->properties, os::OsClock().origin());
     if (!output) return complain("broker", output.error());
     if ((*output)->is_ring() && config->reactor_count > 1)
         return complain("broker", ring_needs_one);

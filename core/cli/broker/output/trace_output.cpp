@@ -33,11 +33,13 @@ InputError unwritable(const IoError& error) {
 }  // namespace
 
 Expected<std::unique_ptr<TraceOutput>, InputError> TraceOutput::open(
-    const std::string& where, const broker::Config& config, const trace::ClockOrigin& origin) {
+    const std::string& where,
+    const broker::Properties& properties,
+    const trace::ClockOrigin& origin) {
     auto output = std::make_unique<TraceOutput>();
     const trace::TraceHeader header{.seed = 0,
                                     .build = "glasslog",
-                                    .configuration = redacted_text(config.properties),
+                                    .configuration = redacted_text(properties),
                                     .origin = origin};
     if (where.starts_with("ring:")) {
         const std::size_t bytes = TRY(size_of(where.substr(5)));

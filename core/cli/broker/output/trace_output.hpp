@@ -21,7 +21,9 @@ public:
     // where: "FILE"; "ring:64MiB", which finish() writes to glasslog.trace; "" for no trace.
     // origin: what the clock of the events showed at time 0.
     static Expected<std::unique_ptr<TraceOutput>, InputError> open(
-        const std::string& where, const broker::Config& config, const trace::ClockOrigin& origin);
+        const std::string& where,
+        const broker::Properties& properties,
+        const trace::ClockOrigin& origin);
 
     // Gets all events, and passes them to the file.
     os::TraceFeed& feed() { return *feed_; }
