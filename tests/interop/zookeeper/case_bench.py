@@ -1,5 +1,5 @@
 """Glasslog beside Apache ZooKeeper, with default settings. The two take turns in every round, and
-the one that waits is idle. The figures are medians, after one round that warms up Java's compiler."""
+the one that waits is idle. The figures are medians, after one round that warms up the JVM."""
 import contextlib
 import resource
 import statistics
@@ -135,6 +135,7 @@ def run(options):
         for name, measure in MEASURES.items():
             rows = [(measure(ours, paths), measure(apache, paths)) for _ in range(1 + rounds)]
             columns = list(zip(*rows[1:]))
-            cells = [f"{statistics.median(c):,.1f} ({min(c):,.1f} to {max(c):,.1f})" for c in columns]
+            cells = [f"{statistics.median(c):,.1f} ({min(c):,.1f} to {max(c):,.1f})"
+                     for c in columns]
             ratio = statistics.median(columns[0]) / statistics.median(columns[1])
             say(f"| {name} | {cells[0]} | {cells[1]} | {ratio:.2f} |")

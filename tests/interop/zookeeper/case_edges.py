@@ -8,11 +8,11 @@ from zookeeper.ensemble import Ensemble
 
 
 def run(options):
-    facts = place.facts()
+    judge = place.facts() / "peers" / "zookeeper" / "ask.py"
+    recorded = place.facts() / "golden" / "zookeeper" / "edge-cases.jsonl.gz"
     with Ensemble(options) as ensemble:
         status = subprocess.run(
-            [sys.executable, "-B", facts / "peers" / "zookeeper" / "ask.py", str(ensemble.first_port),
-             "--against", facts / "golden" / "zookeeper" / "edge-cases.jsonl.gz"],
+            [sys.executable, "-B", judge, str(ensemble.first_port), "--against", recorded],
             timeout=600, check=False).returncode
         check(status == 0, "not all cases went as with Apache ZooKeeper")
         for node in ensemble.nodes:

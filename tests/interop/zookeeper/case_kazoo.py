@@ -1,6 +1,6 @@
 """kazoo's own test suite, unmodified.
 
-The suite starts its three servers itself, as `java … QuorumPeerMain zoo.cfg`. A script named java,
+The suite starts its servers itself, as `java … QuorumPeerMain zoo.cfg`. A script named java,
 first in PATH, becomes the server under test, with the same zoo.cfg and system properties.
 """
 import os
@@ -40,9 +40,10 @@ def run_pytest(options, scratch):
                    "ZOOKEEPER_CLASSPATH": "unused", "ZOOKEEPER_VERSION": "3.9.3",
                    "ZOOKEEPER_PORT_OFFSET": str(free_ports(30))}
     environment.pop("CI", None)  # which makes the suite expect the machines of kazoo's CI
-    command = [sys.executable, "-m", "pytest", "--pyargs", "kazoo.tests", "-q", "-rfEs", "--tb=short",
-               "--show-capture=no", "--disable-warnings", "--timeout=300", "--junitxml=report.xml",
-               "-p", "no:cacheprovider", "-k", " or ".join(options.only or [])]
+    command = [sys.executable, "-m", "pytest", "--pyargs", "kazoo.tests", "-q", "-rfEs",
+               "--tb=short", "--show-capture=no", "--disable-warnings", "--timeout=300",
+               "--junitxml=report.xml", "-p", "no:cacheprovider",
+               "-k", " or ".join(options.only or [])]
     with subprocess.Popen(command, cwd=scratch, env=environment, process_group=0) as suite:
         try:
             os.waitid(os.P_PID, suite.pid, os.WEXITED | os.WNOWAIT)

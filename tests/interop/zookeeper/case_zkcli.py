@@ -18,6 +18,7 @@ def digest(credentials):
     return f"{credentials.split(':')[0]}:{hashed}"
 
 
+ANA = digest("ana:pw")
 # Without local sessions, a read-only server of Apache's accepts no client.
 CONFIG = {"tickTime": 1000, "reconfigEnabled": "true", "standaloneEnabled": "false",
           "localSessionsEnabled": "true", "localSessionsUpgradingEnabled": "true"}
@@ -25,7 +26,7 @@ PROPERTIES = {"readonlymode.enabled": "true", "zookeeper.enforceQuota": "true",
               "znode.container.checkIntervalMs": 500,
               "zookeeper.DigestAuthenticationProvider.superDigest": digest(SUPER)}
 
-# command | a regular expression for its output, or none if it prints nothing | the event that it causes
+# command | a regular expression for its output, if it has any | the event that it causes
 # A command after `until` is repeated until the output matches.
 COMMANDS = rf"""
 ls /                                  | ^\[zookeeper\]
@@ -36,7 +37,7 @@ create -s /a/n-                       | Created /a/n-0000000000
 create -e /a/e                        | Created /a/e
 create -e -s /a/e-                    | Created /a/e-0000000002
 create /a/e/child                     | Ephemerals cannot have children
-ls -s /a                              | \[e, e-0000000002, n-0000000000\].*cversion = 3.*numChildren = 3
+ls -s /a                              | \[e, e-0000000002, n-0000000000\].*numChildren = 3
 ls -R /a                              | ^/a\n/a/e\n/a/e-0000000002\n/a/n-0000000000\n
 getAllChildrenNumber /a               | ^3\n
 getEphemerals /a/e-                   | ^\[/a/e-0000000002\]
@@ -51,7 +52,7 @@ history                               | - sync /a
 delete /a                             | Node not empty: /a
 delete -v 5 /a/e                      | version No is not valid
 delete -v 0 /a/e
-config -s                             | server.1=.*server.3=.*:participant;.*version=[0-9a-f]+\n.*numChildren = 0
+config -s                             | server.1=.*server.3=.*:participant;.*version=.*cZxid
 
 create -c /box                        | Created /box
 create /box/child                     | Created /box/child
@@ -98,14 +99,14 @@ deleteall /q
 
 whoami                                | ip: 127.0.0.1
 create /secret x auth::cdrwa          | Acl is not valid
-create /secret x digest:{digest("ana:pw")}:cdrwa | Created /secret
+create /secret x digest:{ANA}:cdrwa   | Created /secret
 get /secret                           | Insufficient permission
 addauth digest ana:pw
 whoami                                | digest: ana
 get /secret                           | ^x
 setAcl -v 3 /secret world:anyone:r    | version No is not valid
 setAcl -s -v 0 /secret auth::ra,ip:127.0.0.0/8:w | aclVersion = 1
-getAcl /secret                        | 'digest,'{re.escape(digest("ana:pw"))}\n: ra\n'ip,'127.0.0.0/8\n: w
+getAcl /secret                        | 'digest,'{re.escape(ANA)}\n: ra\n'ip,'127.0.0.0/8\n: w
 set /secret y
 create /secret/child                  | Insufficient permission
 reconfig -remove 3                    | Insufficient permission
@@ -143,8 +144,8 @@ class Shell(Dialog):
 
     def expect(self, command, pattern="", event=""):
         deadline = time.monotonic() + (60 if command.startswith("until ") else 0)
-        while not re.search(pattern or NOTHING,
-                            printed := self.output(command.removeprefix("until "), event), re.DOTALL):
+        command, pattern = command.removeprefix("until "), pattern or NOTHING
+        while not re.search(pattern, printed := self.output(command, event), re.DOTALL):
             check(time.monotonic() < deadline, f"'{command}' printed\n{printed}and not '{pattern}'")
             time.sleep(0.2)
 

@@ -42,7 +42,8 @@ def text(value):
 
 
 def create(path, data="", flags=0):
-    return CREATE, text(path) + text(data) + ints(1, 31) + text("world") + text("anyone") + ints(flags)
+    open_acl = ints(1, 31) + text("world") + text("anyone")
+    return CREATE, text(path) + text(data) + open_acl + ints(flags)
 
 
 def delete(path):

@@ -33,7 +33,7 @@ class Dialog:
         try:
             while not lines or not re.search(pattern, lines[-1]):
                 lines.append(self.process.stdout.readline())
-                check(lines[-1], lambda: f"no line with '{pattern}' came:\n{''.join(lines)[-4000:]}")
+                check(lines[-1], lambda: f"no line has '{pattern}':\n{''.join(lines)[-4000:]}")
         finally:
             timer.cancel()
         return "".join(lines)

@@ -108,7 +108,7 @@ class Server(Process):
 
 
 class Ensemble(ProcessGroup):
-    """`count` servers on consecutive client ports. Entered, it serves. `config` is added to zoo.cfg,
+    """`count` servers on consecutive client ports. Entered, it serves. `config` goes into zoo.cfg,
     `properties` are system properties. With a suite.network.Network, `strike` can cut links."""
 
     def __init__(self, options, count=3, config=None, *, properties=None, network=None,

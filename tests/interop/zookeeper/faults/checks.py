@@ -54,8 +54,8 @@ def counter_is_linearizable(history):
         write = by_version.get(step.version)
         check(step.version == 0 or write and write.name == step.value and write.began < step.ended,
               lambda: f"read what was not written: {step}")
-        check(not history.is_strict or step.kind != "synced-read" or step.version >= newest(step.began),
-              lambda: f"stale after sync: {step}")
+        if history.is_strict and step.kind == "synced-read":
+            check(step.version >= newest(step.began), lambda: f"stale after sync: {step}")
     return len(writes) + len(reads)
 
 
@@ -111,8 +111,9 @@ def ephemerals_end_with_sessions(history):
         for session in map(int, step.value):
             check(session not in closed or step.zxid < closed[session],
                   lambda: f"an ephemeral outlives the closed session {session}: {step}")
-            check(session not in expired or step.kind != "synced-read" or step.began < expired[session],
-                  lambda: f"an ephemeral outlives the expired session {session}: {step}")
+            if session in expired and step.kind == "synced-read":
+                check(step.began < expired[session],
+                      lambda: f"an ephemeral outlives the expired session {session}: {step}")
     return len(closed) + len(history.of("expired"))
 
 
@@ -144,8 +145,8 @@ def no_watch_is_lost(history):
             check(watches.pop(key, None) is not None, lambda: f"an event without a watch: {step}")
         elif step.kind == "watch":
             watches[key] = step.version
-        else:
-            check(watches.get(key, step.version) == step.version, lambda: f"a watch is lost: {step}")
+        elif key in watches:
+            check(watches[key] == step.version, lambda: f"a watch is lost: {step}")
     return len(history.of("event"))
 
 

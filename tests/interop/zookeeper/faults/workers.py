@@ -1,4 +1,4 @@
-"""Clients that count, lock, queue, watch, and come and go. Each is a thread with its own session."""
+"""Clients that count, lock, queue, watch, and come and go. Each is a thread with a session."""
 import contextlib
 import itertools
 import random
@@ -104,26 +104,29 @@ class Counter(Worker):
     adds its token to /journal, which shows in the end which unanswered writes took effect."""
 
     def work(self):
-        seen = self.synced(self.read, "/counter") if self.random.random() < 0.5 else self.read("/counter")
+        is_synced = self.random.random() < 0.5
+        seen = self.synced(self.read, "/counter") if is_synced else self.read("/counter")
         time.sleep(self.random.uniform(0, 0.02))
         token, expected = next(self.tokens), self.random.choice((seen.version, -1))
         request = zk.multi(zk.set_data("/counter", token, expected),
                            zk.create(f"/journal/{token}-", flags=zk.SEQUENTIAL))
-        step, results = self.call("count", request, token, expected=expected, errors=[zk.BAD_VERSION])
+        step, results = self.call("count", request, token, expected=expected,
+                                  errors=[zk.BAD_VERSION])
         if results:
             step.version = results[0].version
 
 
 class Locker(Worker):
-    """The lock recipe. The holder reads /guarded and writes it with no condition on its version, but
-    only while its own znode exists: without mutual exclusion, updates are lost."""
+    """The lock recipe. The holder reads /guarded and writes it with no condition on its version,
+    but only while its own znode exists: without mutual exclusion, updates are lost."""
 
     def work(self):
         prefix = f"{self.client.session}-"
         for name in self.children("/lock").value:  # left by an attempt that lost its connection
             if name.startswith(prefix):
                 self.call("unlock", zk.delete(f"/lock/{name}"), errors=[zk.NO_NODE])
-        _, path = self.call("lock", zk.create(f"/lock/{prefix}", flags=zk.EPHEMERAL | zk.SEQUENTIAL))
+        request = zk.create(f"/lock/{prefix}", flags=zk.EPHEMERAL | zk.SEQUENTIAL)
+        _, path = self.call("lock", request)
         while not self.is_over.is_set():
             first = min(self.children("/lock").value, key=number_of, default="")
             if first == path.removeprefix("/lock/"):
@@ -136,7 +139,8 @@ class Locker(Worker):
         seen = self.read("/guarded")
         time.sleep(self.random.uniform(0, self.pause))
         request = zk.multi(zk.check_exists(path), zk.set_data("/guarded", path))
-        step, results = self.call("guarded", request, path, expected=seen.version, errors=[zk.NO_NODE])
+        step, results = self.call("guarded", request, path, expected=seen.version,
+                                  errors=[zk.NO_NODE])
         if results:
             step.version = results[1].version
         self.call("unlock", zk.delete(path), errors=[zk.NO_NODE])

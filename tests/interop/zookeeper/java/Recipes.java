@@ -49,7 +49,7 @@ public final class Recipes extends Stage {
             Map.entry("TTL", this::ttl),
             Map.entry("transactions", this::transactions));
 
-    private Recipes(String[] servers) throws InterruptedException {
+    private Recipes(String[] servers) throws Exception {
         super(servers);
     }
 
@@ -132,9 +132,11 @@ public final class Recipes extends Stage {
         barrier.setBarrier();
         until(() -> a.checkExists().forPath("/barrier") != null);
         var waiter = start(new DistributedBarrier(a, "/barrier")::waitOnBarrier);
-        var pair = List.of(new DistributedDoubleBarrier(a, "/pair", 2), new DistributedDoubleBarrier(c, "/pair", 2));
+        var pair = List.of(new DistributedDoubleBarrier(a, "/pair", 2),
+                new DistributedDoubleBarrier(c, "/pair", 2));
         var entered = start(pair.get(0)::enter);
-        until(() -> b.checkExists().forPath("/pair") != null && b.getChildren().forPath("/pair").size() == 1);
+        until(() -> b.checkExists().forPath("/pair") != null
+                && b.getChildren().forPath("/pair").size() == 1);
         check(!entered.isDone(), "one of two passed the double barrier");
         pair.get(1).enter();
         entered.get();
@@ -151,7 +153,8 @@ public final class Recipes extends Stage {
     private void atomicLong() throws Exception {
         var values = ConcurrentHashMap.<Long>newKeySet();
         repeatAcrossKill(client -> () -> {
-            var result = new DistributedAtomicLong(client, "/long", new RetryForever(10)).increment();
+            var counter = new DistributedAtomicLong(client, "/long", new RetryForever(10));
+            var result = counter.increment();
             check(result.succeeded() && values.add(result.postValue()), "a value came twice");
             Thread.sleep(30);
         });
@@ -173,7 +176,9 @@ public final class Recipes extends Stage {
     }
 
     private void caches() throws Exception {
-        for (var path : List.of("/cache", "/cache/kept", "/cache/deleted")) a.create().forPath(path, ONE);
+        for (var path : List.of("/cache", "/cache/kept", "/cache/deleted")) {
+            a.create().forPath(path, ONE);
+        }
         var cache = CuratorCache.build(a, "/cache");
         var tree = new TreeCache(a, "/cache").start();
         var children = new PathChildrenCache(a, "/cache", true);
@@ -188,7 +193,8 @@ public final class Recipes extends Stage {
         until(() -> cache.size() == 2 && cache.get("/cache/kept").get().getData()[0] == 2);
         until(() -> tree.getCurrentChildren("/cache").size() == 1
                 && tree.getCurrentData("/cache/kept").getData()[0] == 2);
-        until(() -> children.getCurrentData().size() == 1 && children.getCurrentData().get(0).getData()[0] == 2);
+        until(() -> children.getCurrentData().size() == 1
+                && children.getCurrentData().get(0).getData()[0] == 2);
         until(() -> node.getCurrentData().getData()[0] == 2);
     }
 
@@ -219,15 +225,18 @@ public final class Recipes extends Stage {
 
     private void transactions() throws Exception {
         var op = a.transactionOp();
-        a.transaction().forOperations(op.create().forPath("/from", ONE), op.setData().forPath("/from", TWO));
+        a.transaction().forOperations(op.create().forPath("/from", ONE),
+                op.setData().forPath("/from", TWO));
         killLeader();
         try {
-            a.transaction().forOperations(op.create().forPath("/to"), op.check().withVersion(0).forPath("/from"));
+            a.transaction().forOperations(op.create().forPath("/to"),
+                    op.check().withVersion(0).forPath("/from"));
             check(false, "a transaction passed a wrong version");
         } catch (KeeperException.BadVersionException expected) {
             check(a.checkExists().forPath("/to") == null, "a failed transaction left a znode");
         }
-        a.transaction().forOperations(op.create().forPath("/to"), op.delete().withVersion(1).forPath("/from"));
+        a.transaction().forOperations(op.create().forPath("/to"),
+                op.delete().withVersion(1).forPath("/from"));
         check(a.checkExists().forPath("/from") == null, "a transaction was not applied");
     }
 }

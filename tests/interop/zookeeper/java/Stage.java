@@ -27,7 +27,7 @@ class Stage {
     private CyclicBarrier beforeKill;
     private final CountDownLatch reconnected = new CountDownLatch(1);
 
-    Stage(String[] servers) throws InterruptedException {
+    Stage(String[] servers) throws Exception {
         a = connect(servers, 0);
         b = connect(servers, 1);
         c = connect(servers, 2);
@@ -64,7 +64,8 @@ class Stage {
             start(() -> {
                 action.run();
                 started.countDown();
-                for (int after = 0; after < 5; after += reconnected.getCount() == 0 ? 1 : 0) action.run();
+                while (reconnected.getCount() > 0) action.run();
+                for (int after = 0; after < 5; after++) action.run();
                 finished.countDown();
             });
         }
@@ -97,7 +98,7 @@ class Stage {
         while (!fact.call()) Thread.sleep(50);
     }
 
-    private static CuratorFramework connect(String[] servers, int first) throws InterruptedException {
+    private static CuratorFramework connect(String[] servers, int first) throws Exception {
         var client = CuratorFrameworkFactory.builder()
                 .connectString(String.join(",", servers))
                 .sessionTimeoutMs(40_000)
@@ -133,7 +134,7 @@ class Stage {
 
         public void onConnected() {}
 
-        public boolean updateServerList(Collection<InetSocketAddress> all, InetSocketAddress current) {
+        public boolean updateServerList(Collection<InetSocketAddress> all, InetSocketAddress now) {
             return false;
         }
     }
