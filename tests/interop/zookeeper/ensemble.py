@@ -64,9 +64,10 @@ class Server(Process):
         self.address = f"{self.host}:{self.port}"
 
     def member(self):
-        """The value of its `server.N`."""
+        """The value of its `server.N`; only a reconfig needs the client address in it."""
         quorum, election = self.port + SERVERS_MAX, self.port + 2 * SERVERS_MAX
-        return f"{self.host}:{quorum}:{election}:{self.kind};{self.address}"
+        client = f";{self.address}" if "reconfigEnabled" in self.ensemble.config else ""
+        return f"{self.host}:{quorum}:{election}:{self.kind}{client}"
 
     def configure(self, members):
         rows = {"dataDir": self.data, "clientPort": self.port, "clientPortAddress": self.host,
