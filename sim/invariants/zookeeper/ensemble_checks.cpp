@@ -17,15 +17,22 @@ bool changes_tree(OpCode op) {
 
 // A server can return these errors without the log, and without the tree.
 bool is_refusal(Error error) {
-    return error == Error::bad_arguments || error == Error::marshalling_error ||
-           error == Error::unimplemented || error == Error::not_read_only ||
-           error == Error::invalid_acl || error == Error::throttled;
+    constexpr Error session_moved{-118};
+    return error == session_moved || error == Error::bad_arguments ||
+           error == Error::marshalling_error || error == Error::unimplemented ||
+           error == Error::not_read_only || error == Error::invalid_acl ||
+           error == Error::throttled;
+}
+
+// The zxid of a server that has entered an epoch, but has applied none of its transactions.
+bool is_epoch_start(Zxid zxid) {
+    return (zxid.value() & 0xffff'ffff) == 0;
 }
 
 }  // namespace
 
 void EnsembleChecks::see_transaction(const Transaction& transaction) {
-    if (transaction.zxid <= model_.newest()) return;
+    if (transaction.zxid <= model_.newest() || is_epoch_start(transaction.zxid)) return;
     report(Theorem::history_contiguous, history_contiguous(model_.newest(), transaction.zxid));
     Reply result = model_.apply(transaction);
     if (transaction.session == zookeeper::no_session || !changes_tree(result.op)) return;
@@ -94,7 +101,7 @@ std::optional<std::string> EnsembleChecks::compare(SessionId id,
                                                    const Sent& sent,
                                                    const Reply& reply) {
     const Request& request = sent.request;
-    if (reply.zxid > model_.newest())
+    if (reply.zxid > model_.newest() && !is_epoch_start(reply.zxid))
         return fmt::format("a reply has zxid {}, which is not committed", hex(reply.zxid));
     if (request.op == OpCode::sync && reply.error == Error::ok && reply.zxid < sent.newest)
         return fmt::format("sync returns at zxid {}, but {} was committed before it was sent",

@@ -122,7 +122,7 @@ Error TreeModel::create(const Transaction& transaction, const Request& request, 
     znode.stat.czxid = znode.stat.mzxid = znode.stat.pzxid = newest_;
     znode.stat.ctime = znode.stat.mtime = transaction.time_ms;
     znode.stat.data_length = length_of(request.data);
-    znode.is_container = request.op == OpCode::create_container && mode == CreateMode::container;
+    znode.is_container = request.op == OpCode::create_container;
     if (request.op == OpCode::create_ttl) znode.ttl_ms = request.ttl_ms;
     if (mode == CreateMode::ephemeral || mode == CreateMode::ephemeral_sequential) {
         znode.stat.ephemeral_owner = transaction.session;
@@ -209,6 +209,14 @@ std::optional<Reply> TreeModel::read(const Request& request, SessionId session, 
         for (const auto& [path, owner] : ephemerals(at)) {
             if (owner == session && path.starts_with(request.data.value_or("/")))
                 reply.names.push_back(path);
+        }
+        return reply;
+    }
+    if (op == OpCode::multi_read) {
+        for (const Request& part : request.parts) {
+            auto result = read(part, session, at);
+            if (!result) return std::nullopt;
+            reply.parts.push_back(std::move(*result));
         }
         return reply;
     }
