@@ -15,8 +15,8 @@ glasslog_library(glasslog_zookeeper
     DEPENDS glasslog_base glasslog_protocol)
 
 glasslog_library(glasslog_zookeeper_client
-    SOURCES client/client.cpp
-    HEADERS client/client.hpp client/message_tag.hpp
+    SOURCES client/client.cpp client/four_letter_query.cpp
+    HEADERS client/client.hpp client/four_letter_query.hpp client/message_tag.hpp
     DEPENDS glasslog_runtime glasslog_trace glasslog_rpc glasslog_zookeeper)
 
 # The driver of a Member: sockets, and the log of a Raft quorum.

@@ -94,6 +94,7 @@ public:
     SessionId id;
     Duration timeout;
     Zxid last_zxid;
+    std::string last_failure;
 
 private:
     // Paths in the request include the chroot. done: empty for the client's own requests.
@@ -112,9 +113,10 @@ private:
 
     void connect() {
         const auto count = static_cast<std::int64_t>(options_.ensemble.servers.size());
-        timer_ = runtime_.executor.at(now() + timeout / count, [this] { lose_connection(); });
+        timer_ =
+            runtime_.executor.at(now() + timeout / count, [this] { lose_connection("no answer"); });
         runtime_.transport.connect(server(), connection_gate_.wrap([this](Connected connected) {
-            if (!connected) return lose_connection();
+            if (!connected) return lose_connection(connected.error());
             connection_ = std::move(*connected);
             const auto timeout_ms = std::min<std::int64_t>(timeout.milliseconds(), INT32_MAX);
             const ConnectRequest request{last_zxid, std::int32_t(timeout_ms), id, password_, false};
@@ -136,10 +138,11 @@ private:
     void read() {
         connection_->read(frames_.wanted_bytes(rpc::read_bytes_usual),
                           connection_gate_.wrap([this](Expected<Bytes, IoError> chunk) {
-                              if (!chunk || chunk->empty()) return lose_connection();
+                              if (!chunk) return lose_connection(chunk.error());
+                              if (chunk->empty()) return lose_connection("closed by the server");
                               last_received_ = now();
                               frames_.append(std::move(*chunk));
-                              if (!receive_frames()) return lose_connection();
+                              if (!receive_frames()) return lose_connection("invalid reply");
                               send_queued();
                               read();
                           }));
@@ -165,8 +168,13 @@ private:
         frames_ = rpc::FrameBuffer(options_.reply_bytes_max);
     }
 
-    void lose_connection() {
+    void lose_connection(const char* why) {
+        lose_connection(IoError{IoCode::failed, server().text(), 0, why});
+    }
+
+    void lose_connection(const IoError& error) {
         if (has_ended()) return;
+        last_failure = error.text();
         drop_connection();
         if (state == SessionState::connected) {
             fail_all(Error::connection_loss);
@@ -187,7 +195,7 @@ private:
     // Pings after a third of the timeout, and leaves a server that is silent for two thirds.
     void keep_alive() {
         const Instant silence_end = last_received_ + timeout * 2 / 3;
-        if (now() >= silence_end) return lose_connection();
+        if (now() >= silence_end) return lose_connection("no answer");
         if (now() >= last_sent_ + timeout / 3) {
             const Request ping{.op = OpCode::ping, .xid = ping_xid};
             write({ping.xid, ping.op}, encode(ping));
@@ -405,6 +413,10 @@ Zxid Client::last_zxid_seen() const {
 
 const runtime::Endpoint& Client::server() const {
     return session_->server();
+}
+
+const std::string& Client::last_failure() const {
+    return session_->last_failure;
 }
 
 }  // namespace glasslog::zookeeper

@@ -78,6 +78,9 @@ public:
     // Of the current or last connection.
     const runtime::Endpoint& server() const;
 
+    // Why the last connection failed or ended, with the server's address; empty if none has.
+    const std::string& last_failure() const;
+
 private:
     class Session;
     std::unique_ptr<Session> session_;
