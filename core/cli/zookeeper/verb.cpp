@@ -6,10 +6,11 @@
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/verbs.hpp"
+#include "core/cli/zookeeper/security.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/process.hpp"
-#include "core/os/security/sha1.hpp"
+#include "core/os/security/tls_transport.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper/server/server.hpp"
 
@@ -96,9 +97,6 @@ Expected<zookeeper::Config, InputError> config_of(const ZooKeeperFlags& flags) {
     zookeeper::Config config =
         TRY(zookeeper::config_from(std::move(properties), my_id, flags.file));
     TRY(check_no_apache_data(config.directory));
-    config.member.authentication.digest = [](std::string_view text) {
-        return os::sha1_base64(text);
-    };
     const auto most = static_cast<std::size_t>(connections_within(os::descriptors_max()));
     config.connection_count_max = std::min(config.connection_count_max, most);
     return config;
@@ -123,6 +121,7 @@ void announce(const zookeeper::Listening& listening, runtime::Trace& trace, os::
 
 // Returns why the server has failed, if it has.
 std::optional<IoError> serve(const zookeeper::Config& config,
+                             const ZooKeeperSecurity& security,
                              TraceOutput& output,
                              LogFormat format) {
     const NodeId id = config.member.id;
@@ -143,7 +142,9 @@ std::optional<IoError> serve(const zookeeper::Config& config,
     {
         const runtime::Runtime runtime = node.runtimes().front();
         const TraceFlusher flusher(runtime, *trace);
-        zookeeper::Server server(runtime, config);
+        std::optional<os::TlsTransport> tls;
+        if (security.tls) tls.emplace(runtime, *security.tls);
+        zookeeper::Server server(runtime, config, {}, tls ? &*tls : nullptr);
         const auto abandon = [&](IoError error) {
             failure = std::move(error);
             node.stop();
@@ -163,12 +164,15 @@ std::optional<IoError> serve(const zookeeper::Config& config,
 
 ExitCode run(const ZooKeeperFlags& flags) {
     os::survive_closed_output();
-    const auto config = config_of(flags);
+    auto config = config_of(flags);
     if (!config) return complain("zookeeper", config.error());
+    const auto security = load_security(*config, flags.file.empty() ? "-D" : flags.file);
+    if (!security) return complain("zookeeper", security.error());
     // The trace has no settings, because some are passwords.
     auto output = TraceOutput::open(flags.trace, {}, os::OsClock().origin());
     if (!output) return complain("zookeeper", output.error());
-    auto failure = serve(*config, **output, flags.logs_json ? LogFormat::json : LogFormat::text);
+    auto failure =
+        serve(*config, *security, **output, flags.logs_json ? LogFormat::json : LogFormat::text);
     if (const auto written = (*output)->finish(); !written && !failure) failure = written.error();
     if (!failure) return ExitCode::done;
     std::fputs(fmt::format("glasslog zookeeper: {}\n", failure->text()).c_str(), stderr);

@@ -59,6 +59,8 @@ private:
         while (rest_.size() > 1 && rest_.front() != '\n') {
             char c = next();
             if (c == quote) return out;
+            // Java would insert a system property; the literal text would be a known password.
+            if (c == '$' && rest_.starts_with('{')) return error("a value without ${…}");
             if (c == '\\') {
                 c = next();
                 if (c >= '0' && c <= '7') return error("no octal escapes; write \\\\ for \\");

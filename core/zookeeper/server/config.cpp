@@ -21,7 +21,8 @@ constexpr std::string_view known_keys =
     "quorumListenOnAllIPs readonlymode.enabled reconfigEnabled requireClientAuthScheme sasl. "
     "secureClientPort secureClientPortAddress server. serverCnxnFactory "
     "sessionRequireClientSASLAuth skipACL snapCount snapSizeLimitInKb ssl. standaloneEnabled "
-    "superUser syncLimit tickTime znode.container.checkIntervalMs";
+    "sslQuorum portUnification client.portUnification quorum.auth. enforce.auth. fips-mode "
+    "audit.enable superUser syncLimit tickTime znode.container.checkIntervalMs";
 
 bool is_known_key(std::string_view key) {
     return std::ranges::any_of(split_list(known_keys, ' '), [&](std::string_view known) {

@@ -33,6 +33,8 @@ TEST(JaasTest, NamesTheLineOfAnErrorButNotItsText) {
         {"Server { M secret; };",
          "f:1: invalid JAAS syntax; expected required, requisite, sufficient or optional"},
         {"A {};\nA {};", "f:2: invalid JAAS syntax; expected each section only once"},
+        {"A { M required user_a=\"${x}\"; };",
+         "f:1: invalid JAAS syntax; expected a value without ${…}"},
         {"A {}", "f:1: invalid JAAS syntax; expected ';' after '}'"}};
     for (const auto& [text, message] : cases)
         EXPECT_EQ(parse_jaas(text, "f").error().text(), message);
