@@ -88,6 +88,7 @@ ExitCode status(const UpOrder& order, const Running& running) {
             one.pid = node->process.pid;
             one.is_paused = process && process->state == 'T';
             one.is_answering = probe.is_answering(i);
+            one.report = probe.report(i);
             one.has_answered = node->state != name(NodeState::starting);
         }
         facts.push_back(std::move(one));

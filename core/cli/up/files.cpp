@@ -86,6 +86,8 @@ Expected<void, InputError> make_node_files(const ClusterPlan& plan) {
 }
 
 Identities draw_identities(const ClusterPlan& plan) {
+    if (plan.has_zookeeper())
+        return {.zookeeper_mode_node_count = static_cast<std::int32_t>(plan.nodes.size())};
     os::OsRandom random;
     Identities identities{.cluster_id = random_id(random).text(), .directory_ids = {}};
     for (const NodePlan& node : plan.nodes)
@@ -126,26 +128,31 @@ Expected<PreparedCluster, InputError> make_cluster(const PlanWish& wish,
     return made;
 }
 
+Expected<NodePlan, InputError> load_node(const std::string& cluster_directory, NodeId id) {
+    const std::string directory = fmt::format("{}/node-{}", cluster_directory, id);
+    const bool is_zookeeper = os::path_exists(directory + "/zoo.cfg");
+    const std::string path = directory + (is_zookeeper ? "/zoo.cfg" : "/server.properties");
+    const auto text = os::read_file(path, 1 << 20);
+    if (!text) {
+        return Unexpected{InputError{path,
+                                     "cannot read the configuration of the node",
+                                     "the file created by `glasslog up`",
+                                     text.error().text()}};
+    }
+    if (is_zookeeper) return read_zookeeper_node(as_text(text->view()), id, directory);
+    NodePlan node = TRY(read_node(as_text(text->view()), path, directory));
+    if (node.id == id) return node;
+    return Unexpected{
+        InputError{path, fmt::format("node.id={}", node.id), fmt::format("node.id={}", id), {}}};
+}
+
 Expected<ClusterPlan, InputError> read_nodes(const std::string& directory,
                                              const Identities& identities) {
     ClusterPlan plan{.directory = directory, .nodes = {}};
-    for (const auto& [id, uuid] : identities.directory_ids) {
-        const std::string node_directory = fmt::format("{}/node-{}", directory, id);
-        const std::string path = node_directory + "/server.properties";
-        const auto text = os::read_file(path, 1 << 20);
-        if (!text) {
-            return Unexpected{InputError{path,
-                                         "cannot read the configuration of the node",
-                                         "the file created by `glasslog up`",
-                                         text.error().text()}};
-        }
-        plan.nodes.push_back(TRY(read_node(as_text(text->view()), path, node_directory)));
-        if (plan.nodes.back().id == id) continue;
-        return Unexpected{InputError{path,
-                                     fmt::format("node.id={}", plan.nodes.back().id),
-                                     fmt::format("node.id={}", id),
-                                     {}}};
-    }
+    for (const auto& [id, uuid] : identities.directory_ids)
+        plan.nodes.push_back(TRY(load_node(directory, id)));
+    for (std::int32_t id = 1; id <= identities.zookeeper_mode_node_count; ++id)
+        plan.nodes.push_back(TRY(load_node(directory, NodeId(id))));
     return plan;
 }
 
@@ -165,6 +172,9 @@ Expected<PreparedCluster, InputError> keep_cluster(const PlanWish& wish,
         kept.cluster_id = identities.cluster_id;
         return kept;
     }
+    // A ZooKeeper server without its data has forgotten its votes. It refuses to start without
+    // myid.
+    if (kept.plan.has_zookeeper()) return kept;
     os::OsRandom random;
     for (const NodePlan& node : kept.plan.nodes) {
         if (is_formatted(node)) continue;

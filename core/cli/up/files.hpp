@@ -28,7 +28,7 @@ inline std::string control_path(const std::string& directory) {
 
 struct PreparedCluster {
     ClusterPlan plan;
-    std::string cluster_id;
+    std::string cluster_id;        // empty with ZooKeeper
     std::vector<NodeId> replaced;  // had lost their data, and were formatted again
 };
 

@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::int16_t kraft_version_max = 1;
 
-std::string meta_path(const NodePlan& node) {
-    return node.data + "/meta.properties";
+std::string identity_path(const NodePlan& node) {
+    return node.data + (node.zookeeper ? "/myid" : "/meta.properties");
 }
 
 protocol::VotersRecord voters_of(const ClusterPlan& plan, const Identities& identities) {
@@ -38,6 +38,9 @@ Expected<void, IoError> format_node(const ClusterPlan& plan,
                                     const NodePlan& node,
                                     const Identities& identities,
                                     Membership membership) {
+    if (node.zookeeper)
+        return os::replace_file(identity_path(node), as_bytes(fmt::format("{}\n", node.id)));
+    if (plan.has_zookeeper()) return {};  // the broker writes meta.properties when it starts
     const auto levels = metadata::initial_levels(std::nullopt, {});
     CHECK(levels.has_value());
     metadata::Formatting formatting{.meta = {.cluster_id = identities.cluster_id,
@@ -57,7 +60,7 @@ Expected<void, IoError> format_node(const ClusterPlan& plan,
 }
 
 bool is_formatted(const NodePlan& node) {
-    return os::path_exists(meta_path(node));
+    return os::path_exists(identity_path(node));
 }
 
 }  // namespace glasslog::cli

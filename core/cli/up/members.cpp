@@ -25,6 +25,7 @@ Expected<void, IoError> UpMembers::start(std::size_t node) {
     command.arguments.insert(command.arguments.end(),
                              launch_.arguments.begin(),
                              launch_.arguments.end());
+    if (planned.zookeeper) command.arguments = {"zookeeper", planned.config_file()};
     if (launch_.has_trace) {
         if (member.starts > 0) TRY(os::set_trace_aside(planned.trace_file(), member.starts));
         command.arguments.emplace_back("--trace");

@@ -17,7 +17,7 @@ namespace glasslog::cli {
 // How to start a node.
 struct Launch {
     std::string program;
-    std::vector<std::string> arguments;  // after `broker --config FILE`
+    std::vector<std::string> arguments;  // after `broker --config FILE`; not for ZooKeeper servers
     bool has_trace = false;
 };
 

@@ -2,6 +2,7 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
+#include "core/zookeeper/server/config.hpp"
 
 #include <fmt/format.h>
 
@@ -17,6 +18,7 @@ constexpr const char* broker_listener = "PLAINTEXT";
 constexpr std::int32_t controller_port_distance = 1000;  // also the maximum number of nodes
 constexpr std::string_view directory_prefix = "node.";
 constexpr std::string_view directory_suffix = ".directory.id";
+constexpr std::string_view node_count_key = "zookeeper.mode.nodes";
 
 // In server.properties, a single backslash begins an escape.
 std::string with_doubled_backslashes(std::string_view path) {
@@ -42,6 +44,15 @@ NodePlan make_node(const PlanWish& wish, std::int32_t number, Roles roles) {
     if (roles != Roles::broker) node.controller = endpoint_at(port + controller_port_distance);
     if (node.broker && wish.zones)
         node.rack = fmt::format("zone-{}", (number - 1) % *wish.zones + 1);
+    return node;
+}
+
+NodePlan make_zookeeper_node(const PlanWish& wish, std::int32_t number, std::int32_t index) {
+    NodePlan node = make_node(wish, number, Roles::controller);
+    node.ensemble = std::exchange(node.controller, std::nullopt);
+    node.zookeeper =
+        endpoint_at(wish.port ? *wish.port + number - 1 : default_zookeeper_port + index);
+    if (wish.zookeeper_servers == 1) node.ensemble.reset();
     return node;
 }
 
@@ -78,34 +89,122 @@ std::string replication_text(std::int64_t broker_count) {
         least);
 }
 
-}  // namespace
-
-std::string NodePlan::roles() const {
-    if (broker && controller) return "broker,controller";
-    return broker ? "broker" : "controller";
+std::string heading(const ClusterPlan& plan, const NodePlan& node) {
+    return fmt::format(
+        "# Node {} of the cluster in {}. Created by `glasslog up`; your changes are kept.\n",
+        node.id,
+        plan.directory);
 }
 
-Expected<ClusterPlan, InputError> new_plan(const PlanWish& wish) {
+std::string zoo_cfg_text(const ClusterPlan& plan, const NodePlan& node) {
+    std::string text = fmt::format(
+        "tickTime=2000\n"
+        "initLimit=10\n"
+        "syncLimit=5\n"
+        "dataDir={}\n"
+        "clientPortAddress={}\n"
+        "clientPort={}\n"
+        "maxClientCnxns=0\n"
+        "4lw.commands.whitelist=*\n"
+        "extendedTypesEnabled=true\n",
+        with_doubled_backslashes(node.data),
+        node.zookeeper->host,
+        node.zookeeper->port);
+    for (const NodePlan& server : plan.nodes) {
+        if (!server.ensemble) continue;
+        text += fmt::format("server.{}={}:{}\n",
+                            server.id,
+                            server.ensemble->text(),
+                            server.ensemble->port + controller_port_distance);
+    }
+    return text;
+}
+
+// The session is shorter than Kafka's 18 s, so that a class sees the effect of a kill sooner.
+std::string zookeeper_mode_text(const ClusterPlan& plan, const NodePlan& node) {
+    return fmt::format(
+        "broker.id={0}\n"
+        "listeners={1}://{2}\n"
+        "advertised.listeners={1}://{2}\n"
+        "zookeeper.connect={3}\n"
+        "zookeeper.session.timeout.ms=6000\n"
+        "zookeeper.connection.timeout.ms=60000\n",
+        node.id,
+        broker_listener,
+        node.broker->text(),
+        zookeeper_list(plan));
+}
+
+std::string kraft_text(const ClusterPlan& plan, const NodePlan& node) {
+    std::vector<std::string> listeners;
+    if (node.broker)
+        listeners.push_back(fmt::format("{}://{}", broker_listener, node.broker->text()));
+    if (node.controller)
+        listeners.push_back(
+            fmt::format("{}://{}", controller_listener_name, node.controller->text()));
+    std::string text = fmt::format(
+        "process.roles={1}\n"
+        "node.id={0}\n"
+        "listeners={2}\n"
+        "advertised.listeners={2}\n"
+        "controller.listener.names={3}\n"
+        "listener.security.protocol.map={3}:PLAINTEXT,{4}:PLAINTEXT\n",
+        node.id,
+        node.roles(),
+        fmt::join(listeners, ","),
+        controller_listener_name,
+        broker_listener);
+    if (node.broker) text += fmt::format("inter.broker.listener.name={}\n", broker_listener);
+    return text + fmt::format("controller.quorum.bootstrap.servers={}\n", controller_list(plan));
+}
+
+Expected<void, InputError> check_roles(const PlanWish& wish) {
+    if (wish.zookeeper_servers) return {};
     if (wish.controllers.has_value() != wish.brokers.has_value()) {
         return Unexpected{InputError{wish.brokers ? "--brokers" : "--controllers",
                                      "a cluster needs controllers and brokers",
                                      "--controllers N and --brokers M together",
                                      "or use --nodes N for nodes with both roles"}};
     }
+    if (wish.brokers != 0) return {};
+    return Unexpected{
+        InputError{"--brokers", "0 is allowed only with --zookeeper", "1 or more", {}}};
+}
+
+}  // namespace
+
+bool ClusterPlan::has_zookeeper() const {
+    return std::ranges::any_of(nodes,
+                               [](const NodePlan& node) { return node.zookeeper.has_value(); });
+}
+
+std::string NodePlan::roles() const {
+    if (zookeeper) return "zookeeper";
+    if (broker && controller) return "broker,controller";
+    return broker ? "broker" : "controller";
+}
+
+Expected<ClusterPlan, InputError> new_plan(const PlanWish& wish) {
+    TRY(check_roles(wish));
     ClusterPlan plan{.directory = wish.directory, .nodes = {}};
     const std::int32_t brokers = wish.brokers.value_or(wish.nodes.value_or(default_node_count));
-    if (wish.zones.value_or(1) > brokers) {
+    if (wish.zones.value_or(0) > brokers) {
         return Unexpected{InputError{"--zones",
                                      fmt::format("{} zones for {} brokers", *wish.zones, brokers),
                                      "at most one zone per broker",
                                      {}}};
     }
+    const Roles roles = wish.brokers || wish.zookeeper_servers ? Roles::broker : Roles::both;
     for (std::int32_t i = 1; i <= brokers; ++i)
-        plan.nodes.push_back(make_node(wish, i, wish.brokers ? Roles::broker : Roles::both));
+        plan.nodes.push_back(make_node(wish, i, roles));
+    for (std::int32_t i = 0; i < wish.zookeeper_servers.value_or(0); ++i)
+        plan.nodes.push_back(make_zookeeper_node(wish, brokers + i + 1, i));
     for (std::int32_t i = 1; i <= wish.controllers.value_or(0); ++i)
         plan.nodes.push_back(make_node(wish, brokers + i, Roles::controller));
     const auto count = static_cast<std::int32_t>(plan.nodes.size());
-    const std::int32_t last = wish.port.value_or(default_port) + controller_port_distance + count;
+    // zoo.cfg also names a port for elections.
+    const std::int32_t distance = (wish.zookeeper_servers ? 2 : 1) * controller_port_distance;
+    const std::int32_t last = wish.port.value_or(default_port) + distance + count;
     if (count <= controller_port_distance && last <= 65'536) return plan;
     return Unexpected{InputError{"--port",
                                  fmt::format("the ports of {} nodes from {} on exceed 65535",
@@ -116,35 +215,14 @@ Expected<ClusterPlan, InputError> new_plan(const PlanWish& wish) {
 }
 
 std::string properties_text(const ClusterPlan& plan, const NodePlan& node) {
-    std::vector<std::string> listeners;
-    if (node.broker)
-        listeners.push_back(fmt::format("{}://{}", broker_listener, node.broker->text()));
-    if (node.controller)
-        listeners.push_back(
-            fmt::format("{}://{}", controller_listener_name, node.controller->text()));
-    const auto brokers = std::ranges::count_if(plan.nodes, [](const NodePlan& one) {
-        return one.broker.has_value();
-    });
-    std::string text = fmt::format(
-        "# Node {0} of the cluster in {1}. Created by `glasslog up`; your changes are kept.\n"
-        "process.roles={2}\n"
-        "node.id={0}\n"
-        "listeners={3}\n"
-        "advertised.listeners={3}\n"
-        "controller.listener.names={4}\n"
-        "listener.security.protocol.map={4}:PLAINTEXT,{5}:PLAINTEXT\n",
-        node.id,
-        plan.directory,
-        node.roles(),
-        fmt::join(listeners, ","),
-        controller_listener_name,
-        broker_listener);
-    if (node.broker) text += fmt::format("inter.broker.listener.name={}\n", broker_listener);
+    std::string text = heading(plan, node);
+    if (node.zookeeper) return text + zoo_cfg_text(plan, node);
+    text += plan.has_zookeeper() ? zookeeper_mode_text(plan, node) : kraft_text(plan, node);
     if (!node.rack.empty()) text += fmt::format("broker.rack={}\n", node.rack);
-    text += fmt::format("controller.quorum.bootstrap.servers={}\nlog.dirs={}\n",
-                        controller_list(plan),
-                        with_doubled_backslashes(node.data));
-    return text + replication_text(brokers);
+    text += fmt::format("log.dirs={}\n", with_doubled_backslashes(node.data));
+    return text + replication_text(std::ranges::count_if(plan.nodes, [](const NodePlan& one) {
+               return one.broker.has_value();
+           }));
 }
 
 Expected<NodePlan, InputError> read_node(std::string_view text,
@@ -162,19 +240,43 @@ Expected<NodePlan, InputError> read_node(std::string_view text,
     return node;
 }
 
+Expected<NodePlan, InputError> read_zookeeper_node(std::string_view text,
+                                                   NodeId id,
+                                                   const std::string& directory) {
+    const std::string where = directory + "/zoo.cfg";
+    auto properties = TRY(broker::parse_properties(text, where));
+    const auto config = TRY(zookeeper::config_from(std::move(properties), id, where));
+    if (!config.client_endpoint) {
+        return Unexpected{InputError{where,
+                                     "clientPort is not set",
+                                     "a port without TLS, for `glasslog up`",
+                                     {}}};
+    }
+    NodePlan node{.id = id, .directory = directory, .data = config.directory};
+    node.zookeeper = config.client_endpoint;
+    if (const auto own = config.servers.find(id); own != config.servers.end())
+        node.ensemble = {own->second.host, own->second.quorum_port};
+    return node;
+}
+
 Expected<void, InputError> check_wish(const ClusterPlan& existing, const PlanWish& wish) {
     std::int32_t both = 0;
     std::int32_t brokers = 0;
     std::int32_t controllers = 0;
+    std::int32_t servers = 0;
     for (const NodePlan& node : existing.nodes) {
+        if (node.zookeeper) ++servers;
         if (node.broker && node.controller) ++both;
         if (node.broker && !node.controller) ++brokers;
         if (node.controller && !node.broker) ++controllers;
     }
-    const std::string what =
+    std::string what =
         brokers + controllers == 0
             ? fmt::format("a cluster of {} node{}", both, both == 1 ? "" : "s")
             : fmt::format("a cluster of {} controllers and {} brokers", controllers, brokers);
+    if (servers > 0) what = fmt::format("{} ZooKeeper servers and {} brokers", servers, brokers);
+    if (wish.zookeeper_servers.value_or(servers) != servers)
+        return Unexpected{contradiction(existing.directory, "--zookeeper", what)};
     const bool is_other_count = wish.nodes && (*wish.nodes != both || brokers + controllers > 0);
     if (is_other_count) return Unexpected{contradiction(existing.directory, "--nodes", what)};
     if (wish.controllers.value_or(controllers) != controllers)
@@ -191,8 +293,9 @@ Expected<void, InputError> check_wish(const ClusterPlan& existing, const PlanWis
                                         fmt::format("a cluster with {} zones", racks.size()))};
     }
     for (const NodePlan& node : existing.nodes) {
-        if (!wish.port || !node.broker) continue;
-        const std::int32_t first = node.broker->port - node.id.value() + 1;
+        const auto& clients = node.zookeeper ? node.zookeeper : node.broker;
+        if (!wish.port || !clients) continue;
+        const std::int32_t first = clients->port - node.id.value() + 1;
         if (first == *wish.port) return {};
         return Unexpected{contradiction(existing.directory,
                                         "--port",
@@ -209,7 +312,20 @@ std::string controller_list(const ClusterPlan& plan) {
     return list_of(plan, &NodePlan::controller);
 }
 
+std::string zookeeper_list(const ClusterPlan& plan) {
+    return list_of(plan, &NodePlan::zookeeper);
+}
+
 std::string identities_text(const Identities& identities) {
+    if (identities.zookeeper_mode_node_count > 0) {
+        return fmt::format(
+            "# `glasslog up` needs this file to start the cluster again.\n"
+            "{}={}\n"
+            "formatted={}\n",
+            node_count_key,
+            identities.zookeeper_mode_node_count,
+            identities.is_complete);
+    }
     std::string text = fmt::format(
         "# Ids of this cluster and of its data directories. `glasslog up` needs this file to start "
         "the cluster again.\n"
@@ -227,6 +343,8 @@ Expected<Identities, InputError> read_identities(std::string_view text, const st
     Identities identities;
     for (const auto& [key, value] : properties) {
         if (key == "cluster.id") identities.cluster_id = value;
+        if (key == node_count_key)
+            identities.zookeeper_mode_node_count = parse_digits<std::int16_t>(value).value_or(0);
         if (key == "formatted") identities.is_complete = value == "true";
         if (!key.starts_with(directory_prefix) || !key.ends_with(directory_suffix)) continue;
         std::string_view number = key;
@@ -242,7 +360,8 @@ Expected<Identities, InputError> read_identities(std::string_view text, const st
         }
         identities.directory_ids[NodeId(*node)] = *id;
     }
-    if (!identities.cluster_id.empty()) return identities;
+    if (!identities.cluster_id.empty() || identities.zookeeper_mode_node_count > 0)
+        return identities;
     return Unexpected{InputError{where, "cluster.id is missing", "cluster.id=…", {}}};
 }
 

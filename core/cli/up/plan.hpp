@@ -5,10 +5,12 @@
 //
 //   DIR/cluster.properties           the cluster id and the directory ids
 //   DIR/node-1/server.properties     the configuration of the node; created only once
+//   DIR/node-4/zoo.cfg               the same for a ZooKeeper server
 //   DIR/node-1/data/ log trace       the data directory, log file and trace of the node
 //   DIR/lock control up.json         the state of the running cluster; see files.hpp
 //
-// Node i uses port PORT+i-1 for clients and PORT+1000+i-1 for the controller quorum.
+// Node i uses port PORT+i-1 for clients and PORT+1000+i-1 for the quorum. Without --port, the
+// clients of ZooKeeper servers use the ports from 2181 on.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -33,7 +35,13 @@ struct NodePlan {
     std::optional<runtime::Endpoint> controller;  // listener for the quorum, if it is a controller
     std::string rack;                             // broker.rack; may be empty
 
-    std::string config_file() const { return directory + "/server.properties"; }
+    // A ZooKeeper server has these two listeners instead.
+    std::optional<runtime::Endpoint> zookeeper;  // for clients
+    std::optional<runtime::Endpoint> ensemble;   // for the other servers, if there are any
+
+    std::string config_file() const {
+        return directory + (zookeeper ? "/zoo.cfg" : "/server.properties");
+    }
 
     std::string log_file() const { return directory + "/log"; }
 
@@ -47,9 +55,12 @@ struct NodePlan {
 struct ClusterPlan {
     std::string directory;
     std::vector<NodePlan> nodes;  // by id
+
+    bool has_zookeeper() const;
 };
 
-// The cluster that the command line asks for. Either nodes, or controllers and brokers.
+// The cluster that the command line asks for. Either nodes, or controllers and brokers, or
+// ZooKeeper servers and brokers.
 struct PlanWish {
     std::string directory;
     std::optional<std::int32_t> nodes;  // each broker and controller
@@ -57,17 +68,19 @@ struct PlanWish {
     std::optional<std::int32_t> brokers;
     std::optional<std::int32_t> port;
     std::optional<std::int32_t> zones;  // racks zone-1 to zone-N, which the brokers use in turn
+    std::optional<std::int32_t> zookeeper_servers;
 };
 
 inline constexpr std::string_view controller_listener_name = "CONTROLLER";
 inline constexpr std::int32_t default_port = 9092;
+inline constexpr std::int32_t default_zookeeper_port = 2181;
 inline constexpr std::int32_t default_node_count = 3;
 
 // The plan of a new cluster. With separate roles, brokers have the lower ids. Errors: ports above
 // 65535; only one of controllers and brokers; more zones than brokers.
 Expected<ClusterPlan, InputError> new_plan(const PlanWish& wish);
 
-// The text of server.properties for one node. With three brokers or more, topics have three
+// The text of the config_file() of one node. With three brokers or more, topics have three
 // replicas by default, and an acknowledged record is on at least two of them.
 std::string properties_text(const ClusterPlan& plan, const NodePlan& node);
 
@@ -76,12 +89,18 @@ Expected<NodePlan, InputError> read_node(std::string_view text,
                                          const std::string& where,
                                          const std::string& directory);
 
+// The same for zoo.cfg, which does not contain the id.
+Expected<NodePlan, InputError> read_zookeeper_node(std::string_view text,
+                                                   NodeId id,
+                                                   const std::string& directory);
+
 // Returns an error if the options do not match an existing cluster.
 Expected<void, InputError> check_wish(const ClusterPlan& existing, const PlanWish& wish);
 
-// The values for --bootstrap-server and --bootstrap-controller.
+// The values for --bootstrap-server, --bootstrap-controller and zookeeper.connect.
 std::string broker_list(const ClusterPlan& plan);
 std::string controller_list(const ClusterPlan& plan);
+std::string zookeeper_list(const ClusterPlan& plan);
 
 // Random ids, saved before the first directory is formatted. is_complete: all directories have been
 // formatted, so a directory without meta.properties has lost its data.
@@ -89,6 +108,10 @@ struct Identities {
     std::string cluster_id;
     std::map<NodeId, Uuid> directory_ids;
     bool is_complete = false;
+
+    // With ZooKeeper there are no such ids, because the brokers agree on the cluster id and format
+    // their own directories. Then this is the number of nodes, otherwise 0.
+    std::int32_t zookeeper_mode_node_count = 0;
 
     friend bool operator==(const Identities&, const Identities&) = default;
 };

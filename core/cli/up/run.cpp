@@ -22,6 +22,15 @@ std::string commands_text(const std::string& directory) {
         directory);
 }
 
+std::string addresses_text(const ClusterPlan& plan) {
+    const std::string brokers = broker_list(plan);
+    std::string text;
+    if (!brokers.empty()) text += fmt::format("  clients: --bootstrap-server {}\n", brokers);
+    if (plan.has_zookeeper())
+        text += fmt::format("  znodes:  glasslog zk ls -R / --server {}\n", zookeeper_list(plan));
+    return text;
+}
+
 }  // namespace
 
 UpRun::UpRun(const PreparedCluster& cluster, Options options)
@@ -112,6 +121,7 @@ void UpRun::fail_start() {
             missing += fmt::format(" node {} is {},", row.id, name(row.state));
     }
     if (rows_.leader == no_node) missing += " the quorum has no leader,";
+    if (lacks_controller(rows_)) missing += " no broker is the controller,";
     missing.pop_back();
     fail(
         fmt::format("the cluster did not start in {} s:{}\n  see {}/node-*/log; on a slow machine, "
@@ -131,19 +141,20 @@ void UpRun::report_ready() {
     const std::string& directory = cluster_.plan.directory;
     Json event;
     event["event"] = "ready";
-    event["cluster_id"] = cluster_.cluster_id;
+    if (!cluster_.cluster_id.empty()) event["cluster_id"] = cluster_.cluster_id;
     event["data"] = directory;
     event["bootstrap_servers"] = broker_list(cluster_.plan);
     event["bootstrap_controllers"] = controller_list(cluster_.plan);
+    if (cluster_.plan.has_zookeeper()) event["zookeeper_connect"] = zookeeper_list(cluster_.plan);
     screen_.print_event(event);
     screen_.print(
         fmt::format("cluster {} is running\n"
-                    "  clients: --bootstrap-server {}\n"
+                    "{}"
                     "  logs:    {}/node-N/log\n"
                     "{}\n"
                     "  Ctrl-C stops all nodes",
-                    cluster_.cluster_id,
-                    broker_list(cluster_.plan),
+                    cluster_.plan.has_zookeeper() ? "with ZooKeeper" : cluster_.cluster_id,
+                    addresses_text(cluster_.plan),
                     directory,
                     commands_text(directory)));
 }
@@ -217,6 +228,7 @@ void UpRun::update() {
         NodeFacts one = members_.facts(i);
         one.is_answering = probe_.is_answering(i);
         one.has_answered = probe_.has_answered(i);
+        one.report = probe_.report(i);
         if (trace_) trace_->update(cluster_.plan.nodes[i].id, one);
         facts.push_back(std::move(one));
     }
@@ -244,7 +256,8 @@ void UpRun::save() {
 std::vector<std::size_t> UpRun::stop_order(StopGroup group) const {
     std::vector<std::size_t> order;
     for (std::size_t i = 0; i < cluster_.plan.nodes.size(); ++i) {
-        const bool is_controller = cluster_.plan.nodes[i].controller.has_value();
+        const bool is_controller =
+            cluster_.plan.nodes[i].controller || cluster_.plan.nodes[i].zookeeper;
         const bool is_of_group = is_controller == (group == StopGroup::controllers);
         if (is_of_group && members_.has_process(i)) order.push_back(i);
     }

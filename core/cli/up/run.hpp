@@ -40,9 +40,9 @@ private:
     // What to do when the process of a node has ended.
     enum class Next : std::uint8_t { stay_down, start_again };
 
-    // Controllers stop after brokers, because a controlled shutdown needs them. All nodes of a
-    // group get SIGTERM together, so that nodes with both roles can finish their controlled
-    // shutdown.
+    // Controllers and ZooKeeper stop after brokers, because a controlled shutdown needs them. All
+    // nodes of a group get SIGTERM together, so that nodes with both roles can finish their
+    // controlled shutdown.
     enum class StopGroup : std::uint8_t { brokers, controllers };
 
     Expected<void, InputError> open_control();

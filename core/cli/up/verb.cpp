@@ -45,6 +45,8 @@ constexpr const char* up_examples =
     "  glasslog up --nodes 3 --data /tmp/cluster\n"
     "  glasslog up --nodes 6 --zones 3 --data /tmp/zones\n"
     "  glasslog up --controllers 3 --brokers 2 --data /tmp/cluster --trace\n"
+    "  glasslog up --zookeeper 3 --data /tmp/zk   three ZooKeeper servers, three brokers\n"
+    "  glasslog up --zookeeper 3 --brokers 0      an ensemble alone\n"
     "  glasslog up --data /tmp/cluster            starts the existing cluster again\n"
     "From another terminal:\n"
     "  glasslog up --status --data /tmp/cluster\n"
@@ -52,6 +54,8 @@ constexpr const char* up_examples =
     "  glasslog up --restart 2 --data /tmp/cluster\n"
     "  glasslog up --stop --data /tmp/cluster\n"
     "Node i listens for clients on PORT+i-1, and for the controller quorum on PORT+1000+i-1.\n"
+    "ZooKeeper servers have the ids after the brokers; without --port, clients find them\n"
+    "on the ports from 2181 on.\n"
     "A node that has ended stays down until you restart it.";
 
 Launch launch_of(const UpFlags& flags) {
@@ -95,7 +99,7 @@ Expected<void, InputError> check_machine(const ClusterPlan& plan) {
     os::ListeningSockets sockets;
     std::vector<os::ListeningSockets::Opened> opened;
     for (const NodePlan& node : plan.nodes) {
-        for (const auto& endpoint : {node.broker, node.controller}) {
+        for (const auto& endpoint : {node.broker, node.controller, node.zookeeper, node.ensemble}) {
             if (!endpoint) continue;
             auto one = sockets.open(ReactorId(0), *endpoint);
             if (!one) return Unexpected{unavailable(node, *endpoint, one.error())};
@@ -172,20 +176,27 @@ ExitCode run(UpFlags flags) {
     return run_cluster(flags);
 }
 
-void add_start_flags(CLI::App& verb, UpFlags& flags) {
+void add_node_flags(CLI::App& verb, UpFlags& flags) {
     auto* nodes = verb.add_option("--nodes N",
                                   flags.wish.nodes,
                                   "Number of nodes, each broker and controller (default: 3)")
                       ->check(CLI::Range(1, 100));
-    verb.add_option("--controllers N",
-                    flags.wish.controllers,
-                    "Number of nodes that are only controllers; needs --brokers")
-        ->check(CLI::Range(1, 100))
-        ->excludes(nodes);
+    auto* controllers =
+        verb.add_option("--controllers N",
+                        flags.wish.controllers,
+                        "Number of nodes that are only controllers; needs --brokers")
+            ->check(CLI::Range(1, 100))
+            ->excludes(nodes);
+    verb.add_option("--zookeeper N",
+                    flags.wish.zookeeper_servers,
+                    "Number of ZooKeeper servers; the brokers (default: 3) run in ZooKeeper mode")
+        ->check(CLI::Range(1, 9))
+        ->excludes(nodes)
+        ->excludes(controllers);
     verb.add_option("--brokers N",
                     flags.wish.brokers,
-                    "Number of nodes that are only brokers; needs --controllers")
-        ->check(CLI::Range(1, 100))
+                    "Number of nodes that are only brokers; needs --controllers or --zookeeper")
+        ->check(CLI::Range(0, 100))
         ->excludes(nodes);
     verb.add_option(
             "--zones N",
@@ -193,6 +204,9 @@ void add_start_flags(CLI::App& verb, UpFlags& flags) {
             "Spread the brokers over the racks zone-1 to zone-N (broker.rack); the replicas "
             "of a partition are on different racks")
         ->check(CLI::Range(1, 100));
+}
+
+void add_start_flags(CLI::App& verb, UpFlags& flags) {
     verb.add_option("--data DIR", flags.wish.directory, "Directory of the cluster")
         ->capture_default_str();
     verb.add_option("--port PORT", flags.wish.port, "Port of node 1 for clients (default: 9092)")
@@ -246,6 +260,7 @@ void add_up_verb(CLI::App& app, Action& action) {
     CLI::App* verb =
         app.add_subcommand("up", "Run a cluster on this machine, one process per node");
     auto flags = std::make_shared<UpFlags>();
+    add_node_flags(*verb, *flags);
     add_start_flags(*verb, *flags);
     add_order_flags(*verb, *flags);
     verb->footer(up_examples);

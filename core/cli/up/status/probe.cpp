@@ -1,6 +1,7 @@
 #include "core/cli/up/status/probe.hpp"
 
 #include "core/protocol/messages/api_versions.hpp"
+#include "core/protocol/messages/topics/metadata.hpp"
 
 #include <algorithm>
 
@@ -18,26 +19,29 @@ rpc::ClientConfig client_config() {
 }
 
 // The node responds, even if it does not support the request.
-bool is_an_answer(const rpc::RpcError& error) {
-    return error.failure == rpc::RpcFailure::unsupported;
+template <typename Answer>
+bool is_an_answer(const Expected<Answer, rpc::RpcError>& got) {
+    return got || got.error().failure == rpc::RpcFailure::unsupported;
 }
 
 }  // namespace
 
 UpProbe::UpProbe(const runtime::Runtime& runtime, const ClusterPlan& plan)
-    : runtime_(runtime), has_answered_(plan.nodes.size(), false) {
+    : runtime_(runtime), plan_(plan), has_answered_(plan.nodes.size(), false) {
+    const Poll for_brokers =
+        plan.has_zookeeper() ? &UpProbe::poll_zookeeper_broker : &UpProbe::poll_broker;
     for (std::size_t i = 0; i < plan.nodes.size(); ++i) {
-        if (plan.nodes[i].broker) add_listener(i, false, *plan.nodes[i].broker);
-        if (plan.nodes[i].controller) add_listener(i, true, *plan.nodes[i].controller);
+        const NodePlan& node = plan.nodes[i];
+        if (node.broker) add_listener(i, for_brokers, *node.broker);
+        if (node.controller) add_listener(i, &UpProbe::poll_controller, *node.controller);
+        if (node.zookeeper) add_listener(i, &UpProbe::poll_zookeeper, *node.zookeeper);
     }
 }
 
-void UpProbe::add_listener(std::size_t node,
-                           bool is_controller,
-                           const runtime::Endpoint& endpoint) {
+void UpProbe::add_listener(std::size_t node, Poll how, const runtime::Endpoint& endpoint) {
     auto listener = std::make_unique<Listener>();
     listener->node = node;
-    listener->is_controller = is_controller;
+    listener->poll = how;
     listener->endpoint = endpoint;
     listener->client = std::make_unique<rpc::Client>(runtime_, endpoint, client_config());
     listeners_.push_back(std::move(listener));
@@ -53,6 +57,8 @@ void UpProbe::reset(std::size_t node) {
         listener->is_polled = false;
         listener->is_answering = false;
         listener->view.reset();
+        listener->query.reset();
+        listener->report = {};
     }
 }
 
@@ -60,7 +66,7 @@ void UpProbe::poll() {
     for (const auto& listener : listeners_) {
         if (listener->is_polled) continue;
         listener->is_polled = true;
-        listener->is_controller ? poll_controller(*listener) : poll_broker(*listener);
+        (this->*listener->poll)(*listener);
     }
 }
 
@@ -69,9 +75,8 @@ void UpProbe::poll_broker(Listener& listener) {
     listener.client->send<protocol::ApiVersionsResponse>(
         protocol::ApiVersionsRequest{},
         rpc::SendOptions{.timeout = response_limit},
-        listener.gate.wrap([this, &listener](const Got& got) {
-            take(listener, got ? std::nullopt : std::optional(got.error()));
-        }));
+        listener.gate.wrap(
+            [this, &listener](const Got& got) { take(listener, is_an_answer(got)); }));
 }
 
 void UpProbe::poll_controller(Listener& listener) {
@@ -85,14 +90,42 @@ void UpProbe::poll_controller(Listener& listener) {
                 if (auto view = client::quorum_view(got->response))
                     listener.view = std::move(*view);
             }
-            take(listener, got ? std::nullopt : std::optional(got.error()));
+            take(listener, is_an_answer(got));
         }));
 }
 
-void UpProbe::take(Listener& listener, const std::optional<rpc::RpcError>& error) {
+void UpProbe::poll_zookeeper_broker(Listener& listener) {
+    using Got = Expected<rpc::Answered<protocol::MetadataResponse>, rpc::RpcError>;
+    protocol::MetadataRequest request;
+    request.topics.emplace();
+    listener.client->send<protocol::MetadataResponse>(
+        request,
+        rpc::SendOptions{.timeout = response_limit},
+        listener.gate.wrap([this, &listener](const Got& got) {
+            listener.report.is_controller =
+                got && got->response.controller_id == plan_.nodes[listener.node].id;
+            take(listener, is_an_answer(got));
+        }));
+}
+
+void UpProbe::poll_zookeeper(Listener& listener) {
+    listener.query.emplace(runtime_,
+                           zookeeper::FourLetterRequest{listener.endpoint, "srvr", response_limit},
+                           [this, &listener](const Expected<std::string, IoError>& answer) {
+                               listener.report = answer ? parse_srvr(*answer) : NodeReport{};
+                               take(listener, answer.has_value());
+                           });
+}
+
+void UpProbe::take(Listener& listener, bool has_responded) {
     listener.is_polled = false;
-    listener.is_answering = !error || is_an_answer(*error);
+    listener.is_answering = has_responded;
     if (is_answering(listener.node)) has_answered_[listener.node] = true;
+}
+
+NodeReport UpProbe::report(std::size_t node) const {
+    const auto found = std::ranges::find(listeners_, node, &Listener::node);
+    return found == listeners_.end() ? NodeReport{} : (*found)->report;
 }
 
 bool UpProbe::is_answering(std::size_t node) const {

@@ -2,11 +2,12 @@
 
 // Polls the listeners of all nodes: do they respond, and what is the state of the quorum?
 
-#include "core/cli/up/plan.hpp"
+#include "core/cli/up/status/status.hpp"
 #include "core/client/admin/quorum.hpp"
 #include "core/rpc/client.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
+#include "core/zookeeper/client/four_letter_query.hpp"
 
 #include <cstddef>
 #include <memory>
@@ -20,8 +21,8 @@ class UpProbe {
 public:
     UpProbe(const runtime::Runtime& runtime, const ClusterPlan& plan);
 
-    // Sends ApiVersions to brokers and DescribeQuorum to controllers, except to listeners with a
-    // request in flight.
+    // Sends ApiVersions to brokers, DescribeQuorum to controllers, srvr to ZooKeeper servers and
+    // Metadata to their brokers, except to listeners with a request in flight.
     void poll();
 
     // Discards the state of a node whose process has ended. Do not call it from a callback.
@@ -29,6 +30,8 @@ public:
 
     bool is_answering(std::size_t node) const;
     bool has_answered(std::size_t node) const;
+
+    NodeReport report(std::size_t node) const;
 
     // No request is in flight.
     bool is_settled() const;
@@ -38,23 +41,31 @@ public:
     std::vector<client::QuorumView> views() const;
 
 private:
+    struct Listener;
+    using Poll = void (UpProbe::*)(Listener& listener);
+
     struct Listener {
         std::size_t node = 0;
-        bool is_controller = false;
+        Poll poll = nullptr;
         runtime::Endpoint endpoint;
         std::unique_ptr<rpc::Client> client;
+        std::optional<zookeeper::FourLetterQuery> query;
         bool is_polled = false;
         bool is_answering = false;
         std::optional<client::QuorumView> view;
+        NodeReport report;
         runtime::Gate gate;
     };
 
-    void add_listener(std::size_t node, bool is_controller, const runtime::Endpoint& endpoint);
+    void add_listener(std::size_t node, Poll how, const runtime::Endpoint& endpoint);
     void poll_broker(Listener& listener);
     void poll_controller(Listener& listener);
-    void take(Listener& door, const std::optional<rpc::RpcError>& error);
+    void poll_zookeeper_broker(Listener& listener);
+    void poll_zookeeper(Listener& listener);
+    void take(Listener& listener, bool has_responded);
 
     runtime::Runtime runtime_;
+    const ClusterPlan& plan_;
     std::vector<std::unique_ptr<Listener>> listeners_;
     std::vector<bool> has_answered_;
 };

@@ -1,6 +1,7 @@
 #include "core/cli/up/status/status.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/text/parse.hpp"
 
 #include <fmt/format.h>
 
@@ -37,6 +38,30 @@ void add_view(const client::QuorumView& view, NodeRow& row) {
     } else {
         row.role = view.leader == row.id ? QuorumRole::leader : QuorumRole::follower;
     }
+}
+
+// Of two leaders, the one with the higher zxid counts.
+void add_report(const NodeReport& report, NodeRow& row, ClusterRows& rows) {
+    if (!is_running(row.state)) return;
+    row.role = report.role;
+    row.zxid = report.zxid;
+    if (report.is_controller) {
+        row.roles += ",controller";
+        rows.controllers.push_back(row.id);
+    }
+    const LeaderEpoch epoch(static_cast<std::int32_t>(report.zxid >> 32));
+    if (report.role != QuorumRole::leader || epoch < rows.epoch) return;
+    rows.leader = row.id;
+    rows.epoch = epoch;
+}
+
+std::string zxid_text(std::int64_t zxid) {
+    return zxid < 0 ? "-" : fmt::format("{:#x}", zxid);
+}
+
+bool has_brokers(const ClusterRows& rows) {
+    return std::ranges::any_of(rows.nodes,
+                               [](const NodeRow& row) { return row.roles.starts_with("broker"); });
 }
 
 // "-" for an unknown number.
@@ -79,6 +104,7 @@ Json node_json(const NodeRow& row) {
     json["state"] = name(row.state);
     json["quorum"] = row.role == QuorumRole::unknown ? Json() : Json(name(row.role));
     json["log_end"] = number_json(row.log_end.value());
+    if (row.zxid >= 0) json["zxid"] = zxid_text(row.zxid);
     if (!row.ending.empty()) json["ending"] = row.ending;
     return json;
 }
@@ -87,6 +113,24 @@ void add_quorum(const ClusterRows& rows, Json& json) {
     json["leader"] = number_json(rows.leader.value());
     json["epoch"] = number_json(rows.epoch.value());
     json["high_watermark"] = number_json(rows.high_watermark.value());
+}
+
+void add_controllers(const ClusterRows& rows, Json& json) {
+    json["controllers"] = Json::array();
+    for (const NodeId id : rows.controllers)
+        json["controllers"].push_back(id.value());
+}
+
+std::string controllers_text(const ClusterRows& rows) {
+    return fmt::format("{}", fmt::join(rows.controllers, " and "));
+}
+
+std::string last_table_line(const ClusterRows& rows) {
+    const std::string quorum =
+        fmt::format("leader {}, epoch {}", number_text(rows.leader), number_text(rows.epoch));
+    if (!rows.has_zookeeper) return quorum + ", high watermark " + number_text(rows.high_watermark);
+    if (!has_brokers(rows)) return quorum;
+    return quorum + ", controller " + (rows.controllers.empty() ? "-" : controllers_text(rows));
 }
 
 std::string line_of(const NodeRow& row) {
@@ -129,11 +173,27 @@ std::string_view name(QuorumRole role) {
     UNREACHABLE();
 }
 
+NodeReport parse_srvr(std::string_view answer) {
+    NodeReport report;
+    constexpr std::string_view zxid_label = "Zxid: 0x";
+    for (const std::string_view line : split_list(answer, '\n')) {
+        if (line == "Mode: leader" || line == "Mode: standalone") report.role = QuorumRole::leader;
+        if (line == "Mode: follower") report.role = QuorumRole::follower;
+        if (line == "Mode: observer") report.role = QuorumRole::observer;
+        if (line.starts_with(zxid_label))
+            std::from_chars(line.data() + zxid_label.size(),
+                            line.data() + line.size(),
+                            report.zxid,
+                            16);
+    }
+    return report;
+}
+
 ClusterRows fold_rows(const ClusterPlan& plan,
                       const std::vector<NodeFacts>& facts,
                       const std::vector<client::QuorumView>& views) {
     CHECK(plan.nodes.size() == facts.size());
-    ClusterRows rows;
+    ClusterRows rows{.has_zookeeper = plan.has_zookeeper()};
     const client::QuorumView* view = newest(views);
     for (std::size_t i = 0; i < facts.size(); ++i) {
         const NodePlan& node = plan.nodes[i];
@@ -144,6 +204,7 @@ ClusterRows fold_rows(const ClusterPlan& plan,
                     .ending = facts[i].ending};
         if (view != nullptr) add_view(*view, row);
         if (row.role == QuorumRole::leader) rows.leader = row.id;
+        if (rows.has_zookeeper) add_report(facts[i].report, row, rows);
         rows.nodes.push_back(std::move(row));
     }
     if (view == nullptr) return rows;
@@ -152,7 +213,12 @@ ClusterRows fold_rows(const ClusterPlan& plan,
     return rows;
 }
 
+bool lacks_controller(const ClusterRows& rows) {
+    return rows.has_zookeeper && rows.controllers.empty() && has_brokers(rows);
+}
+
 bool is_ready(const ClusterRows& rows) {
+    if (lacks_controller(rows)) return false;
     return rows.leader != no_node && std::ranges::all_of(rows.nodes, [](const NodeRow& row) {
                return row.state == NodeState::up;
            });
@@ -164,29 +230,27 @@ std::vector<std::string> table(const ClusterRows& rows) {
         roles_width = std::max(roles_width, row.roles.size());
     std::vector<std::string> lines;
     const auto add = [&](const std::array<std::string, 6>& cells) {
-        lines.push_back(fmt::format("{:>4}  {:>7}  {:<{}}  {:<8}  {:<8}  {:>8}",
+        lines.push_back(fmt::format("{:>4}  {:>7}  {:<{}}  {:<8}  {:<8}  {:>{}}",
                                     cells[0],
                                     cells[1],
                                     cells[2],
                                     roles_width,
                                     cells[3],
                                     cells[4],
-                                    cells[5]));
+                                    cells[5],
+                                    rows.has_zookeeper ? 12 : 8));
     };
-    add({"NODE", "PID", "ROLES", "STATE", "QUORUM", "LOG END"});
+    add({"NODE", "PID", "ROLES", "STATE", "QUORUM", rows.has_zookeeper ? "ZXID" : "LOG END"});
     for (const NodeRow& row : rows.nodes) {
         add({fmt::format("{}", row.id),
              pid_text(row.pid),
              row.roles,
              std::string(name(row.state)),
              std::string(name(row.role)),
-             number_text(row.log_end)});
+             rows.has_zookeeper ? zxid_text(row.zxid) : number_text(row.log_end)});
         if (row.state == NodeState::down && !row.ending.empty()) lines.back() += "  " + row.ending;
     }
-    lines.push_back(fmt::format("leader {}, epoch {}, high watermark {}",
-                                number_text(rows.leader),
-                                number_text(rows.epoch),
-                                number_text(rows.high_watermark)));
+    lines.push_back(last_table_line(rows));
     return lines;
 }
 
@@ -194,6 +258,10 @@ std::vector<std::string> changes(const ClusterRows& before, const ClusterRows& a
     std::vector<std::string> lines;
     for (const NodeRow& row : after.nodes) {
         if (has_changed(row_before(before, row.id), row)) lines.push_back(line_of(row));
+    }
+    if (before.controllers != after.controllers) {
+        lines.push_back(after.controllers.empty() ? "controller: none"
+                                                  : "controller: node " + controllers_text(after));
     }
     if (!has_quorum_changed(before, after)) return lines;
     if (after.leader == no_node) {
@@ -214,6 +282,8 @@ std::vector<Json> change_objects(const ClusterRows& before, const ClusterRows& a
         json.update(node_json(row));
         objects.push_back(std::move(json));
     }
+    if (before.controllers != after.controllers)
+        add_controllers(after, objects.emplace_back(Json{{"event", "controller"}}));
     if (!has_quorum_changed(before, after)) return objects;
     Json json;
     json["event"] = "quorum";
@@ -228,6 +298,7 @@ Json json_of(const ClusterRows& rows) {
     for (const NodeRow& row : rows.nodes)
         json["nodes"].push_back(node_json(row));
     add_quorum(rows, json);
+    if (rows.has_zookeeper) add_controllers(rows, json);
     return json;
 }
 

@@ -13,6 +13,21 @@
 
 namespace glasslog::cli {
 
+// unknown: neither voter nor observer, or the quorum has no leader that reports it.
+enum class QuorumRole : std::uint8_t { unknown, leader, follower, observer };
+
+// What a node of a cluster with ZooKeeper reports about itself.
+struct NodeReport {
+    QuorumRole role = QuorumRole::unknown;  // of a ZooKeeper server
+    std::int64_t zxid = -1;
+    bool is_controller = false;  // of a broker
+
+    friend bool operator==(const NodeReport&, const NodeReport&) = default;
+};
+
+// From the answer to the four-letter word srvr. A server without peers counts as the leader.
+NodeReport parse_srvr(std::string_view answer);
+
 // The process of a node, and whether all of its listeners respond.
 struct NodeFacts {
     int pid = -1;  // -1: no process
@@ -23,12 +38,11 @@ struct NodeFacts {
     std::int32_t starts = 0;
     bool has_ended_well = true;  // of the last process that ended
     int signal = 0;              // that ended the last process; 0 if none
+    NodeReport report;
 };
 
 // starting: has not responded yet. silent: has responded before, but does not now.
 enum class NodeState : std::uint8_t { down, starting, up, silent, paused };
-// unknown: neither voter nor observer, or the quorum has no leader that reports it.
-enum class QuorumRole : std::uint8_t { unknown, leader, follower, observer };
 
 std::string_view name(NodeState state);
 std::string_view name(QuorumRole role);
@@ -41,6 +55,7 @@ struct NodeRow {
     QuorumRole role = QuorumRole::unknown;
     Offset log_end = no_offset;
     std::string ending;
+    std::int64_t zxid = -1;
 
     friend bool operator==(const NodeRow&, const NodeRow&) = default;
 };
@@ -50,6 +65,8 @@ struct ClusterRows {
     NodeId leader = no_node;  // -1: no leader
     LeaderEpoch epoch = no_leader_epoch;
     Offset high_watermark = no_offset;
+    bool has_zookeeper = false;       // then its ensemble is the quorum
+    std::vector<NodeId> controllers;  // the brokers that believe they are the controller
 
     friend bool operator==(const ClusterRows&, const ClusterRows&) = default;
 };
@@ -60,7 +77,10 @@ ClusterRows fold_rows(const ClusterPlan& plan,
                       const std::vector<NodeFacts>& facts,
                       const std::vector<client::QuorumView>& views);
 
-// All nodes respond, and the quorum has a leader.
+// There are brokers in ZooKeeper mode, and none of them is the controller.
+bool lacks_controller(const ClusterRows& rows);
+
+// All nodes respond, the quorum has a leader, and the brokers have a controller.
 bool is_ready(const ClusterRows& rows);
 
 // The lines of a table with a header, without newlines.

@@ -190,5 +190,35 @@ TEST(UpPlanTest, IdentifiesAProcessByPidAndStartTime) {
     EXPECT_FALSE(is_alive({}));
 }
 
+TEST(UpPlanTest, ZooKeeperServersFollowTheBrokersAndUseTheirUsualPort) {
+    const ClusterPlan plan = plan_of({.zookeeper_servers = 3});
+
+    ASSERT_EQ(plan.nodes.size(), 6u);
+    EXPECT_EQ(text_of(plan.nodes[2]), "3 broker 127.0.0.1:9094 -");
+    EXPECT_EQ(plan.nodes[3].config_file(), "/c/node-4/zoo.cfg");
+    EXPECT_THAT(properties_text(plan, plan.nodes[0]),
+                HasSubstr("zookeeper.connect=127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183\n"));
+    EXPECT_THAT(properties_text(plan, plan.nodes[3]),
+                HasSubstr("server.6=127.0.0.1:10097:11097\n"));
+}
+
+TEST(UpPlanTest, ReadsItsOwnZooCfg) {
+    for (const std::int32_t count : {1, 3}) {
+        const ClusterPlan plan = plan_of({.brokers = 0, .port = 5000, .zookeeper_servers = count});
+        const NodePlan& node = plan.nodes.back();
+
+        const auto read = read_zookeeper_node(properties_text(plan, node), node.id, node.directory);
+
+        ASSERT_TRUE(read) << read.error().text();
+        EXPECT_EQ(*read, node);
+        EXPECT_EQ(node.zookeeper->port, 4999 + count);
+    }
+}
+
+TEST(UpPlanTest, OnlyAnEnsembleRunsWithoutBrokers) {
+    EXPECT_EQ(refusal_of({.brokers = 0, .zookeeper_servers = 1}), "accepted");
+    EXPECT_THAT(refusal_of({.controllers = 1, .brokers = 0}), HasSubstr("only with --zookeeper"));
+}
+
 }  // namespace
 }  // namespace glasslog::cli

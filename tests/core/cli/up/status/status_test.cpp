@@ -243,5 +243,28 @@ TEST(QuorumDescribeTest, LagIsThatOfTheSlowestVoter) {
     EXPECT_EQ(follower_lag(view), (FollowerLag{.records = -1, .time_ms = -1}));
 }
 
+TEST(UpStatusTest, ShowsTheRolesThatZooKeeperServersAndTheirBrokersReport) {
+    const ClusterPlan plan = *new_plan({.directory = "/c", .brokers = 1, .zookeeper_servers = 3});
+    std::vector<NodeFacts> facts(4, answering);
+    facts[1].report = parse_srvr("Outstanding: 0\nZxid: 0x20000001f\nMode: leader\n");
+    facts[2].report = parse_srvr("Zxid: 0x100000007\nMode: leader\n");
+    facts[3].report = parse_srvr("This ZooKeeper instance is not currently serving requests\n");
+    const ClusterRows before = fold_rows(plan, facts, {});
+    facts[0].report.is_controller = true;
+
+    const ClusterRows rows = fold_rows(plan, facts, {});
+
+    EXPECT_FALSE(is_ready(before));
+    EXPECT_TRUE(is_ready(rows));
+    EXPECT_THAT(changes(before, rows), ElementsAre("controller: node 1"));
+    EXPECT_THAT(table(rows),
+                ElementsAre("NODE      PID  ROLES              STATE     QUORUM            ZXID",
+                            "   1      100  broker,controller  up        -                    -",
+                            "   2      100  zookeeper          up        leader     0x20000001f",
+                            "   3      100  zookeeper          up        leader     0x100000007",
+                            "   4      100  zookeeper          up        -                    -",
+                            "leader 2, epoch 2, controller 1"));
+}
+
 }  // namespace
 }  // namespace glasslog::cli
