@@ -321,10 +321,12 @@ private:
     // Clients keep their connections during a short election.
     void on_timer() {
         arm_timer();
-        if (has_leader()) leader_seen_at_ = now();
+        // One reading: a process that is held up between two would take a live leader for lost.
+        const Instant at = now();
+        if (has_leader()) leader_seen_at_ = at;
         const Role without_quorum = config_.has_read_only_mode ? Role::read_only : Role::looking;
         const Duration patience = std::min(config_.member.tick, config_.timing().fetch_timeout) / 4;
-        if (now() - leader_seen_at_ > patience && member_.state().role != without_quorum)
+        if (at - leader_seen_at_ > patience && member_.state().role != without_quorum)
             enter(without_quorum);
         follow_if_current();
         execute(member_.on_timer(now(), runtime_.clock.wall()));
