@@ -20,6 +20,7 @@ VICTIMS = ((CONTROLLER,), (LEADER,), (CONTROLLER, LEADER))
 ENSEMBLE = {"tickTime": 500, "initLimit": 40, "syncLimit": 10}
 BROKERS = {"zookeeper.session.timeout.ms": 4000, "zookeeper.connection.timeout.ms": 120000,
            "min.insync.replicas": 2, "replica.fetch.backoff.ms": 200,
+           "offsets.topic.num.partitions": 1,
            # Leaders return to a restarted broker, so that later victims also lead partitions.
            "leader.imbalance.check.interval.seconds": 1}
 
