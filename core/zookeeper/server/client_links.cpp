@@ -209,14 +209,23 @@ void ClientLinks::write(MemberEffects& effects) {
             settle_soon(link->id);
         }
         append_frame(link->unsent, output.frame.view());
+        if (output.header.op != OpCode::reconfig) continue;
+        held_.insert(link->id);
+        held_at_ = runtime_.clock.now();
     }
     for (const Closing& closing : effects.closings) {
         if (Link* const link = find(closing.connection)) close(*link, closing.reason);
     }
 }
 
+void ClientLinks::release() {
+    held_at_.reset();
+    for (const ConnectionId id : std::exchange(held_, {}))
+        settle_soon(id);
+}
+
 void ClientLinks::flush(Link& link) {
-    if (link.unsent.empty()) return;
+    if (link.unsent.empty() || held_.contains(link.id)) return;
     auto written = [this, id = link.id](const Expected<void, IoError>& result) {
         Link* const same = find(id);
         if (same == nullptr) return;
@@ -265,6 +274,7 @@ void ClientLinks::limit_memory() {
 // Sends what is left. The member has already removed the connection.
 void ClientLinks::close(Link& link, const std::string& reason) {
     if (std::exchange(link.phase, Phase::closing) == Phase::closing) return;
+    if (held_.contains(link.id)) link.unsent.clear();
     flush(link);
     link.connection->close();
     link.waiting.reset();
@@ -289,6 +299,7 @@ void ClientLinks::drop(ConnectionId id, const std::string& reason) {
     // Its callback may be running.
     runtime_.executor.post([connection = std::move(link.connection)] {});
     links_.erase(id);
+    held_.erase(id);
     owner_.execute(member_.disconnect(id));
     if (!blocked_.empty()) settle_soon(id);
 }

@@ -29,8 +29,14 @@ public:
     Expected<runtime::Endpoint, IoError> listen(const runtime::Endpoint& endpoint,
                                                 runtime::SecureTransport* secure);
 
-    // Executes the outputs and the closings.
+    // Executes the outputs and the closings. The reply to a reconfig, and all that follows it on
+    // its connection, is held until release().
     void write(MemberEffects& effects);
+
+    void release();
+
+    // When the last held reply was written; empty if no reply is held.
+    std::optional<Instant> held_at() const { return held_at_; }
 
     // Closes the listeners and all connections.
     void stop();
@@ -85,6 +91,8 @@ private:
     std::set<ConnectionId> unsettled_;  // have something to send, or may be able to continue
     std::set<ConnectionId> blocked_;    // wait for the writes of other connections
     std::size_t bytes_ = 0;             // in the buffers of all links
+    std::set<ConnectionId> held_;
+    std::optional<Instant> held_at_;
     bool is_settling_ = false;
     runtime::Gate gate_;
 };

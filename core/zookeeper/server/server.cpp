@@ -241,6 +241,7 @@ private:
         if (std::exchange(applied_epoch_, batch.epoch) != batch.epoch && !is_own_epoch())
             resubmit();
         follow_if_current();
+        answer_reconfigs();
         const std::int64_t tree_bytes = member_.tree().state().znodes.bytes();
         snapshots_->take_if_due(
             {.bytes = std::max(config_.snapshot_after_bytes, tree_bytes),
@@ -331,6 +332,7 @@ private:
         follow_if_current();
         execute(member_.on_timer(now(), runtime_.clock.wall()));
         if (log_->is_active()) change_voters();
+        answer_reconfigs();
     }
 
     // --- reconfiguration
@@ -364,6 +366,17 @@ private:
                                   log_->handle(change, [](typename Change::Response) {});
                               }},
                    next_voter_change(*wanted, liveness()));
+    }
+
+    // A new participant that is down cannot become a voter, so the wait for it is limited.
+    void answer_reconfigs() {
+        const auto held_at = links_.held_at();
+        if (!held_at) return;
+        const auto wanted = parse_servers(member_.tree().config(), '\n');
+        const VoterProgress progress = voter_progress(wanted.value_or(Servers()), *log_);
+        const bool is_overdue = now() - *held_at > config_.member.tick * 2;
+        if (progress == VoterProgress::changing) return;
+        if (progress == VoterProgress::complete || is_overdue) links_.release();
     }
 
     ServerFacts facts() const {

@@ -98,4 +98,18 @@ VoterChange next_voter_change(const Servers& wanted, const Liveness& liveness) {
     return change;
 }
 
+VoterProgress voter_progress(const Servers& wanted, const raft::ReplicatedLog& log) {
+    const raft::VotersAt& last = log.state().voter_history.back();
+    if (last.kraft_version < raft::dynamic_voters) return VoterProgress::complete;
+    if (last.offset >= log.committed_end()) return VoterProgress::changing;
+    for (const raft::Voter& voter : last.voters.all()) {
+        if (!is_participant(wanted, voter.voter_id)) return VoterProgress::changing;
+    }
+    for (const auto& [id, server] : wanted) {
+        if (!server.is_observer && last.voters.find(id) == nullptr)
+            return VoterProgress::lacks_participants;
+    }
+    return VoterProgress::complete;
+}
+
 }  // namespace glasslog::zookeeper

@@ -2,7 +2,7 @@
 
 // The servers of an ensemble as the voters of a Raft quorum. A reconfig changes /zookeeper/config
 // in one step; the leader then adds and removes voters, one at a time, until they are its
-// participants.
+// participants. The reply waits for that, because the operator may then stop the removed servers.
 
 #include "core/raft/replicated_log.hpp"
 #include "core/zookeeper/server/config.hpp"
@@ -34,5 +34,14 @@ using VoterChange =
 // Additions come first. A participant that is not live is added later, and a voter is not removed
 // while the others would lack a live majority.
 VoterChange next_voter_change(const Servers& wanted, const Liveness& liveness);
+
+enum class VoterProgress : std::uint8_t {
+    changing,  // a voter is still to be removed, or the last change is not committed
+    lacks_participants,
+    complete,
+};
+
+// On any server of the ensemble.
+VoterProgress voter_progress(const Servers& wanted, const raft::ReplicatedLog& log);
 
 }  // namespace glasslog::zookeeper

@@ -163,11 +163,11 @@ def run_commands(ensemble):
 
 
 def reconfig(ensemble, arguments, members):
-    """The reply may be lost when the leader changes, so each member is asked for the result."""
+    """It is repeated if the reply is lost, as it may be when the leader is removed."""
     with Shell(members[-1].address if "remove" in arguments else members[0].address) as shell:
         shell.expect(f"addauth digest {SUPER}")
         shell.expect(f"reconfig -v ffffffffff {arguments}", "version No is not valid")
-        shell.expect(f"reconfig {arguments}", "Committed new configuration|ConnectionLoss")
+        shell.expect(f"until reconfig {arguments}", "Committed new configuration")
     wanted = [f"server.{node.id}={node.member()}" for node in members]
     for node in members:
         ensemble.wait(f"server {node.id} to have the members {wanted}", lambda: wanted == sorted(
