@@ -1,5 +1,6 @@
 #include "core/broker/broker.hpp"
 
+#include "core/broker/cluster/controlled_shutdown.hpp"
 #include "core/broker/cluster/controller_registrar.hpp"
 #include "core/broker/cluster/directory_assignments.hpp"
 #include "core/broker/cluster/isr_changes.hpp"
@@ -11,6 +12,7 @@
 #include "core/replication/maintenance/directory_host.hpp"
 #include "core/storage/log_directory.hpp"
 #include "core/trace/log.hpp"
+#include "core/zookeeper/kafka/coordination.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -53,18 +55,12 @@ public:
 
     void start(UniqueFunction<void(Expected<Started, IoError>)> done) {
         started_ = std::move(done);
-        storage::OpenDirectory how;
-        how.owner.node_id = config_.node_id;
-        // The directory of a cluster's node is formatted before; a single node formats its own.
-        if (!is_part_of_cluster(config_))
-            how.format =
-                storage::MetaProperties{.cluster_id = random_id(random(), "cluster").text(),
-                                        .node_id = config_.node_id,
-                                        .directory_id = random_id(random(), "directory")};
-        directory_.open(how, gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
-            if (!opened) return fail(std::move(opened).error());
-            take_directory(std::move(*opened));
-        }));
+        if (!config_.zookeeper) return open_directory(std::nullopt);
+        zookeeper_.emplace(runtimes_.front(),
+                           zookeeper_options(config_, rules_),
+                           [this](IoError error) { fail(std::move(error)); });
+        zookeeper_->connect(
+            [this](std::string cluster_id) { open_directory(std::move(cluster_id)); });
     }
 
     void stop(UniqueFunction<void()> done) {
@@ -72,6 +68,7 @@ public:
         is_stopping_ = true;
         stopped_ = std::move(done);
         log(trace::LogLevel::info, "stopping");
+        if (zookeeper_) return leave_zookeeper();
         // In a controlled shutdown the controller first moves the leadership of partitions to
         // others.
         const bool is_member = registrar_ && registrar_->stage() != LifeStage::gone;
@@ -84,6 +81,18 @@ public:
     Reactor& reactor(std::size_t index) { return *table_.reactors.at(index); }
 
     metadata::Service* metadata() { return service_.get(); }
+
+    zookeeper::kafka::Coordination* zookeeper_mode() { return zookeeper_ ? &*zookeeper_ : nullptr; }
+
+    metadata::ImagePtr image() const {
+        if (zookeeper_) return zookeeper_->image();
+        return service_ ? service_->image() : nullptr;
+    }
+
+    void subscribe(ReactorId reactor, metadata::MetadataFeed feed) {
+        if (zookeeper_) return zookeeper_->subscribe(reactor, std::move(feed));
+        service_->subscribe(reactor, std::move(feed));
+    }
 
 private:
     Reactor& reactor0() { return *table_.reactors.front(); }
@@ -119,6 +128,23 @@ private:
                 });
             });
         }
+    }
+
+    // cluster_id: in ZooKeeper mode.
+    void open_directory(std::optional<std::string> cluster_id) {
+        storage::OpenDirectory how;
+        how.owner = {cluster_id, config_.node_id};
+        // The directory of a node in a KRaft cluster is formatted before; others format their own.
+        if (!is_part_of_cluster(config_))
+            how.format = storage::MetaProperties{
+                .cluster_id = cluster_id ? *cluster_id : random_id(random(), "cluster").text(),
+                .node_id = config_.node_id,
+                .directory_id = random_id(random(), "directory"),
+                .is_of_zookeeper_mode = cluster_id.has_value()};
+        directory_.open(how, gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
+            if (!opened) return fail(std::move(opened).error());
+            take_directory(std::move(*opened));
+        }));
     }
 
     void take_directory(storage::OpenedDirectory opened) {
@@ -175,6 +201,7 @@ private:
 
     void start_metadata() {
         result_.cluster_id = opened_->meta.cluster_id;
+        if (zookeeper_) return load_from_zookeeper();
         metadata::ServiceOptions options = service_options(config_, *opened_, rules_);
         options.quorum.answer_bytes_left = [this] {
             return reactor0().server().answer_bytes_left();
@@ -223,7 +250,8 @@ private:
 
     // Ends a node that cannot be a member of its cluster, during its start or later.
     void reject(protocol::WireError why) {
-        IoError error{.subject = config_.log_directory, .detail = registration_failure(why)};
+        IoError error{.subject = config_.log_directory,
+                      .detail = registration_failure(why, config_, opened_->meta.directory_id)};
         if (started_ || is_stopping_) return fail(std::move(error));
         log(trace::LogLevel::error, "stopping: " + error.text());
         if (failed_) std::exchange(failed_, {})(std::move(error));
@@ -254,12 +282,18 @@ private:
                                                  *service_,
                                                  registration(),
                                                  config_.life);
-        producer_ids_ = std::make_unique<ProducerIds>(*channel_, *registrar_, config_.node_id);
+        open_controller_clients(registrar_->epoch());
+        registrar_->start([this](LifeStage stage) { enter(stage); },
+                          [this](protocol::WireError error) { reject(error); });
+    }
+
+    void open_controller_clients(const BrokerEpoch& epoch) {
+        producer_ids_ = std::make_unique<ProducerIds>(*channel_, epoch, config_.node_id);
         reactor0().attach_producer_ids(producer_ids_.get());
         isr_changes_ = std::make_unique<IsrChanges>(
             runtimes_.front(),
             *channel_,
-            *registrar_,
+            epoch,
             config_.node_id,
             [this](const replication::PartitionId& id, replication::IsrAltered answer) {
                 const ReactorId owner =
@@ -268,45 +302,49 @@ private:
                     there.replicas().isr_altered(id, answer);
                 });
             });
-        registrar_->start([this](LifeStage stage) { enter(stage); },
-                          [this](protocol::WireError error) { reject(error); });
     }
 
-    std::string registration_failure(protocol::WireError error) const {
-        if (error == protocol::WireError::duplicate_broker_registration) {
-            return fmt::format(
-                "another broker with node.id {} is running; stop one of the two, or format an "
-                "empty directory with another node.id",
-                config_.node_id);
-        }
-        if (error == protocol::WireError::invalid_registration) {
-            return fmt::format(
-                "the controller rejected the registration, probably because another broker has a "
-                "copy of this directory (directory.id {}); unregister that broker with "
-                "kafka-cluster, or format an empty directory for this one",
-                opened_->meta.directory_id);
-        }
-        if (error == protocol::WireError::inconsistent_cluster_id) {
-            return "the controller belongs to another cluster; correct the address of the "
-                   "controllers, or format an empty directory with their cluster id";
-        }
-        if (error == protocol::WireError::unsupported_version) {
-            return "the cluster has finalized a feature level that this release does not support; "
-                   "start this node with a newer release (kafka-features describe lists the "
-                   "levels)";
-        }
-        if (error != protocol::WireError::request_timed_out) {
-            return fmt::format("the controller rejected the registration of this broker: {}",
-                               protocol::name(error));
-        }
-        if (!is_part_of_cluster(config_)) {
-            return "timed out, probably because this node is not the only voter of its metadata "
-                   "log; start it with the configuration file of its cluster, or restore its "
-                   "meta.properties";
-        }
-        return "timed out registering this broker with the active controller; check that a "
-               "majority of the controllers is running, and that "
-               "controller.quorum.bootstrap.servers is correct";
+    void load_from_zookeeper() {
+        if (is_stopping_) return;
+        const auto locate = [this]() -> std::optional<runtime::Endpoint> {
+            const metadata::ImagePtr now = image();
+            const metadata::Broker* const controller = now->find_broker(now->controller);
+            const auto* const at = controller == nullptr
+                                       ? nullptr
+                                       : controller->find_endpoint(config_.replication_listener);
+            if (at == nullptr) return std::nullopt;
+            return runtime::Endpoint{at->host, at->port, runtime::Security::plaintext};
+        };
+        channel_ = std::make_unique<ControllerChannel>(runtimes_.front(), locate, config_);
+        reactor0().attach_control(channel_.get(), nullptr, nullptr);
+        reactor0().attach_zookeeper_mode(&*zookeeper_);
+        open_controller_clients(zookeeper_->epoch());
+        const protocol::BrokerRegistrationRequest advertised = registration();
+        metadata::Broker self{.id = config_.node_id, .rack = advertised.rack};
+        for (const auto& one : advertised.listeners)
+            self.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});
+        std::set<std::string> on_disk;
+        for (const storage::FoundPartition& found : opened_->partitions)
+            on_disk.insert(found.name.topic);
+        zookeeper_->load(std::move(self), std::move(on_disk), [this] { open_logs(); });
+    }
+
+    // The controller sends UpdateMetadata to a broker that serves, and then the start is complete.
+    void join_zookeeper() {
+        zookeeper_->join({.on_registered = [this] { serve(); },
+                          .on_metadata =
+                              [this] {
+                                  channel_->controller_changed();
+                                  become_started();
+                              }});
+    }
+
+    // Closing the session removes the broker's ephemeral znodes at once.
+    void leave_zookeeper() {
+        auto close = [this] { zookeeper_->close([this] { stop_reactors(); }); };
+        if (!is_serving_ || has_lost_disk_) return close();
+        const protocol::ControlledShutdownRequest request{config_.node_id, zookeeper_->epoch()};
+        shutdown_.emplace(runtimes_.front(), *channel_, request, config_.life, std::move(close));
     }
 
     protocol::BrokerRegistrationRequest registration() {
@@ -336,8 +374,18 @@ private:
             if (stage == LifeStage::gone) stop_reactors();
             return;
         }
-        if (stage == LifeStage::recovery) open_logs();
-        if (stage == LifeStage::running) serve();
+        if (stage == LifeStage::recovery) {
+            warn_of_ignored_min_isr();
+            assignments_.emplace(runtimes_.front(),
+                                 *channel_,
+                                 *registrar_,
+                                 *service_,
+                                 opened_->meta);
+            open_logs();
+        }
+        if (stage != LifeStage::running) return;
+        serve();
+        become_started();
     }
 
     // With eligible leader replicas, controllers and brokers must use the same value (KIP-966).
@@ -357,12 +405,10 @@ private:
     }
 
     void open_logs() {
-        warn_of_ignored_min_isr();
-        assignments_.emplace(runtimes_.front(), *channel_, *registrar_, *service_, opened_->meta);
         opening_left_ = table_.reactors.size();
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             reactor0().tell(ReactorId(static_cast<std::int32_t>(i)),
-                            [this, image = service_->image(), opened = opened_](Reactor& there) {
+                            [this, image = image(), opened = opened_](Reactor& there) {
                                 open_logs_on(there, image, opened);
                             });
         }
@@ -383,7 +429,7 @@ private:
             });
         });
         there.replicas().on_offline([this, &there](const replication::PartitionId& id) {
-            there.tell(first_reactor, [this, id](Reactor&) { assignments_->report_lost(id); });
+            there.tell(first_reactor, [this, id](Reactor&) { report_lost(id); });
         });
         there.replicas().on_alter_isr(
             [this, &there](const replication::PartitionId& id, replication::AlterIsr change) {
@@ -393,9 +439,17 @@ private:
             });
         there.replicas().start(image, [this, &there] {
             there.tell(first_reactor, [this](Reactor&) {
-                if (--opening_left_ == 0 && !is_stopping_) registrar_->logs_ready();
+                if (--opening_left_ > 0 || is_stopping_) return;
+                zookeeper_ ? join_zookeeper() : registrar_->logs_ready();
             });
         });
+    }
+
+    void report_lost(const replication::PartitionId& id) {
+        if (assignments_) return assignments_->report_lost(id);
+        lose({.subject = config_.log_directory,
+              .detail = "a partition has failed, and in ZooKeeper mode only the end of this broker "
+                        "moves its leadership; remove the cause, then restart the broker"});
     }
 
     void serve() {
@@ -404,12 +458,11 @@ private:
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             const ReactorId id(static_cast<std::int32_t>(i));
             reactor0().tell(id, [](Reactor& there) { there.become_ready(); });
-            service_->subscribe(id, [this, id](metadata::ImagePtr image) {
+            subscribe(id, [this, id](metadata::ImagePtr image) {
                 if (id == first_reactor && !is_stopping_) apply_delete_delay(*image);
                 table_.at(id).set_image(std::move(image));
             });
         }
-        become_started();
     }
 
     void apply_delete_delay(const metadata::Image& image) {
@@ -432,19 +485,23 @@ private:
     void reactor_stopped(bool is_clean) {
         is_clean_ = is_clean_ && is_clean;
         if (--stopping_left_ > 0) return;
+        if (zookeeper_ && opened_) return close_directory(true);
         if (!service_) return finish();
-        service_->stop(gate_.wrap([this](bool is_log_clean) {
-            if (!is_clean_ || !is_log_clean || has_lost_disk_) {
-                log(trace::LogLevel::warning,
-                    "unclean shutdown: some logs could not be closed; they will be recovered at "
-                    "the next start");
-                return finish();
-            }
-            const BrokerEpoch epoch = registrar_ ? registrar_->epoch() : BrokerEpoch(-1);
-            directory_.close_clean(epoch, gate_.wrap([this](Expected<void, IoError> closed) {
-                if (!closed) log(trace::LogLevel::error, closed.error().text());
-                finish();
-            }));
+        service_->stop(gate_.wrap([this](bool is_log_clean) { close_directory(is_log_clean); }));
+    }
+
+    void close_directory(bool is_log_clean) {
+        if (!is_clean_ || !is_log_clean || has_lost_disk_) {
+            log(trace::LogLevel::warning,
+                "unclean shutdown: some logs could not be closed; they will be recovered at "
+                "the next start");
+            return finish();
+        }
+        BrokerEpoch epoch = registrar_ ? registrar_->epoch() : BrokerEpoch(-1);
+        if (zookeeper_) epoch = zookeeper_->epoch();
+        directory_.close_clean(epoch, gate_.wrap([this](Expected<void, IoError> closed) {
+            if (!closed) log(trace::LogLevel::error, closed.error().text());
+            finish();
         }));
     }
 
@@ -460,6 +517,7 @@ private:
     storage::LogDirectory directory_;
     std::optional<replication::DirectoryHost> host_;          // set when the directory is open
     std::shared_ptr<const storage::OpenedDirectory> opened_;  // read by all reactors, never changed
+    std::optional<zookeeper::kafka::Coordination> zookeeper_;  // instead of service_ and registrar_
     std::unique_ptr<metadata::Service> service_;
     std::unique_ptr<ControllerApis> apis_;
     std::unique_ptr<ControllerChannel> channel_;
@@ -470,6 +528,7 @@ private:
     std::unique_ptr<ProducerIds> producer_ids_;
     std::unique_ptr<IsrChanges> isr_changes_;
     std::optional<DirectoryAssignments> assignments_;
+    std::optional<ControlledShutdown> shutdown_;
     Started result_;
     std::size_t listening_left_ = 0;
     std::size_t opening_left_ = 0;
@@ -508,6 +567,18 @@ Reactor& Broker::reactor(std::size_t index) {
 
 metadata::Service* Broker::metadata() {
     return life_->metadata();
+}
+
+zookeeper::kafka::Coordination* Broker::zookeeper_mode() {
+    return life_->zookeeper_mode();
+}
+
+metadata::ImagePtr Broker::image() const {
+    return life_->image();
+}
+
+void Broker::subscribe(metadata::MetadataFeed feed) {
+    life_->subscribe(first_reactor, std::move(feed));
 }
 
 }  // namespace glasslog::broker

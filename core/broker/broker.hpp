@@ -8,7 +8,8 @@
 //   stop:  controlled shutdown, stop accepting requests, respond to pending ones, close logs and
 //          metadata, write the clean-shutdown marker
 //
-// A node that is only a controller (process.roles=controller) skips the steps of a broker.
+// A node that is only a controller (process.roles=controller) skips the steps of a broker. In
+// ZooKeeper mode a broker connects to ZooKeeper first, and registers after it has opened its logs.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -21,6 +22,7 @@
 #include "core/replication/partition/partition.hpp"
 #include "core/runtime/runtime.hpp"
 #include "core/storage/partition_log.hpp"
+#include "core/zookeeper/kafka/rules.hpp"
 
 #include <memory>
 #include <string>
@@ -28,6 +30,11 @@
 
 namespace glasslog::metadata {
 class Service;
+struct Image;
+}  // namespace glasslog::metadata
+
+namespace glasslog::zookeeper::kafka {
+class Coordination;
 }
 
 namespace glasslog::broker {
@@ -40,6 +47,7 @@ struct BrokerRules {
     metadata::Rules controller;
     coordinator::Rules groups;
     coordinator::transaction::Rules transactions;
+    zookeeper::kafka::Rules zookeeper_mode = {};
     std::int16_t metadata_version_max = INT16_MAX;     // lower: the node acts as an older release
     replication::StepObserver on_partition_step = {};  // called on the partition's reactor
     raft::StepObserver on_quorum_step = {};            // called on reactor 0
@@ -80,8 +88,17 @@ public:
     // For tests, and for checks of the simulator that run outside of all reactors.
     Reactor& reactor(std::size_t index);
 
-    // Also for tests and checks. Null until the log directory is open.
+    // Also for tests and checks. Null until the log directory is open, and in ZooKeeper mode.
     metadata::Service* metadata();
+
+    // Null in KRaft, and before start().
+    zookeeper::kafka::Coordination* zookeeper_mode();
+
+    // The newest metadata on reactor 0, in either mode. Null while both of the above are.
+    std::shared_ptr<const metadata::Image> image() const;
+
+    // `feed` runs on reactor 0 with this image and each later one. Requires that start() is done.
+    void subscribe(UniqueFunction<void(std::shared_ptr<const metadata::Image>)> feed);
 
 private:
     class Life;

@@ -41,10 +41,11 @@ const Route* find_route(ApiKey key) {
     return nullptr;
 }
 
-bool is_served(ApiKey key, protocol::Version version) {
+bool is_served(const Config& config, ApiKey key, protocol::Version version) {
     const protocol::Api* api = protocol::find_api(key);
-    return api != nullptr && api->served_on.broker && api->versions.contains(version) &&
-           api->advertised.contains(version);
+    if (api == nullptr || !api->versions.contains(version) || !api->advertised.contains(version))
+        return false;
+    return config.zookeeper ? is_served_with_zookeeper(*api) : api->served_on.broker;
 }
 
 bool is_replication(const Route& to, Reactor& reactor, const rpc::ConnectionFacts& from) {
@@ -96,12 +97,16 @@ void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t byt
 
 void dispatch(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request request) {
     const ApiKey key = request.header.request_api_key;
-    if (!is_served(key, request.header.request_api_version)) {
+    if (!is_served(reactor.config(), key, request.header.request_api_version)) {
         if (key != protocol::ApiVersionsRequest::key)
             return reject(reactor, from, std::move(request), "not supported by a broker");
         request.responder.respond(
             protocol::encode(unsupported_api_versions(), protocol::Version(0)));
         return;
+    }
+    if (reactor.config().zookeeper) {
+        const Route* const own = find_zookeeper_route(request.header);
+        if (own != nullptr) return own->call(reactor, from, std::move(request));
     }
     const Route* route = find_route(key);
     CHECK(route != nullptr, "{} has no handler", protocol::api_name(key));

@@ -26,6 +26,10 @@ class Service;
 class TransactionService;
 }  // namespace glasslog::coordinator
 
+namespace glasslog::zookeeper::kafka {
+class Coordination;
+}
+
 namespace glasslog::broker {
 
 class Activity;
@@ -145,6 +149,11 @@ public:
 
     void attach_producer_ids(ProducerIds* producer_ids) { producer_ids_ = producer_ids; }
 
+    // Only on reactor 0, in ZooKeeper mode.
+    zookeeper::kafka::Coordination& zookeeper_mode() const { return *zookeeper_mode_; }
+
+    void attach_zookeeper_mode(zookeeper::kafka::Coordination* mode) { zookeeper_mode_ = mode; }
+
     const std::string& cluster_id() const { return cluster_id_; }
 
     void set_cluster_id(std::string id) { cluster_id_ = std::move(id); }
@@ -215,6 +224,7 @@ private:
     ControllerApis* apis_ = nullptr;
     BrokerWatch* watch_ = nullptr;
     ProducerIds* producer_ids_ = nullptr;
+    zookeeper::kafka::Coordination* zookeeper_mode_ = nullptr;
     bool is_ready_ = false;
     bool is_stopping_ = false;
     std::deque<EarlyRequest> early_;

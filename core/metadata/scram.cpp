@@ -1,6 +1,7 @@
 #include "core/metadata/scram.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/encoding/base64.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/metadata/sha2.hpp"
 
@@ -31,27 +32,6 @@ Unexpected<InputError> refuse(std::string what, std::string expected) {
                                  std::move(what),
                                  std::move(expected),
                                  "for example 'SCRAM-SHA-256=[name=alice,password=alice-secret]'"}};
-}
-
-// The alphabet of RFC 4648, section 4. Padding is optional.
-std::optional<Bytes> decode_base64(std::string_view text) {
-    constexpr std::string_view alphabet =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    while (text.ends_with('='))
-        text.remove_suffix(1);
-    std::vector<std::uint8_t> bytes;
-    std::uint32_t bits = 0;
-    int bit_count = 0;
-    for (const char c : text) {
-        const std::size_t value = alphabet.find(c);
-        if (value == std::string_view::npos) return std::nullopt;
-        bits = (bits << 6) | static_cast<std::uint32_t>(value);
-        bit_count += 6;
-        if (bit_count < 8) continue;
-        bit_count -= 8;
-        bytes.push_back(static_cast<std::uint8_t>(bits >> bit_count));
-    }
-    return Bytes::from(std::move(bytes));
 }
 
 using Parts = std::map<std::string, std::string, std::less<>>;

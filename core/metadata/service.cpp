@@ -158,14 +158,6 @@ public:
         if (snapshots_.is_late(snapshot_triggers())) settle_soon();
     }
 
-    Uuid draw_id(const std::string& entity) {
-        const std::uint64_t high = runtime_.random.draw("topic-id", entity);
-        const std::uint64_t low = runtime_.random.draw("topic-id", entity);
-        return Uuid::version_4(high, low);
-    }
-
-    std::uint64_t draw_placement() { return runtime_.random.draw("placement", ""); }
-
 private:
     std::int16_t kraft_version_now() {
         const auto& features = shard_.machine()->image().features;
@@ -329,7 +321,8 @@ private:
 Service::Service(const runtime::Runtime& runtime,
                  storage::LogDirectory& directory,
                  ServiceOptions options)
-    : core_(std::make_unique<Core>(runtime, directory, std::move(options))) {}
+    : random_(runtime.random),
+      core_(std::make_unique<Core>(runtime, directory, std::move(options))) {}
 
 Service::~Service() = default;
 
@@ -369,27 +362,38 @@ void Service::ask(Request request, Answer<Response> done) {
     core_->ask(std::move(request), std::move(done));
 }
 
-Request Service::request_of(protocol::CreateTopicsRequest body, protocol::Version) {
-    CreateTopics decided{std::move(body), {}, core_->draw_placement()};
-    for (const auto& topic : decided.body.topics)
-        decided.topic_ids.push_back(core_->draw_id(topic.name));
+Request request_of(runtime::Random& random, protocol::CreateTopicsRequest body, protocol::Version) {
+    CreateTopics decided{std::move(body), {}, random.draw("placement", "")};
+    for (const auto& topic : decided.body.topics) {
+        const std::uint64_t high = random.draw("topic-id", topic.name);
+        const std::uint64_t low = random.draw("topic-id", topic.name);
+        decided.topic_ids.push_back(Uuid::version_4(high, low));
+    }
     return decided;
 }
 
-Request Service::request_of(protocol::DeleteTopicsRequest body, protocol::Version version) {
+Request request_of(runtime::Random&,
+                   protocol::DeleteTopicsRequest body,
+                   protocol::Version version) {
     return DeleteTopics{std::move(body), version};
 }
 
-Request Service::request_of(protocol::CreatePartitionsRequest body, protocol::Version) {
-    const std::uint64_t draw = core_->draw_placement();
+Request request_of(runtime::Random& random,
+                   protocol::CreatePartitionsRequest body,
+                   protocol::Version) {
+    const std::uint64_t draw = random.draw("placement", "");
     return CreatePartitions{std::move(body), draw};
 }
 
-Request Service::request_of(protocol::IncrementalAlterConfigsRequest body, protocol::Version) {
+Request request_of(runtime::Random&,
+                   protocol::IncrementalAlterConfigsRequest body,
+                   protocol::Version) {
     return AlterConfigs{std::move(body)};
 }
 
-Request Service::request_of(protocol::UpdateFeaturesRequest body, protocol::Version version) {
+Request request_of(runtime::Random&,
+                   protocol::UpdateFeaturesRequest body,
+                   protocol::Version version) {
     return UpdateFeatures{std::move(body), version};
 }
 

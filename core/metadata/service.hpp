@@ -37,6 +37,20 @@ struct ServiceOptions {
 template <typename Answered>
 using Answer = UniqueFunction<void(Answered)>;
 
+// Adds the version, or the random numbers, that the decision needs to a request.
+Request request_of(runtime::Random&, protocol::CreateTopicsRequest body, protocol::Version);
+Request request_of(runtime::Random&, protocol::DeleteTopicsRequest body, protocol::Version);
+Request request_of(runtime::Random&, protocol::CreatePartitionsRequest body, protocol::Version);
+Request request_of(runtime::Random&,
+                   protocol::IncrementalAlterConfigsRequest body,
+                   protocol::Version);
+Request request_of(runtime::Random&, protocol::UpdateFeaturesRequest body, protocol::Version);
+
+template <typename Body>
+Request request_of(runtime::Random& /*random*/, Body body, protocol::Version /*version*/) {
+    return body;
+}
+
 class Service {
 public:
     // directory: already open.
@@ -81,22 +95,10 @@ public:
     // needs more bytes than a batch can have.
     void ask(Request request, Answer<Response> done);
 
-    // Adds the random numbers that the decision needs to the request.
-    Request request_of(protocol::CreateTopicsRequest body, protocol::Version version);
-    Request request_of(protocol::DeleteTopicsRequest body, protocol::Version version);
-    Request request_of(protocol::CreatePartitionsRequest body, protocol::Version version);
-    Request request_of(protocol::IncrementalAlterConfigsRequest body, protocol::Version version);
-    Request request_of(protocol::UpdateFeaturesRequest body, protocol::Version version);
-
-    template <typename Body>
-    Request request_of(Body body, protocol::Version /*version*/) {
-        return body;
-    }
-
     // The same with the types of the protocol: handle<CreateTopicsResponse>(body, version, done).
     template <typename Answered, typename Body>
     void handle(Body body, protocol::Version version, Answer<Answered> done) {
-        ask(request_of(std::move(body), version),
+        ask(request_of(random_, std::move(body), version),
             [done = std::move(done)](Response response) mutable {
                 done(std::get<Answered>(std::move(response)));
             });
@@ -104,6 +106,7 @@ public:
 
 private:
     class Core;
+    runtime::Random& random_;
     std::unique_ptr<Core> core_;
 };
 

@@ -137,10 +137,14 @@ Expected<Uuid, DecodeError> decode_partition_metadata(ByteView text) {
 }
 
 std::string encode_meta_properties(const MetaProperties& properties) {
-    std::string text = fmt::format("#\nnode.id={}\n", properties.node_id);
+    std::string text = fmt::format("#\n{}={}\n",
+                                   properties.is_of_zookeeper_mode ? "broker.id" : "node.id",
+                                   properties.node_id);
     if (!properties.directory_id.is_zero())
         text += fmt::format("directory.id={}\n", properties.directory_id);
-    text += fmt::format("version=1\ncluster.id={}\n", properties.cluster_id);
+    text += fmt::format("version={}\ncluster.id={}\n",
+                        properties.is_of_zookeeper_mode ? 0 : 1,
+                        properties.cluster_id);
     return text;
 }
 
@@ -149,7 +153,7 @@ Expected<MetaProperties, DecodeError> decode_meta_properties(ByteView text) {
     const std::string version = found["version"];
     if (version != "0" && version != "1")
         return Unexpected{broken("meta.properties: the version is neither 0 nor 1")};
-    // Version 0 was used with ZooKeeper.
+    // Version 0 is that of ZooKeeper mode.
     const char* const id_key = version == "0" ? "broker.id" : "node.id";
     const auto node_id = parse_number<std::int32_t>(found[id_key]);
     if (!node_id || *node_id < 0)

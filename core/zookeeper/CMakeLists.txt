@@ -26,3 +26,5 @@ glasslog_library(glasslog_zookeeper_server
     HEADERS server/client_links.hpp server/config.hpp server/forwarder.hpp server/four_letter_words.hpp
         server/quorum_port.hpp server/server.hpp server/voters.hpp
     DEPENDS glasslog_storage glasslog_raft_driver glasslog_zookeeper_client)
+
+add_subdirectory(kafka)

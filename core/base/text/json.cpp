@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <bit>
 #include <set>
 
 namespace glasslog {
@@ -9,16 +10,23 @@ namespace {
 
 using Json = nlohmann::json;
 
+bool fits_int64(const Json& value) {
+    const bool is_huge = value.is_number_unsigned() && value.get<std::uint64_t>() > INT64_MAX;
+    return value.is_number_integer() && !is_huge;
+}
+
 JsonMembers members_of(const Json& object) {
     JsonMembers members;
     for (const auto& [key, value] : object.get_ref<const Json::object_t&>()) {
-        const bool is_huge = value.is_number_unsigned() && value.get<std::uint64_t>() > INT64_MAX;
-        if (value.is_number_integer() && !is_huge)
-            members.integers[key] = value.get<std::int64_t>();
+        if (fits_int64(value)) members.integers[key] = value.get<std::int64_t>();
         if (value.is_string()) members.strings[key] = value.get<std::string>();
+        if (value.is_object()) members.objects[key] = members_of(value);
         if (!value.is_array()) continue;
         for (const Json& item : value) {
             if (item.is_object()) members.arrays_of_objects[key].push_back(members_of(item));
+            if (item.is_string()) members.arrays_of_strings[key].push_back(item.get<std::string>());
+            if (fits_int64(item))
+                members.arrays_of_integers[key].push_back(item.get<std::int64_t>());
         }
     }
     return members;
@@ -28,6 +36,19 @@ JsonMembers members_of(const Json& object) {
 
 std::string json_string(std::string_view text) {
     return Json(std::string(text)).dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::string json_number(std::uint64_t bits) {
+    std::string text = Json(std::bit_cast<Json::number_float_t>(bits)).dump();
+    if (text.ends_with(".0")) text.resize(text.size() - 2);
+    return text;
+}
+
+std::optional<std::uint64_t> parse_json_number(std::string_view text) {
+    if (text.find_first_not_of("0123456789+-.eE") != std::string_view::npos) return std::nullopt;
+    const Json json = Json::parse(text.begin(), text.end(), nullptr, /*allow_exceptions=*/false);
+    if (!json.is_number()) return std::nullopt;
+    return std::bit_cast<std::uint64_t>(json.get<Json::number_float_t>());
 }
 
 std::optional<std::int64_t> JsonMembers::integer(const std::string& key) const {

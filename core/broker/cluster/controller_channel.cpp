@@ -29,10 +29,16 @@ ControllerChannel::ControllerChannel(const runtime::Runtime& runtime,
                                      metadata::Service& service,
                                      ControllerApis& apis,
                                      const Config& config)
-    : runtime_(runtime), service_(service), apis_(apis), config_(config) {}
+    : runtime_(runtime), service_(&service), apis_(&apis), config_(config) {}
 
-std::optional<runtime::Endpoint> ControllerChannel::controller_endpoint() const {
-    const raft::State& state = service_.log().state();
+ControllerChannel::ControllerChannel(const runtime::Runtime& runtime,
+                                     Locate locate,
+                                     const Config& config)
+    : runtime_(runtime), locate_(std::move(locate)), config_(config) {}
+
+std::optional<runtime::Endpoint> ControllerChannel::controller_endpoint() {
+    if (locate_) return locate_();
+    const raft::State& state = service_->log().state();
     if (state.leader == no_node || state.leader == config_.node_id) return std::nullopt;
     for (const raft::Endpoint& endpoint : state.leader_endpoints) {
         if (endpoint.name != config_.quorum.listener_name) continue;
@@ -47,7 +53,7 @@ rpc::Client* ControllerChannel::find_controller(Link& link) {
     leave_former_controller(link);
     if (!link) {
         rpc::ClientConfig config;
-        config.client_id = fmt::format("broker-{}-to-controller", config_.node_id);
+        config.client_id = fmt::format("broker-{}{}", config_.node_id, client_id_suffix);
         config.in_flight_count_max = 16;
         link = std::make_unique<rpc::Client>(runtime_, *endpoint, config);
     }
@@ -57,7 +63,7 @@ rpc::Client* ControllerChannel::find_controller(Link& link) {
 // A former controller may never respond. Disconnecting fails its pending requests, which are then
 // retried. The client is destroyed after it has reported these failures.
 void ControllerChannel::leave_former_controller(Link& link) {
-    if (!link || service_.log().state().leader == no_node) return;
+    if (!link || (service_ != nullptr && service_->log().state().leader == no_node)) return;
     if (controller_endpoint() == link->peer()) return;
     Link former = std::move(link);
     former->disconnect();
@@ -85,16 +91,17 @@ void ControllerChannel::forward_bytes(Forwarded request) {
 // Handles the request here if this node is the active controller by now. Otherwise sends it in an
 // Envelope, or waits if the active controller is unknown.
 void ControllerChannel::send(Forwarded request) {
-    if (service_.is_active()) {
+    if (is_controller()) {
         const auto shared = std::make_shared<Forwarded>(std::move(request));
         auto done = gate_.wrap(
             [this, shared](const Payload& body) { complete(std::move(*shared), body.flatten()); });
-        if (!apis_.serve_forwarded(shared->key, shared->version, shared->body, std::move(done)))
+        if (!apis_->serve_forwarded(shared->key, shared->version, shared->body, std::move(done)))
             shared->done(std::nullopt);
         return;
     }
     rpc::Client* client = find_controller(forwarding_);
     if (client == nullptr) return wait(std::move(request));
+    if (locate_) return send_to_broker(*client, std::move(request));
     protocol::RequestHeader header;
     header.request_api_key = request.key;
     header.request_api_version = request.version;
@@ -119,6 +126,23 @@ void ControllerChannel::send(Forwarded request) {
                 if (!is_over) return wait(std::move(request));
                 answered(std::move(request), std::move(answer->response.response_data));
             }));
+}
+
+void ControllerChannel::send_to_broker(rpc::Client& client, Forwarded request) {
+    const rpc::SendOptions options{.timeout = request.deadline - runtime_.clock.now(),
+                                   .version_max = request.version};
+    const auto send_as_is = request.send_as_is;
+    const Bytes body = request.body;
+    ++sent_count_;
+    send_as_is(
+        client,
+        body,
+        options,
+        gate_.wrap([this, request = std::move(request)](std::optional<Bytes> response) mutable {
+            --sent_count_;
+            if (!response) return wait(std::move(request));
+            complete(std::move(request), std::move(*response));
+        }));
 }
 
 // body: header and body of the response in the envelope. If it is absent or malformed, the

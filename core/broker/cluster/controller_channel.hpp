@@ -2,6 +2,7 @@
 
 // ControllerChannel: sends requests to the active controller, which may be this node: requests of
 // the broker itself, and requests of clients, which are forwarded in an Envelope. On reactor 0.
+// In ZooKeeper mode the controller is a broker, which gets all requests as they are, even its own.
 // Source: KIP-590.
 
 #include "core/base/expected.hpp"
@@ -22,6 +23,13 @@ namespace glasslog::broker {
 
 class ControllerChannel {
 public:
+    using Locate = UniqueFunction<std::optional<runtime::Endpoint>()>;
+
+    static constexpr std::string_view client_id_suffix = "-to-controller";
+
+    // For ZooKeeper mode. locate: returns the endpoint of the controller, if it is known.
+    ControllerChannel(const runtime::Runtime& runtime, Locate locate, const Config& config);
+
     ControllerChannel(const runtime::Runtime& runtime,
                       metadata::Service& service,
                       ControllerApis& apis,
@@ -32,12 +40,20 @@ public:
     template <typename Body>
     void ask(Body body, UniqueFunction<void(Expected<typename Body::Response, std::string>)> done) {
         using Response = typename Body::Response;
-        if (service_.is_active()) {
-            return apis_.handle(
+        if (is_controller()) {
+            return apis_->handle(
                 std::move(body),
                 protocol::Version(Body::versions.last),
                 [done = std::move(done)](Response response) mutable { done(std::move(response)); });
         }
+        ask_remote(std::move(body), std::move(done));
+    }
+
+    // The same, always over the network.
+    template <typename Body>
+    void ask_remote(Body body,
+                    UniqueFunction<void(Expected<typename Body::Response, std::string>)> done) {
+        using Response = typename Body::Response;
         rpc::Client* client = find_controller(own_);
         if (client == nullptr) {
             return later([done = std::move(done)]() mutable {
@@ -63,24 +79,27 @@ public:
                  protocol::Version version,
                  metadata::Answer<typename Body::Response> done) {
         using Response = typename Body::Response;
-        if (!service_.is_active())
+        if (!is_controller())
             return forward_bytes(encoded(std::move(body), version, std::move(done)));
         metadata::Answer<Response> decided =
             gate_.wrap([this, body, version, done = std::move(done)](Response response) mutable {
                 if (!is_not_controller(response)) return done(std::move(response));
                 forward_bytes(encoded(std::move(body), version, std::move(done)));
             });
-        apis_.handle(std::move(body), version, std::move(decided));
+        apis_->handle(std::move(body), version, std::move(decided));
     }
 
     // The active controller has changed: retries the waiting requests.
     void controller_changed();
 
     // The endpoint of the active controller. Empty if it is this node or unknown.
-    std::optional<runtime::Endpoint> controller_endpoint() const;
+    std::optional<runtime::Endpoint> controller_endpoint();
 
 private:
     using Link = std::unique_ptr<rpc::Client>;
+
+    // The encoded response; nullopt if the request has failed.
+    using Sent = UniqueFunction<void(std::optional<Bytes>)>;
 
     struct Forwarded {
         protocol::ApiKey key;
@@ -88,6 +107,7 @@ private:
         Bytes body;
         Instant deadline;
         bool (*needs_retry)(const Bytes& response, protocol::Version);
+        void (*send_as_is)(rpc::Client&, const Bytes& body, const rpc::SendOptions&, Sent);
         UniqueFunction<void(std::optional<Bytes>)> done;  // empty: timed out, or rejected
     };
 
@@ -134,14 +154,39 @@ private:
             constexpr auto error = protocol::WireError::request_timed_out;
             done(metadata::refuse_all(body, error, protocol::name(error)));
         };
-        return {Body::key, version, std::move(bytes), {}, needs_retry, std::move(finish)};
+        return {Body::key,
+                version,
+                std::move(bytes),
+                {},
+                needs_retry,
+                send_as<Body>,
+                std::move(finish)};
     }
+
+    // The controller may use a lower version than the client, which is options.version_max.
+    template <typename Body>
+    static void send_as(rpc::Client& client,
+                        const Bytes& body,
+                        const rpc::SendOptions& options,
+                        Sent sent) {
+        const protocol::Version version = *options.version_max;
+        client.send<typename Body::Response>(
+            protocol::decode<Body>(body, version).value(),
+            options,
+            [version, sent = std::move(sent)](const auto& answer) mutable {
+                if (!answer) return sent(std::nullopt);
+                sent(protocol::encode(answer->response, version).flatten());
+            });
+    }
+
+    bool is_controller() const { return service_ != nullptr && service_->is_active(); }
 
     rpc::Client* find_controller(Link& link);
     void leave_former_controller(Link& link);
     static void check_controller(Link& link, protocol::WireError error);
     void forward_bytes(Forwarded request);
     void send(Forwarded request);
+    void send_to_broker(rpc::Client& client, Forwarded request);
     void answered(Forwarded request, std::optional<Bytes> body);
     void complete(Forwarded request, Bytes response);
     void wait(Forwarded request);
@@ -149,8 +194,9 @@ private:
     void later(runtime::Task task);
 
     const runtime::Runtime& runtime_;
-    metadata::Service& service_;
-    ControllerApis& apis_;
+    metadata::Service* service_ = nullptr;  // both null in ZooKeeper mode
+    ControllerApis* apis_ = nullptr;
+    Locate locate_;
     const Config& config_;
     // To the last active controller. Responses arrive in order, so on one connection a slow request
     // of a client would delay the heartbeats, and the broker would be fenced.

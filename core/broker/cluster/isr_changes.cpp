@@ -11,12 +11,12 @@ using replication::PartitionId;
 
 IsrChanges::IsrChanges(const runtime::Runtime& runtime,
                        ControllerChannel& channel,
-                       const Registrar& registrar,
+                       const BrokerEpoch& epoch,
                        NodeId broker,
                        Answered answered)
     : runtime_(runtime),
       channel_(channel),
-      registrar_(registrar),
+      epoch_(epoch),
       broker_(broker),
       answered_(std::move(answered)) {}
 
@@ -45,7 +45,7 @@ void IsrChanges::send() {
 AlterPartitionRequest IsrChanges::request_for(const Changes& changes) const {
     AlterPartitionRequest request;
     request.broker_id = broker_;
-    request.broker_epoch = registrar_.epoch();
+    request.broker_epoch = epoch_;
     for (const auto& [id, change] : changes) {
         if (request.topics.empty() || request.topics.back().topic_id != id.topic) {
             request.topics.push_back({.topic_id = id.topic, .partitions = {}});
@@ -55,7 +55,7 @@ AlterPartitionRequest IsrChanges::request_for(const Changes& changes) const {
         partition.leader_epoch = change.leader_epoch;
         partition.partition_epoch = change.partition_epoch;
         for (const replication::IsrMember& member : change.isr) {
-            const BrokerEpoch epoch = member.node == broker_ ? registrar_.epoch() : member.epoch;
+            const BrokerEpoch epoch = member.node == broker_ ? epoch_ : member.epoch;
             partition.new_isr.push_back(member.node);
             partition.new_isr_with_epochs.push_back({member.node, epoch});
         }

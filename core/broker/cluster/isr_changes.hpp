@@ -5,7 +5,6 @@
 // Source: KIP-497.
 
 #include "core/broker/cluster/controller_channel.hpp"
-#include "core/broker/cluster/registrar.hpp"
 #include "core/protocol/messages/cluster/alter_partition.hpp"
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"
@@ -20,11 +19,11 @@ class IsrChanges {
 public:
     using Answered = UniqueFunction<void(const replication::PartitionId&, replication::IsrAltered)>;
 
-    // registrar: returns the current broker epoch. answered: called for each answer of the
-    // controller.
+    // epoch: of this broker; it changes with each registration. answered: called for each answer of
+    // the controller.
     IsrChanges(const runtime::Runtime& runtime,
                ControllerChannel& channel,
-               const Registrar& registrar,
+               const BrokerEpoch& epoch,
                NodeId broker,
                Answered answered);
 
@@ -44,7 +43,7 @@ private:
 
     const runtime::Runtime& runtime_;
     ControllerChannel& channel_;
-    const Registrar& registrar_;
+    const BrokerEpoch& epoch_;
     NodeId broker_;
     Answered answered_;
     Changes waiting_;

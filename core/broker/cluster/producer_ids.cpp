@@ -4,8 +4,8 @@
 
 namespace glasslog::broker {
 
-ProducerIds::ProducerIds(ControllerChannel& channel, const Registrar& registrar, NodeId broker)
-    : channel_(channel), registrar_(registrar), broker_(broker) {}
+ProducerIds::ProducerIds(ControllerChannel& channel, const BrokerEpoch& epoch, NodeId broker)
+    : channel_(channel), epoch_(epoch), broker_(broker) {}
 
 void ProducerIds::next(Done done) {
     if (waiting_.size() >= waiting_count_max) {
@@ -33,7 +33,7 @@ void ProducerIds::ask_for_block() {
     is_asking_ = true;
     protocol::AllocateProducerIdsRequest request;
     request.broker_id = broker_;
-    request.broker_epoch = registrar_.epoch();
+    request.broker_epoch = epoch_;
     channel_.ask(request, gate_.wrap([this](Expected<Response, std::string> block) {
         is_asking_ = false;
         const bool is_usable =

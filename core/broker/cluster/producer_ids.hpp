@@ -6,7 +6,6 @@
 #include "core/base/ids.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/broker/cluster/controller_channel.hpp"
-#include "core/broker/cluster/registrar.hpp"
 #include "core/protocol/messages/cluster/allocate_producer_ids.hpp"
 #include "core/runtime/gate.hpp"
 
@@ -20,8 +19,8 @@ class ProducerIds {
 public:
     using Done = UniqueFunction<void(Expected<ProducerId, protocol::WireError>)>;
 
-    // registrar: returns the current broker epoch.
-    ProducerIds(ControllerChannel& channel, const Registrar& registrar, NodeId broker);
+    // epoch: of this broker; it changes with each registration.
+    ProducerIds(ControllerChannel& channel, const BrokerEpoch& epoch, NodeId broker);
 
     // Returns a new id. Waits for the next block if necessary. If too many callers wait, returns
     // COORDINATOR_LOAD_IN_PROGRESS, so that the client retries.
@@ -36,7 +35,7 @@ private:
     void serve();
 
     ControllerChannel& channel_;
-    const Registrar& registrar_;
+    const BrokerEpoch& epoch_;
     NodeId broker_;
     std::optional<ProducerId> next_;  // of the current block
     std::int64_t left_count_ = 0;

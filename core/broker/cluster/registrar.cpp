@@ -1,6 +1,7 @@
 #include "core/broker/cluster/registrar.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/broker/config/node_options.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -88,6 +89,45 @@ void Registrar::beat(const Heartbeat& heartbeat) {
                              got->is_fenced,
                              got->should_shut_down});
     }));
+}
+
+std::string registration_failure(protocol::WireError error,
+                                 const Config& config,
+                                 const Uuid& directory_id) {
+    if (error == protocol::WireError::duplicate_broker_registration) {
+        return fmt::format(
+            "another broker with node.id {} is running; stop one of the two, or format an "
+            "empty directory with another node.id",
+            config.node_id);
+    }
+    if (error == protocol::WireError::invalid_registration) {
+        return fmt::format(
+            "the controller rejected the registration, probably because another broker has a "
+            "copy of this directory (directory.id {}); unregister that broker with "
+            "kafka-cluster, or format an empty directory for this one",
+            directory_id);
+    }
+    if (error == protocol::WireError::inconsistent_cluster_id) {
+        return "the controller belongs to another cluster; correct the address of the "
+               "controllers, or format an empty directory with their cluster id";
+    }
+    if (error == protocol::WireError::unsupported_version) {
+        return "the cluster has finalized a feature level that this release does not support; "
+               "start this node with a newer release (kafka-features describe lists the "
+               "levels)";
+    }
+    if (error != protocol::WireError::request_timed_out) {
+        return fmt::format("the controller rejected the registration of this broker: {}",
+                           protocol::name(error));
+    }
+    if (!is_part_of_cluster(config)) {
+        return "timed out, probably because this node is not the only voter of its metadata "
+               "log; start it with the configuration file of its cluster, or restore its "
+               "meta.properties";
+    }
+    return "timed out registering this broker with the active controller; check that a "
+           "majority of the controllers is running, and that "
+           "controller.quorum.bootstrap.servers is correct";
 }
 
 }  // namespace glasslog::broker

@@ -35,7 +35,7 @@ public:
 
     LifeStage stage() const { return life_.state().stage; }
 
-    BrokerEpoch epoch() const { return life_.state().epoch; }
+    const BrokerEpoch& epoch() const { return life_.state().epoch; }
 
 private:
     void tell(const LifeEvent& event);
@@ -55,5 +55,10 @@ private:
     runtime::Timer timer_;
     runtime::Gate gate_;
 };
+
+// The cause and the remedy, for the operator of a node that cannot register.
+std::string registration_failure(protocol::WireError error,
+                                 const Config& config,
+                                 const Uuid& directory_id);
 
 }  // namespace glasslog::broker

@@ -480,7 +480,8 @@ std::vector<std::string> unknown_keys(const Config& config) {
     for (const auto& [key, value] : config.properties) {
         const bool is_known = metadata::find_broker_config(key) != nullptr || is_of(key, numbers) ||
                               is_of(key, durations) || is_of(key, flags) ||
-                              key == metrics_listener_key || key.starts_with("listener.name.");
+                              key == metrics_listener_key || is_zookeeper_setting(key) ||
+                              key.starts_with("listener.name.");
         if (!is_known) unknown.push_back(key);
     }
     return unknown;
@@ -494,6 +495,7 @@ Expected<Config, InputError> config_from(Properties properties,
     normalize_values(config.properties);
     TRY(read_plain_options(where, config));
     TRY(read_identity(where, config));
+    TRY(read_zookeeper(where, config));
     TRY(read_quorum(where, config));
     TRY(read_groups(where, config));
     TRY(read_listeners(where, config));

@@ -64,10 +64,19 @@ struct QuorumConfig {
     Duration idle_interval = Duration::milliseconds(500);         // metadata.max.idle.interval.ms
 };
 
+// Settings of ZooKeeper mode. They begin with zookeeper.
+struct ZookeeperConfig {
+    std::vector<runtime::Endpoint> servers;  // connect
+    std::string chroot;
+    Duration session_timeout = Duration::seconds(18);
+    Duration connection_timeout = Duration::seconds(18);
+};
+
 struct Config {
     NodeId node_id{1};
     Roles roles;
     QuorumConfig quorum;
+    std::optional<ZookeeperConfig> zookeeper;  // empty: KRaft
     LifeTiming life;
     coordinator::Options groups;
     coordinator::transaction::Options transactions;
@@ -126,6 +135,12 @@ std::vector<std::string> unknown_keys(const Config& config);
 Expected<Config, InputError> config_from(Properties properties,
                                          const std::string& where,
                                          std::string_view own_host = "127.0.0.1");
+
+// Reads the settings of ZooKeeper mode. Called by config_from, before read_quorum.
+Expected<void, InputError> read_zookeeper(const std::string& where, Config& config);
+
+// True for a setting that only ZooKeeper mode uses.
+bool is_zookeeper_setting(std::string_view key);
 
 // Reads process.roles and the settings of QuorumConfig. Called by config_from.
 Expected<void, InputError> read_quorum(const std::string& where, Config& config);

@@ -129,8 +129,9 @@ void read_transactions(GroupSettings& settings, coordinator::transaction::Option
 }  // namespace
 
 Expected<void, InputError> read_groups(const std::string& where, Config& config) {
-    // A node without a quorum will never have a second broker.
-    if (config.quorum.voters.empty() && config.quorum.bootstrap_servers.empty()) {
+    // A node without a quorum or ZooKeeper will never have a second broker.
+    if (!config.zookeeper && config.quorum.voters.empty() &&
+        config.quorum.bootstrap_servers.empty()) {
         config.groups.offsets.replication_factor = 1;
         config.transactions.topic.replication_factor = 1;
         config.transactions.topic.min_isr = 1;

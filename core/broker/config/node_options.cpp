@@ -83,6 +83,15 @@ Duration balance_interval(const Config& config) {
     return Duration::seconds(std::clamp<std::int64_t>(seconds, 1, INT32_MAX));
 }
 
+metadata::ControllerOptions controller_options(const Config& config, const BrokerRules& rules) {
+    metadata::ControllerOptions options;
+    options.node = config.node_id;
+    options.file = config.properties;
+    options.balance_interval = balance_interval(config);
+    options.rules = rules.controller;
+    return options;
+}
+
 }  // namespace
 
 bool is_part_of_cluster(const Config& config) {
@@ -118,12 +127,10 @@ metadata::ServiceOptions service_options(const Config& config,
                                          const storage::OpenedDirectory& opened,
                                          const BrokerRules& rules) {
     metadata::ServiceOptions options;
-    options.controller.node = config.node_id;
+    options.controller = controller_options(config, rules);
     options.controller.cluster_id = opened.meta.cluster_id;
-    options.controller.file = config.properties;
     options.controller.notices_disconnects = config.fences_fast;
     options.controller.session_timeout = config.life.session_timeout;
-    options.controller.balance_interval = balance_interval(config);
     // NoOpRecords show followers that the controller is active. A single node needs none.
     if (!config.quorum.listeners.empty() && config.quorum.idle_interval > Duration()) {
         options.controller.no_op_interval = config.quorum.idle_interval;
@@ -131,10 +138,25 @@ metadata::ServiceOptions service_options(const Config& config,
     options.quorum = quorum_options(config, opened);
     options.quorum.machine.rules = rules.quorum;
     options.quorum.on_step = rules.on_quorum_step;
-    options.controller.rules = rules.controller;
     options.on_step = rules.on_controller_step;
     options.snapshot_after_bytes = config.quorum.snapshot_after_bytes;
     options.snapshot_after = config.quorum.snapshot_after;
+    return options;
+}
+
+zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const BrokerRules& rules) {
+    const ZookeeperConfig& mode = *config.zookeeper;
+    zookeeper::kafka::ModeOptions options;
+    options.client.ensemble = {mode.servers, mode.chroot};
+    options.client.session_timeout = mode.session_timeout;
+    options.connection_timeout = mode.connection_timeout;
+    // A new leader of the ensemble begins the timeout of the last session again.
+    options.registration_timeout =
+        std::max(config.life.registration_timeout, mode.session_timeout * 3);
+    options.controller = controller_options(config, rules);
+    options.listener = config.replication_listener;
+    options.deletes_topics = config.delete_topics;
+    options.rules = rules.zookeeper_mode;
     return options;
 }
 

@@ -7,10 +7,11 @@
 #include "core/metadata/service.hpp"
 #include "core/replication/replica_manager.hpp"
 #include "core/storage/log_directory.hpp"
+#include "core/zookeeper/kafka/options.hpp"
 
 namespace glasslog::broker {
 
-// False if the configuration has no other nodes, so that the node is a cluster of one.
+// True if the configuration names KRaft controllers. Otherwise the node formats its own directory.
 bool is_part_of_cluster(const Config& config);
 
 replication::ReplicaOptions replica_options(const Config& config, const BrokerRules& rules);
@@ -19,5 +20,8 @@ replication::ReplicaOptions replica_options(const Config& config, const BrokerRu
 metadata::ServiceOptions service_options(const Config& config,
                                          const storage::OpenedDirectory& opened,
                                          const BrokerRules& rules);
+
+// Requires config.zookeeper.
+zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const BrokerRules& rules);
 
 }  // namespace glasslog::broker

@@ -35,8 +35,7 @@ Expected<Roles, InputError> roles_from(const std::string& where, const std::stri
     if (roles.is_broker || roles.is_controller) return roles;
     InputError error = unusable(where, "process.roles", text);
     error.expected = "broker, controller or broker,controller";
-    error.hint =
-        "ZooKeeper mode is not supported; remove the setting for a single node with both roles";
+    error.hint = "remove the setting for a single node with both roles, or for ZooKeeper mode";
     return Unexpected{std::move(error)};
 }
 

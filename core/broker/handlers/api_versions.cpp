@@ -47,9 +47,22 @@ void add_features(const metadata::Image& image,
     }
 }
 
+// ZooKeeper mode has other APIs, and no features.
+void adapt_to_zookeeper(ApiVersionsResponse& response) {
+    response = {};
+    for (const Route& route : control_routes())
+        response.api_keys.push_back(entry(*protocol::find_api(route.key)));
+    for (const protocol::Api& api : protocol::apis()) {
+        if (is_served_with_zookeeper(api)) response.api_keys.push_back(entry(api));
+    }
+    std::ranges::sort(response.api_keys, {}, &ApiVersionsResponse::Api::api_key);
+}
+
 void handle_api_versions(Reactor& reactor, Call<protocol::ApiVersionsRequest> call) {
-    const auto response =
+    auto response =
         describe_apis(call.body, call.version, reactor.image(), protocol::ListenerKind::broker);
+    if (reactor.config().zookeeper && response.error_code == protocol::WireError::none)
+        adapt_to_zookeeper(response);
     call.answer(response);
 }
 

@@ -92,6 +92,13 @@ void for_each_reachable(const metadata::Image& image, const std::string& listene
         });
 }
 
+// Clients cannot reach the controllers of KRaft, so they get a broker that forwards their requests.
+NodeId shown_controller(const Reactor& reactor) {
+    const NodeId controller = reactor.image().controller;
+    return reactor.config().zookeeper && controller != no_node ? controller
+                                                               : reactor.config().node_id;
+}
+
 class MetadataAnswer {
 public:
     MetadataAnswer(Reactor& reactor, const Call<MetadataRequest>& call)
@@ -187,7 +194,7 @@ private:
             return;
         }
         response_.cluster_id = reactor_.cluster_id();
-        response_.controller_id = reactor_.config().node_id;
+        response_.controller_id = shown_controller(reactor_);
         const bool asks_operations = call_.body.include_cluster_authorized_operations;
         response_.cluster_authorized_operations = asks_operations ? cluster_operations : not_asked;
         for_each_reachable(
@@ -302,7 +309,7 @@ void handle_describe_cluster(Reactor& reactor, Call<protocol::DescribeClusterReq
         return call.answer(response);
     }
     response.cluster_id = reactor.cluster_id();
-    response.controller_id = reactor.config().node_id;
+    response.controller_id = shown_controller(reactor);
     if (call.body.include_cluster_authorized_operations) {
         response.cluster_authorized_operations = cluster_operations;
     }

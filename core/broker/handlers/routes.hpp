@@ -39,6 +39,13 @@ Routes alter_configs_routes();
 Routes log_dirs_routes();
 Routes forwarded_routes();
 
+// ZooKeeper mode adds the control requests and those of brokers, and omits the APIs of KRaft.
+bool is_served_with_zookeeper(const protocol::Api& api);
+Routes control_routes();
+
+// Null if the request has the same route as in KRaft.
+const Route* find_zookeeper_route(const protocol::RequestHeader& header);
+
 // Closes the connection and logs why, as Kafka does for a request that it cannot read.
 void reject(Reactor& reactor,
             const rpc::ConnectionFacts& from,

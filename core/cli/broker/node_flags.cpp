@@ -22,11 +22,12 @@ constexpr std::string_view identity_keys[] = {"node.id",
                                               "listeners",
                                               "controller.listener.names",
                                               "controller.quorum.bootstrap.servers",
-                                              "controller.quorum.voters"};
+                                              "controller.quorum.voters",
+                                              "zookeeper.connect"};
 
 // Empty if no setting has a similar name.
 std::string nearest_setting(const std::string& key) {
-    std::vector<std::string> known;
+    std::vector<std::string> known{"zookeeper.connect"};
     for (const metadata::ConfigDefinition& definition : metadata::broker_config_table())
         known.emplace_back(definition.name);
     for (const DescribedSetting& setting : own_settings().settings)
@@ -95,6 +96,11 @@ void add_node_flags(options::App& verb, NodeFlags& flags) {
                     flags.listen,
                     "Address for clients (listeners); port 0 chooses a free port (default: "
                     "127.0.0.1:9092)");
+    verb.add_option(
+            "--coordination kraft|zookeeper",
+            flags.coordination,
+            "With zookeeper: use the ensemble of zookeeper.connect (default: 127.0.0.1:2181)")
+        ->check(CLI::IsMember({"kraft", "zookeeper"}));
     verb.add_option("--reactors N", flags.reactors, "Threads that serve requests (default: 1)")
         ->check(CLI::Range(1, 64));
     verb.add_option("--metrics HOST:PORT",
@@ -126,6 +132,9 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
         const auto listener = TRY(broker::parse_listener(flags.listen, "--listen"));
         properties["listeners"] = fmt::format("{}://{}", listener.name, listener.endpoint.text());
     }
+    if (flags.coordination == "zookeeper")
+        properties.try_emplace("zookeeper.connect", "127.0.0.1:2181");
+    if (flags.coordination == "kraft") properties.erase("zookeeper.connect");
     if (!flags.metrics.empty()) properties["glasslog.metrics.listener"] = flags.metrics;
     if (flags.reactors > 0) properties["glasslog.reactors"] = fmt::format("{}", flags.reactors);
     const std::string where = flags.config_file.empty() ? "command line" : flags.config_file;
@@ -149,11 +158,6 @@ Expected<void, InputError> check_identity(const broker::Properties& properties,
     const auto has = [&](const std::string& key) {
         return properties.contains(key) && !properties.at(key).empty();
     };
-    if (has("zookeeper.connect")) {
-        return reject("zookeeper.connect is set, but ZooKeeper mode is not supported",
-                      "first migrate the cluster to KRaft with Apache Kafka 3.9, or remove the "
-                      "setting if the cluster is new or migrated");
-    }
     for (const std::string& key : broker::unknown_keys({.properties = properties})) {
         const std::string nearest = nearest_setting(key);
         const bool is_set = has(nearest) || (nearest == "log.dirs" && has("log.dir"));
@@ -168,7 +172,7 @@ Expected<void, InputError> check_identity(const broker::Properties& properties,
         return reject("node.id is missing", "add it, with a number that no other node has");
     const bool names_controllers =
         has("controller.quorum.voters") || has("controller.quorum.bootstrap.servers");
-    if (names_controllers && !has("process.roles"))
+    if (names_controllers && !has("process.roles") && !has("zookeeper.connect"))
         return reject("process.roles is missing",
                       "set it to broker, controller or broker,controller");
     return {};

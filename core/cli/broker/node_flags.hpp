@@ -16,6 +16,7 @@ struct NodeFlags {
     std::string data;
     std::string listen;
     std::string metrics;
+    std::string coordination;             // empty: zookeeper.connect decides
     std::int64_t reactors = 0;            // 0: from the configuration file
     std::vector<std::string> properties;  // key=value
 };
@@ -26,7 +27,7 @@ void add_node_flags(options::App& verb, NodeFlags& flags);
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags);
 
 // Rejects settings that would let a node run as another node or cluster than the intended one: a
-// line is missing or misspelled, or names a ZooKeeper. where: the file name, for errors.
+// line is missing or misspelled. where: the file name, for errors.
 Expected<void, InputError> check_identity(const broker::Properties& properties,
                                           const std::string& where);
 

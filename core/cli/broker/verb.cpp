@@ -202,7 +202,7 @@ ExitCode serve(broker::Config config,
             if (!started) return abandon(started.error());
             if (parent) print_address(*started);
             offer(config, *started, output.feed());
-            broker.metadata()->subscribe(ReactorId(0), dynamic_setting_watch(*traces.front()));
+            broker.subscribe(dynamic_setting_watch(*traces.front()));
         };
         ClusterCheck cluster_check(node.runtimes().front(), config, directory);
         cluster_check.start([&](const Expected<void, IoError>& passed) {

@@ -19,6 +19,23 @@ constexpr DescribedSetting node_setting_rows[] = {
     {"metadata.log.dir", "If set, it must be the data directory."},
 };
 
+constexpr DescribedSetting zookeeper_setting_rows[] = {
+    {"zookeeper.connect",
+     "HOST:PORT,… of an ensemble, and optionally /CHROOT. Chooses [ZooKeeper "
+     "mode](zookeeper-mode.md).",
+     "none"},
+    {"zookeeper.session.timeout.ms",
+     "A broker that sends nothing to ZooKeeper for this long is taken for dead.",
+     "18000"},
+    {"zookeeper.connection.timeout.ms",
+     "The start fails if no server responds within this time.",
+     "the session timeout"},
+    {"host.name", "The host of the listener, if listeners is not set.", "127.0.0.1"},
+    {"port", "Its port.", "9092"},
+    {"advertised.host.name", "The host that clients get, if listeners is not set.", "host.name"},
+    {"advertised.port", "The port that clients get.", "port"},
+};
+
 constexpr DescribedSetting network_setting_rows[] = {
     {"listeners",
      "Addresses to listen on, each NAME://HOST:PORT. Without HOST: all addresses, advertised by "
@@ -224,6 +241,7 @@ constexpr DescribedSetting topic_setting_rows[] = {
 constexpr SettingSection setting_sections[] = {
     {"Node", node_setting_rows},
     {"Connections and requests", network_setting_rows},
+    {"ZooKeeper mode", zookeeper_setting_rows},
     {"Topics and logs", log_setting_rows},
     {"Replication", replication_setting_rows},
     {"Groups and their offsets", group_setting_rows},

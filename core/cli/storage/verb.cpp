@@ -55,6 +55,13 @@ Expected<StorageConfig, InputError> read_config(const StorageFlags& flags) {
     }
     const auto properties = TRY(broker::parse_properties(as_text(text->view()), flags.config_file));
     TRY(check_identity(properties, flags.config_file));
+    if (properties.contains("zookeeper.connect") && !properties.at("zookeeper.connect").empty()) {
+        return Unexpected{
+            InputError{flags.config_file,
+                       "zookeeper.connect is set, and this command is for KRaft",
+                       {},
+                       "a broker in ZooKeeper mode formats its directory when it starts"}};
+    }
     return storage_config_from(properties, flags.config_file);
 }
 

@@ -5,6 +5,7 @@
 // its incarnation, which is in the metadata log and in no response to a client. It is sent as
 // rack_id, which Kafka ignores in the Fetch of a follower. docs/replication.md, "Followers".
 
+#include "core/base/ids.hpp"
 #include "core/base/uuid.hpp"
 
 #include <cstdint>
@@ -23,6 +24,12 @@ inline Uuid proving_incarnation(const Uuid& random) {
 inline bool may_be_sender(const Uuid& incarnation, std::string_view rack_id) {
     const bool sends_proof = incarnation == proving_incarnation(incarnation);
     return !sends_proof || Uuid::parse(rack_id) == incarnation;
+}
+
+// -1 is unknown: old followers send no broker epoch, and in ZooKeeper mode only the controller has
+// those of other brokers.
+inline bool may_be_same(BrokerEpoch one, BrokerEpoch other) {
+    return one == BrokerEpoch(-1) || other == BrokerEpoch(-1) || one == other;
 }
 
 }  // namespace glasslog::replication

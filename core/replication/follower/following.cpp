@@ -25,7 +25,9 @@ bool may_have_missed_a_marker(const State& state, const Replicated& response) {
 
 void Stepper::on(const Follow& event) {
     CHECK(event.epoch >= state_.leader_epoch, "{} after {}", event.epoch, state_.leader_epoch);
-    const bool is_known = state_.role == Role::follower && event.epoch == state_.leader_epoch;
+    // StopReplica takes the leader away within an epoch.
+    const bool is_known = state_.role == Role::follower && event.epoch == state_.leader_epoch &&
+                          event.leader == state_.leader;
     state_.replicas = event.replicas;
     state_.isr = event.isr;
     state_.partition_epoch = event.partition_epoch;

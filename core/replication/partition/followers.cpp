@@ -2,6 +2,7 @@
 // and asks the controller to change the ISR.
 
 #include "core/base/check.hpp"
+#include "core/replication/follower/fetch_proof.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/stepper.hpp"
 
@@ -67,9 +68,7 @@ void Stepper::note_progress(const Fetch& event) {
 void Stepper::on(const BrokerChanged& event) {
     Follower* const follower = find_follower(event.node);
     if (follower == nullptr || follower->log_end == no_offset) return;
-    const bool is_same =
-        follower->broker_epoch == BrokerEpoch(-1) || follower->broker_epoch == event.epoch;
-    follower->is_eligible = event.is_active && is_same;
+    follower->is_eligible = event.is_active && may_be_same(follower->broker_epoch, event.epoch);
     let_join(*follower);
     advance_high_watermark();
     answer_deletes();

@@ -70,8 +70,9 @@ MISTAKES = [
     ("single", {}, {"meta.properties": ("directory.id", "#")}, "no directory.id; restore that"),
     ("single", {}, {"meta.properties": ("version=1", "version=0\nbroker.id=1"), ".lock": None},
      "a cluster with ZooKeeper; first migrate"),
-    ("single", {"zookeeper.connect": "zoo:2181"}, {}, "not supported; first migrate"),
-    ("member", {"zookeeper.connect": "zoo:2181"}, {}, "not supported; first migrate"),
+    ("single", {"zookeeper.connect": "zoo:2181"}, {}, "a KRaft cluster; remove zookeeper.connect"),
+    ("member", {"zookeeper.connect": "zoo:2181"}, {}, "process.roles is for KRaft; remove one"),
+    ("single", {"zookeeper.conect": "zoo:2181"}, {}, "did you mean 'zookeeper.connect'"),
     # Protection that is not implemented.
     *[("single", {key: value}, {}, f"{key} is not supported, so .*; remove the setting, and ")
       for key, value in [("authorizer.class.name", "Standard"), ("cordoned.log.dirs", "*"),

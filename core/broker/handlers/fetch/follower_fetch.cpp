@@ -36,7 +36,7 @@ replication::Reader follower(Reactor& reactor, const Call<FetchRequest>& call) {
         broker != nullptr && !broker->is_fenced && !broker->is_in_controlled_shutdown;
     return {.node = node,
             .broker_epoch = epoch,
-            .is_eligible = is_active && (epoch == BrokerEpoch(-1) || epoch == broker->epoch)};
+            .is_eligible = is_active && replication::may_be_same(epoch, broker->epoch)};
 }
 
 FetchResponse::Partition partition_of(PartitionIndex index, replication::ReadResult&& result) {
@@ -237,7 +237,8 @@ void close_feeds(Reactor& reactor, const FollowerSession& session) {
 void fetch_as_follower(Reactor& reactor, Call<FetchRequest> call) {
     // A leader rejects all epochs below the highest that it has accepted, so this one must be real.
     const metadata::Broker* const broker = reactor.image().find_broker(follower_of(call));
-    if (broker != nullptr && call.body.replica_state.replica_epoch > broker->epoch)
+    const bool has_epoch = broker != nullptr && broker->epoch != BrokerEpoch(-1);
+    if (has_epoch && call.body.replica_state.replica_epoch > broker->epoch)
         return refuse(call, WireError::broker_id_not_registered);
     FollowerSessions& sessions = reactor.follower_sessions();
     const std::uint64_t connection = call.connection;

@@ -104,9 +104,10 @@ Expected<storage::MetaProperties, InputError> read_own_meta(const broker::Config
     storage::OpenDirectory how;
     how.owner.node_id = config.node_id;
     if (!broker::is_part_of_cluster(config)) how.format = *meta;
+    if (how.format) how.format->is_of_zookeeper_mode = config.zookeeper.has_value();
     if (const auto sentence = storage::ownership_complaint(*meta, how))
         return wrong_directory(config, *sentence);
-    if (meta->directory_id.is_zero() && config.roles.is_broker) {
+    if (meta->directory_id.is_zero() && config.roles.is_broker && !config.zookeeper) {
         return wrong_directory(
             config,
             "meta.properties has no directory.id; restore that line, or for a directory from "
@@ -184,7 +185,8 @@ Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& c
         return NodeDirectory();
     }
     const storage::MetaProperties meta = TRY(read_own_meta(config));
-    if (!broker::is_part_of_cluster(config)) TRY(check_single_node(config, entries));
+    if (!broker::is_part_of_cluster(config) && !config.zookeeper)
+        TRY(check_single_node(config, entries));
     return NodeDirectory{meta.cluster_id, meta.directory_id, has_new_metadata_log(config)};
 }
 
