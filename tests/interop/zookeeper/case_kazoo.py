@@ -58,6 +58,7 @@ def run(options):
     write_java(options, scratch)
     say(f"the servers log to {scratch / 'servers.log'}, which is kept if the test fails")
     run_pytest(options, scratch)
+    check((scratch / "report.xml").exists(), "the suite ended without a report")
     counts = ElementTree.parse(scratch / "report.xml").find("testsuite").attrib
     failed = int(counts["failures"]) + int(counts["errors"])
     passed = int(counts["tests"]) - int(counts["skipped"]) - failed
