@@ -256,10 +256,12 @@ void Transaction::roll_back() {
 Transaction::Result Transaction::reconfig(const Request& request) {
     const Command& command = context_.command;
     if (!command.policy.allows_reconfig) return Unexpected{Error::reconfig_disabled};
-    const Znode* const znode = TRY(access(config_path, Permission::write));
+    const Znode* const znode = znodes_.find(config_path);
     const std::string config = znode->data.value_or("");
     if (config.empty()) return Unexpected{Error::unimplemented};  // a standalone server
     const Servers servers = TRY(reconfigured(config, request));
+    // Like ZooKeeper, it checks the permission after the arguments; kazoo's tests depend on that.
+    TRY(access(config_path, Permission::write));
     if (command.refusal != Error::ok) return Unexpected{command.refusal};
     const Stat stat = overwrite(std::string(config_path), config_text(servers, context_.zxid));
     return Reply{.data = znode->data, .stat = stat};
