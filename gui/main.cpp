@@ -37,6 +37,7 @@ constexpr const char* description =
     "  glasslog-gui /tmp/cluster                 after glasslog up --data /tmp/cluster --trace\n"
     "  glasslog-gui --attach 127.0.0.1:9092\n"
     "  glasslog-gui --attach 127.0.0.1:9092 --schema-registry http://localhost:8081\n"
+    "  glasslog-gui --attach zoo1:2181,zoo2:2181,zoo3:2181 --zookeeper\n"
     "  glasslog-gui --lesson acks --export hand-out.pdf\n"
     "  glasslog-gui --lesson acks --stop 3 --export picture.svg\n"
     "  glasslog-gui --lesson acks --from 4s --to 7s --frames 90 --export frames/\n"
@@ -55,6 +56,8 @@ void add_options(QCommandLineParser& parser) {
     parser.addOptions({
         {"lesson", "Play this lesson or exercise; glasslog sim lessons lists them.", "name"},
         {"attach", "Follow a running cluster; the address of any broker.", "host:port"},
+        {"zookeeper",
+         "With --attach: the address lists ZooKeeper servers. Not needed for port 2181."},
         {"schema-registry",
          "With --attach: decode records with the schemas of this registry.",
          "url"},
@@ -167,9 +170,12 @@ Simulator find_simulator() {
 Expected<Input, QString> input_of(const QCommandLineParser& parser, const Simulator& simulator) {
     Input input{.paths = parser.positionalArguments(),
                 .address = parser.value("attach").toStdString(),
-                .schema_registry = parser.value("schema-registry").toStdString()};
-    if (parser.isSet("schema-registry") && !parser.isSet("attach"))
-        return Unexpected{QString("--schema-registry needs --attach")};
+                .schema_registry = parser.value("schema-registry").toStdString(),
+                .has_zookeeper_option = parser.isSet("zookeeper")};
+    for (const char* option : {"schema-registry", "zookeeper"}) {
+        if (parser.isSet(option) && !parser.isSet("attach"))
+            return Unexpected{QString("--%1 needs --attach").arg(option)};
+    }
     const int count =
         int(parser.isSet("lesson")) + int(parser.isSet("attach")) + int(!input.paths.isEmpty());
     if (count > 1)

@@ -172,7 +172,8 @@ std::string state_json(Session& session, Activity activity) {
         .value("is_branching", session.is_branching())
         .value("has_map", shows("map"))
         .value("has_details",
-               shows("logs") || shows("groups") || shows("transactions") || shows("quorum"))
+               shows("logs") || shows("groups") || shows("transactions") || shows("quorum") ||
+                   shows("zookeeper"))
         .value("is_loading", activity.is_loading)
         .value("is_moving", activity.is_moving)
         .value("is_following", activity.is_following)

@@ -1,11 +1,15 @@
 #include "gui/model/inspection.hpp"
 
+#include "core/base/text/parse.hpp"
 #include "core/trace/query/event_index.hpp"
+#include "core/zookeeper/wire/types.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/transactions.hpp"
+#include "gui/model/zookeeper/ensemble.hpp"
+#include "gui/model/zookeeper/znode_texts.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -15,6 +19,10 @@ namespace {
 
 constexpr std::size_t facts_max = 40;
 constexpr std::size_t searched_events_max = 50'000;  // backwards, for the last change
+
+std::optional<std::int64_t> session_in(std::string_view id) {
+    return kind_in(id) == "session" ? parse_number<std::int64_t>(name_in(id)) : std::nullopt;
+}
 
 // Collects the facts about one object.
 class Inspector {
@@ -29,6 +37,8 @@ public:
         if (const auto event = event_in(id)) describe_event(*event);
         if (kind_in(id) == "group") describe_group(std::string(name_in(id)));
         if (kind_in(id) == "transaction") describe_transaction(std::string(name_in(id)));
+        if (kind_in(id) == "znode") describe_znode(std::string(name_in(id)));
+        if (const auto session = session_in(id)) describe_session(*session);
         if (kind_in(id) == "lso") out_.event = last_change(id, "last_stable_offset_moved");
         return std::move(out_);
     }
@@ -47,6 +57,9 @@ private:
     void describe_log(const trace::PartitionName& name);
     void describe_group(const std::string& name);
     void describe_transaction(const std::string& name);
+    void describe_znode(const std::string& path);
+    void describe_session(std::int64_t id);
+    void describe_zookeeper_of(NodeId id);
     void describe_records(const trace::ReplicaPicture& log);
     void describe_event(trace::EventId id);
     void describe_batch(NodeId node, const trace::kinds::BatchAppended& batch);
@@ -73,7 +86,8 @@ void Inspector::describe_node(NodeId id) {
     if (found == now_.nodes->end()) return add(tr_("state"), tr_("not started"));
     const trace::NodePicture& node = *found->second;
     const std::string state = state_text(node.state, tr_);
-    out_.title = tr_(node.role) + " " + node.name;
+    out_.title =
+        (node.role == "zookeeper" ? tr_("ZooKeeper server") : tr_(node.role)) + " " + node.name;
     out_.event = node.since_event;
     add(tr_("state"), state.empty() ? tr_("running") : state, node.since_event);
     if (node.is_fenced) add(tr_("controller"), tr_("fenced"));
@@ -84,6 +98,7 @@ void Inspector::describe_node(NodeId id) {
         add(tr_("quorum"), tr_("%1 · epoch %2", tr_(quorum.role), quorum.epoch), quorum.event);
         if (state.empty()) out_.event = quorum.event;
     }
+    describe_zookeeper_of(id);
     for (const auto& [name, transaction] : *now_.transactions) {
         if (transaction->coordinator == id)
             add(tr_("transaction coordinator"), name, transaction->event);
@@ -107,6 +122,64 @@ void Inspector::describe_node(NodeId id) {
         if (client->table) add(tr_("table"), table_text(*client->table, tr_));
         if (state.empty()) out_.event = event;
     }
+}
+
+// What a node has, as a server or as a client of ZooKeeper.
+void Inspector::describe_zookeeper_of(NodeId id) {
+    const trace::ZookeeperPicture& picture = *now_.zookeeper;
+    if (const auto applied = picture.applied.find(id); applied != picture.applied.end())
+        add(tr_("last zxid"), hex(zookeeper::Zxid(applied->second.zxid)));
+    if (is_zookeeper_server(now_, id)) {
+        add(tr_("ensemble"), ensemble_text(now_, tr_));
+        add(tr_("watches"), std::ranges::count_if(*picture.watches, [id](const auto& entry) {
+                return entry.first.server == id;
+            }));
+    }
+    if (const auto role = role_of(now_, id, tr_)) add(tr_("role"), role->text, role->event);
+    const auto own = picture.session_of->find(id);
+    const auto* const session =
+        own == picture.session_of->end() ? nullptr : picture.session(own->second);
+    if (session == nullptr) return;
+    add(tr_("session"), session_state_text(*session, tr_), session->event);
+}
+
+void Inspector::describe_session(std::int64_t id) {
+    const trace::SessionPicture* const session = now_.zookeeper->session(id);
+    if (session == nullptr) return;
+    out_.title = tr_("session of %1", session_name(now_, id));
+    out_.event = session->event;
+    add("id", hex(zookeeper::SessionId(id)));
+    add(tr_("state"), session_state_text(*session, tr_), session->event);
+    if (session->server >= 0) add(tr_("server"), server_name(now_, session->server));
+    if (session->timeout > Duration()) add(tr_("timeout"), seconds_text(session->timeout));
+    if (const auto left = time_left(*session, now_.time))
+        add(tr_("time left"), seconds_text(*left));
+    if (const auto role = role_of(now_, session->client, tr_))
+        add(tr_("role"), role->text, role->event);
+    for (const auto& [watch, event] : *now_.zookeeper->watches) {
+        if (watch.session == id) add(tr_("watch"), watch.path + " (" + watch.type + ")", event);
+    }
+}
+
+void Inspector::describe_znode(const std::string& path) {
+    out_.title = "znode " + path;
+    if (const std::string purpose = purpose_of(path, tr_); !purpose.empty()) add("Kafka", purpose);
+    if (const trace::ZnodePicture* const znode = now_.zookeeper->root->find(path)) {
+        out_.event = znode->event;
+        add(tr_("data"), data_text(znode->data), znode->event);
+        add(tr_("version"), znode->version);
+        add(tr_("owner"),
+            znode->owner == 0 ? tr_("none: it is persistent")
+                              : tr_("session of %1", session_name(now_, znode->owner)));
+        add(tr_("children"), znode->children.size());
+    } else {
+        const auto& all = *now_.zookeeper->deleted;
+        const auto deleted = std::ranges::find(all, path, &trace::DeletedZnodePicture::path);
+        if (deleted != all.end()) out_.event = deleted->event;
+        add(tr_("state"), tr_("does not exist"), out_.event);
+    }
+    for (const std::int64_t session : watchers_of(now_, path))
+        add(tr_("watched by"), session_name(now_, session));
 }
 
 void Inspector::describe_link(NodeId one, NodeId other) {
@@ -254,10 +327,17 @@ bool changes(const trace::Event& event, const std::string& id) {
         const auto link = trace::decode<trace::kinds::LinkChanged>(event);
         return link && link_id(link->from, link->to) == id;
     }
-    const bool is_group = kind_in(id) == "group";
-    if (!is_group && kind_in(id) != "transaction") return true;
+    const char* const field = kind_in(id) == "group"         ? "group"
+                              : kind_in(id) == "transaction" ? "transactional_id"
+                              : kind_in(id) == "znode"       ? "path"
+                                                             : nullptr;
+    if (field == nullptr && !session_in(id)) return true;
     trace::AnyKind kind = trace::decode(event);
-    const auto* const name = kind.field<std::string>(is_group ? "group" : "transactional_id");
+    if (field == nullptr) {
+        const auto* const session = kind.field<std::int64_t>("session");
+        return session != nullptr && *session == session_in(id);
+    }
+    const auto* const name = kind.field<std::string>(field);
     return name != nullptr && *name == name_in(id);
 }
 

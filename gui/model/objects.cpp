@@ -28,6 +28,10 @@ std::string log_id(const trace::PartitionName& partition) {
     return "log:" + partition.text();
 }
 
+std::string session_id(std::int64_t session) {
+    return fmt::format("session:{}", session);
+}
+
 std::string event_id(std::string_view kind, trace::EventId event) {
     return fmt::format("{}:{}", kind, event.value());
 }

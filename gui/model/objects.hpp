@@ -3,7 +3,7 @@
 // The ids of what a user can select, and a lesson can highlight. They are the same in all panes.
 //
 //   node:2   link:1:1001   log:orders-0   hw:orders-0   lso:orders-0   group:billing
-//   transaction:shop
+//   transaction:shop   znode:/controller   session:72057594037927937
 //   batch:EVENT   message:EVENT   request:EVENT   event:EVENT
 
 #include "core/trace/snapshot/snapshot.hpp"
@@ -18,6 +18,7 @@ namespace glasslog::gui {
 std::string node_id(NodeId node);
 std::string link_id(NodeId one, NodeId other);
 std::string log_id(const trace::PartitionName& partition);
+std::string session_id(std::int64_t session);
 std::string event_id(std::string_view kind, trace::EventId event);
 
 // "log" and "orders-0" of "log:orders-0".

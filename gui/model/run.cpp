@@ -2,8 +2,10 @@
 
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/text/verdict.hpp"
+#include "gui/model/zookeeper/ensemble.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -99,13 +101,18 @@ bool Run::append(std::vector<trace::Event> events) {
                       kinds::LeaderChanged,
                       kinds::NodeCrashed,
                       kinds::NodeStarted,
+                      kinds::RoleClaimed,
                       kinds::InvariantViolated>(event))
             note_mark(event, trace::decode(event));
         if (is_one_of<kinds::TransactionalBatch>(event)) has_transactions_ = true;
         if (has_transactions_ && is_one_of<kinds::RecordConsumed>(event)) note_read(event);
     }
     const bool has_verdict = std::ranges::any_of(events, is_one_of<kinds::Verdict>);
+    std::vector<trace::Event> sessions;
+    std::ranges::copy_if(events, std::back_inserter(sessions), is_one_of<kinds::SessionChanged>);
     if (!timeline_.append(std::move(events))) return false;
+    for (const trace::Event& event : sessions)
+        note_expiry(event);
     if (has_verdict) loss_reason_ = explain_loss(*this);
     return true;
 }
@@ -138,11 +145,27 @@ void Run::note_lesson(const trace::Event& event, const trace::AnyKind& kind) {
         [&](const kinds::PanesShown& k) { panes_[time] = split(k.panes, ' '); });
 }
 
+void Run::add_mark(Mark mark) {
+    if (marks_.size() == marks_max) return;
+    const auto place = std::ranges::upper_bound(marks_, mark.time, {}, &Mark::time);
+    marks_.insert(place, std::move(mark));
+}
+
+// Every server reports an expiry; the snapshot has the first report.
+void Run::note_expiry(const trace::Event& event) {
+    const auto change = trace::decode<kinds::SessionChanged>(event);
+    if (!change || change->change != "expired") return;
+    const trace::Snapshot names = all();
+    const trace::SessionPicture* const session = names.zookeeper->session(change->session);
+    if (session == nullptr || session->event != event.id) return;
+    const Bilingual text =
+        tr_both("the session of %1 expires", session_name(names, change->session));
+    add_mark({event.time, MarkKind::fault, text, event.id});
+}
+
 void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
     const auto mark = [&](MarkKind what, const Bilingual& text) {
-        if (marks_.size() == marks_max) return;
-        const auto place = std::ranges::upper_bound(marks_, event.time, {}, &Mark::time);
-        marks_.insert(place, {event.time, what, text, event.id});
+        add_mark({event.time, what, text, event.id});
     };
     kind.match(
         [&](const kinds::FaultInjected& k) {
@@ -167,6 +190,10 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
             NodeId& known = leaders_.try_emplace(name, k.leader).first->second;
             if (std::exchange(known, k.leader) == k.leader) return;
             mark(MarkKind::election, tr_both("%1 leads %2", names_[event.node], name));
+        },
+        [&](const kinds::RoleClaimed& k) {
+            if (k.state == "won" && is_controller_path(k.path))
+                mark(MarkKind::election, tr_both("%1 is controller", names_[event.node]));
         },
         [&](const kinds::NodeCrashed&) {  // in other traces, the fault has a mark
             if (header_ && header_->configuration.starts_with("attached to "))

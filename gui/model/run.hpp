@@ -133,6 +133,8 @@ public:
 
 private:
     void note_lesson(const trace::Event& event, const trace::AnyKind& kind);
+    void add_mark(Mark mark);
+    void note_expiry(const trace::Event& event);
     void note_mark(const trace::Event& event, const trace::AnyKind& kind);
     void note_read(const trace::Event& event);
     Stop& stop_at(Instant time);

@@ -29,8 +29,8 @@ public:
     // By the name of a command (gui/window/commands.hpp).
     virtual QAction* action(std::string_view name) const = 0;
 
-    // The address of the running cluster; empty for other runs.
-    virtual const std::string& cluster_address() const = 0;
+    // The address of the running Kafka cluster; empty for other runs.
+    virtual std::string cluster_address() const = 0;
 
     // The URL that the cluster browser begins with; may be empty.
     virtual const std::string& schema_registry() const = 0;

@@ -13,6 +13,7 @@
 #include "gui/scene/page_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
 #include "gui/scene/transactions_layout.hpp"
+#include "gui/scene/zookeeper/zookeeper_layout.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -177,6 +178,8 @@ std::span<const PaneSpec> pane_specs() {
         {"quorum", tr_later("Metadata quorum"), "Ctrl+4", make_picture<layout_quorum>,
          [](const Session& s) { return shows(s, "quorum"); },
          [](const Session& s) { return double(quorum_height(voters_of(s.run().all()).size())); }},
+        {"zookeeper", tr_later("ZooKeeper"), "Ctrl+Shift+K", make_picture<layout_zookeeper>,
+         [](const Session& s) { return shows(s, "zookeeper"); }},
         {"lesson", tr_later("Lesson"), "Ctrl+5", make_lesson,
          [](const Session& s) { return s.run().head().has_narration || !s.offers().empty(); }},
         {"inspector", tr_later("Inspector"), "Ctrl+6", make_inspector_pane,

@@ -3,12 +3,14 @@
 #include "gui/model/inspection.hpp"
 #include "gui/model/lesson.hpp"
 #include "gui/model/text/sentences.hpp"
+#include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/groups_layout.hpp"
 #include "gui/scene/lesson_layout.hpp"
 #include "gui/scene/logs/partition_logs_layout.hpp"
 #include "gui/scene/map/map_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
 #include "gui/scene/transactions_layout.hpp"
+#include "gui/scene/zookeeper/zookeeper_layout.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -30,6 +32,12 @@ bool has_replication(const trace::Snapshot& snapshot) {
         return a.first.name == b.first.name && !a.first.name.topic.starts_with("__");
     };
     return std::ranges::adjacent_find(*snapshot.replicas, is_same) != snapshot.replicas->end();
+}
+
+bool has_topics(const trace::Snapshot& snapshot) {
+    return std::ranges::any_of(*snapshot.replicas, [](const auto& entry) {
+        return !entry.first.name.topic.starts_with("__");
+    });
 }
 
 Box column_at(const Scene& page, double y) {
@@ -67,7 +75,9 @@ std::vector<Fact> facts_to_find(const View& view, const Run& run) {
     if (run.head().focus == "quorum" && !view.now.voters().empty())
         id = node_id(view.now.voters().front());
     for (const std::string& highlight : view.highlights | std::views::reverse) {
-        if (kind_in(highlight) == "log" || kind_in(highlight) == "group") id = highlight;
+        if (kind_in(highlight) == "log" || kind_in(highlight) == "group" ||
+            kind_in(highlight) == "znode")
+            id = highlight;
     }
     Inspection found = inspect(run, view.now, id, view.tr);
     found.facts.resize(std::min(found.facts.size(), blanks_max));
@@ -174,10 +184,14 @@ View view_of(const Run& run, Instant time, Size size, Translator tr) {
 bool shows_pane(const Run& run, Instant time, std::string_view pane) {
     const trace::Snapshot all = run.all();
     if (pane == "quorum" && !has_quorum(all)) return false;
+    if (pane == "zookeeper" && !has_zookeeper(all)) return false;
     const std::vector<std::string> shown = run.panes_at(time);
     if (!shown.empty()) return std::ranges::count(shown, pane) > 0;
     const std::string& focus = run.head().focus;
     if (pane == "quorum") return focus.empty() ? !has_replication(all) : focus == "quorum";
+    if (pane == "logs" && has_zookeeper(all)) return has_topics(all);
+    if (pane == "metrics" && has_zookeeper(all))
+        return has_topics(all) && !run.head().has_narration;
     if (pane == "groups") return !all.groups->empty();
     // Beside several groups, it would leave no room for the logs.
     if (pane == "transactions") return !all.transactions->empty() && all.groups->size() <= 1;
@@ -194,6 +208,12 @@ Scene layout_details(const View& view, const Run& run) {
     };
     if (shows_pane(run, view.time, "quorum"))
         add(layout_quorum, quorum_height(voters_of(view.all).size()));
+    if (shows_pane(run, view.time, "zookeeper")) {
+        const double logs = shows_pane(run, view.time, "logs") ? lanes_height(view) : 0;
+        const double least = std::min(zookeeper_height_min, view.size.height);
+        add(layout_zookeeper,
+            std::max(least, std::min(zookeeper_height(view), view.size.height - logs)));
+    }
     if (shows_pane(run, view.time, "groups"))
         add(layout_groups, groups_height(view.all.groups->size()));
     if (shows_pane(run, view.time, "transactions"))
@@ -206,6 +226,7 @@ Scene layout_details(const View& view, const Run& run) {
 double details_height(const View& view, const Run& run) {
     double height = 0;
     if (shows_pane(run, view.time, "quorum")) height += quorum_height(voters_of(view.all).size());
+    if (shows_pane(run, view.time, "zookeeper")) height += zookeeper_height(view);
     if (shows_pane(run, view.time, "groups")) height += groups_height(view.all.groups->size());
     if (shows_pane(run, view.time, "transactions"))
         height += transactions_height(view.all.transactions->size());

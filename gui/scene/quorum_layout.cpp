@@ -463,7 +463,7 @@ void QuorumLayout::draw_legend() {
 std::vector<NodeId> voters_of(const trace::Snapshot& all) {
     std::vector<NodeId> voters;
     for (const auto& [id, node] : *all.nodes) {
-        if (node->is_voter) voters.push_back(id);
+        if (node->is_voter && node->role != "zookeeper") voters.push_back(id);
     }
     return voters;
 }

@@ -14,7 +14,7 @@ namespace glasslog::gui {
 // an arrow with an X a refusal. Ids: "node:1", "batch:EVENT".
 Scene layout_quorum(const View& view);
 
-// The nodes that are or were voters, by id.
+// The nodes that are or were voters of Kafka's metadata quorum, by id.
 std::vector<NodeId> voters_of(const trace::Snapshot& all);
 
 // True when there are several voters: only then the quorum is shown.

@@ -77,7 +77,8 @@ bool Branch::take_batch() {
             origin_ = origin_of(scenario_of(*batch.header));
     }
     const bool is_over = is_live_ && !waiting_.empty();  // a cluster can be reached again
-    if (!batch.problem.empty() || is_over) problem_ = {batch.problem};
+    if (!batch.problem.empty() || is_over)
+        problem_ = {batch.problem, Translator(Language::portuguese)(batch.problem)};
     run_.is_sampled = batch.is_sampled;
     is_ended_ = batch.is_ended;
     if (is_ended_) source_.reset();

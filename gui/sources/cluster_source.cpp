@@ -5,6 +5,7 @@
 #include "core/os/trace/trace_feed.hpp"
 #include "core/trace/file/merge.hpp"
 #include "gui/sources/observer.hpp"
+#include "gui/sources/piece_sink.hpp"
 
 #include <fmt/format.h>
 
@@ -25,20 +26,6 @@ constexpr Duration poll_interval = Duration::seconds(1);
 constexpr std::int64_t partitions_per_interval = 10'000;  // larger clusters are polled less often
 constexpr Duration beat_interval = Duration::milliseconds(100);
 constexpr Duration turn_length = Duration::milliseconds(20);  // of client requests and of feeds
-
-// The bytes of a trace that this process writes itself.
-class PieceSink final : public trace::Sink {
-public:
-    Expected<void, IoError> write(ByteView frame) override {
-        bytes_.insert(bytes_.end(), frame.begin(), frame.end());
-        return {};
-    }
-
-    Bytes take() { return Bytes::from(std::exchange(bytes_, {})); }
-
-private:
-    std::vector<std::uint8_t> bytes_;
-};
 
 // The node whose client has that id: "raft-client-2", "broker-2-to-controller",
 // "broker-2-fetcher-0".

@@ -362,7 +362,8 @@ Menu pane_menu() {
               alone("logs", tr_later("Only the logs"), "2"),
               alone("groups", tr_later("Only the groups"), "3"),
               alone("quorum", tr_later("Only the quorum"), "4"),
-              alone("browser", tr_later("Browse topics and records"), "5")},
+              alone("browser", tr_later("Browse topics and records"), "5"),
+              alone("zookeeper", tr_later("Only ZooKeeper"), "6")},
              toggles}};
 }
 

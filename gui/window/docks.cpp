@@ -29,22 +29,22 @@ struct Arrangement {
 // In the order of Layout. The timeline is below all columns.
 constexpr Arrangement arrangements[] = {
     {{{{35, "map"},
-       {42, "comparison browser quorum groups transactions logs message"},
+       {42, "comparison browser quorum zookeeper groups transactions logs message"},
        {23, "lesson metrics inspector faults narration events"}}},
      "events",
      ""},
     {{{{33, "map"},
-       {39, "comparison browser quorum groups transactions logs metrics message"},
+       {39, "comparison browser quorum zookeeper groups transactions logs metrics message"},
        {28, "lesson faults narration events inspector"}}},
      "lesson",
      "metrics inspector"},
     {{{{34, "map"},
-       {36, "comparison browser quorum groups transactions logs metrics"},
+       {36, "comparison browser quorum zookeeper groups transactions logs metrics"},
        {30, "lesson faults narration events inspector message"}}},
      "events inspector message metrics timeline",
      ""},
     {{{{35, "map"},
-       {42, "comparison browser quorum groups transactions logs metrics"},
+       {42, "comparison browser quorum zookeeper groups transactions logs metrics"},
        {23, "lesson faults narration events inspector message"}}},
      "events inspector message metrics timeline",
      ""}};
@@ -57,10 +57,19 @@ bool lists(const char* names, std::string_view name) {
     return std::ranges::count(split(names, ' '), name) > 0;
 }
 
-// The pane for the projector: that of the focus, unless only clients or controllers are
-// highlighted.
+bool has_log_highlight(const Session& session) {
+    const Stop* const stop = session.lesson().stop;
+    return stop != nullptr && std::ranges::any_of(stop->highlights, [](const std::string& id) {
+               return partition_in(id).has_value();
+           });
+}
+
+// The pane for the projector: ZooKeeper, unless a log is highlighted; else that of the focus,
+// unless only clients or controllers are highlighted.
 std::string presented_pane(const Session& session) {
     const std::string& focus = session.run().head().focus;
+    if (shows_pane(session.run(), session.time(), "zookeeper") && !has_log_highlight(session))
+        return "zookeeper";
     const char* wanted = focus == "quorum" ? "quorum" : focus.empty() ? "map" : "logs";
     const Stop* const stop = session.lesson().stop;
     for (const std::string& id : stop == nullptr ? std::vector<std::string>() : stop->highlights) {
@@ -143,7 +152,7 @@ bool Docks::is_wanted(const PaneSpec& spec, const std::string& alone) const {
         (lists("groups transactions", name) && alone == "logs" && alone_.empty());
     if (name == alone) return true;
     if (!alone_.empty() && !is_beside_alone &&
-        lists("map logs groups transactions quorum metrics", name))
+        lists("map logs groups transactions quorum zookeeper metrics", name))
         return false;
     if (const auto chosen = chosen_.find(spec.name); chosen != chosen_.end()) return chosen->second;
     if ((!alone.empty() && !is_beside_alone) || lists(arrangement.hidden, name)) return false;
@@ -189,7 +198,12 @@ void Docks::apply_sizes() {
             if (!is_shown(name) || dock(name)->isFloating()) continue;
             const bool is_fixed = std::ranges::find(pane_specs(), name, &PaneSpec::name)->height;
             shown << dock(name);
-            heights << (is_fixed ? 1 : window_.height() * (lists("logs lesson", name) ? 3 : 2) / 2);
+            heights << (is_fixed ? 1
+                                 : window_.height() *
+                                       (name == "zookeeper"          ? 5
+                                        : lists("logs lesson", name) ? 3
+                                                                     : 2) /
+                                       2);
         }
         if (shown.isEmpty()) continue;
         window_.resizeDocks(shown, heights, Qt::Vertical);

@@ -3,6 +3,7 @@
 #include "core/os/trace/trace_files.hpp"
 #include "gui/export/painter.hpp"
 #include "gui/sources/cluster_source.hpp"
+#include "gui/sources/zookeeper/ensemble_source.hpp"
 
 #include <QDir>
 #include <QFileInfo>
@@ -49,6 +50,11 @@ void add_listed(std::vector<Lesson>& lessons,
 
 }  // namespace
 
+bool Input::is_zookeeper() const {
+    return has_zookeeper_option ||
+           address.substr(0, address.find_first_of(",/")).ends_with(":2181");
+}
+
 QString Input::name() const {
     if (!text.empty()) return QObject::tr("shared run");
     return paths.isEmpty() ? shown(address) : QDir(paths.front()).dirName();
@@ -58,7 +64,8 @@ Expected<std::unique_ptr<Source>, QString> open_input(const Input& input,
                                                       const Simulator& simulator) {
     if (!input.text.empty()) return simulator.run_text(input.text);
     if (input.paths.isEmpty()) {
-        auto source = attach(input.address);
+        auto source =
+            input.is_zookeeper() ? attach_to_ensemble(input.address) : attach(input.address);
         if (!source) return Unexpected{shown(source.error().text())};
         return std::move(*source);
     }

@@ -20,8 +20,12 @@ struct Input {
     std::string address;
     std::string schema_registry;  // a URL, for the records of the cluster
     std::string text;             // of a scenario, or a link to the page
+    bool has_zookeeper_option = false;
 
     bool is_scenario() const { return !paths.isEmpty() && paths.front().endsWith(".scenario"); }
+
+    // True if `address` lists the servers of an ensemble: by the option, or by the port 2181.
+    bool is_zookeeper() const;
 
     // For the title of the window.
     QString name() const;

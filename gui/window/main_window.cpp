@@ -364,8 +364,8 @@ void MainWindow::refresh_actions() {
     // The tool bar has only what applies to this kind of run.
     const bool is_presented = docks_.layout() == Layout::present;
     for (const std::string_view name : other_tools) {
-        const bool applies =
-            name == "lessons" || (name == "only-browser") == !input_.address.empty();
+        const bool applies = name == "only-browser" ? !cluster_address().empty()
+                                                    : name == "lessons" || input_.address.empty();
         const bool is_listed = tool_bar_->actions().contains(action(name));
         if (is_listed && (is_presented || !applies)) tool_bar_->removeAction(action(name));
         if (!is_listed && !is_presented && applies)

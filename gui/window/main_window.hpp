@@ -77,7 +77,9 @@ public:
 
     QAction* action(std::string_view name) const override;
 
-    const std::string& cluster_address() const override { return input_.address; }
+    std::string cluster_address() const override {
+        return input_.is_zookeeper() ? "" : input_.address;
+    }
 
     const std::string& schema_registry() const override { return input_.schema_registry; }
 

@@ -79,7 +79,7 @@ struct AskStep {
 // The run has answered the last question.
 struct RevealStep {};
 
-enum class HighlightKind : std::uint8_t { node, log, high_watermark, last_stable, group };
+enum class HighlightKind : std::uint8_t { node, log, high_watermark, last_stable, group, znode };
 
 // name: of a node as in FaultStep, of a partition, or of a group.
 struct Highlight {

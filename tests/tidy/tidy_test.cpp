@@ -250,6 +250,8 @@ bool may_include(const std::string& from, const std::string& to) {
     if (folder == "cli") return other != "gui";
     if (folder == "sim") return other != "os" && other != "cli" && other != "gui";
     if (folder == "gui") {
+        if (starts_with(to, "core/zookeeper/wire/") || starts_with(to, "core/zookeeper/client/"))
+            return true;
         static const std::set<std::string>
             seen{"base", "runtime", "protocol", "trace", "rpc", "client", "os", "schema", "gui"};
         return seen.contains(other);
@@ -456,6 +458,8 @@ TEST(TidyTest, KeepsTheLibrariesOfSchemasInTheirProgram) {
     EXPECT_FALSE(may_include("core/cli/x.cpp", "core/schema/serde/codec.hpp"));
     EXPECT_FALSE(may_include("sim/x.cpp", "core/schema/frame.hpp"));
     EXPECT_TRUE(may_include("gui/browser/x.cpp", "core/schema/registry.hpp"));
+    EXPECT_TRUE(may_include("gui/sources/x.cpp", "core/zookeeper/client/client.hpp"));
+    EXPECT_FALSE(may_include("gui/sources/x.cpp", "core/zookeeper/tree/tree.hpp"));
 }
 
 TEST(TidyTest, FindsBannedWordsInCodeOnly) {

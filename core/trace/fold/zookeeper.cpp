@@ -135,7 +135,7 @@ void session_changed(const Step& step, const kinds::SessionChanged& k) {
     if (k.zxid < picture.newest.zxid) return;
     picture.newest = std::max(picture.newest, {k.zxid, 0});
     SessionPicture* const session = edit_session(picture, k.session);
-    if (session == nullptr || session->has_ended()) return;
+    if (session == nullptr || (session->has_ended() && k.change != "found")) return;
     if (session->zxid == k.zxid && session->change == k.change && session->server == k.server)
         return;
     session->change = k.change;
@@ -211,7 +211,7 @@ void role_claimed(const Step& step, const kinds::RoleClaimed& k) {
     const auto found = picture.session_of->find(step.event.node);
     const std::int64_t session = found == picture.session_of->end() ? 0 : found->second;
     picture.claims.edit()[key] = {k.state, k.token, session, step.event.id};
-    if (k.state != "trying") add_to_history(step);
+    if (k.state != "trying" && k.state != "found") add_to_history(step);
 }
 
 void token_checked(const Step& step, const kinds::TokenChecked& k) {

@@ -24,9 +24,10 @@ std::optional<Language> parse_language(std::string_view name);
 // English and Portuguese, sorted by the English text.
 std::span<const std::pair<const char*, const char*>> portuguese_texts();
 
-// Its two parts.
+// Its parts.
 std::span<const std::pair<const char*, const char*>> portuguese_texts_before_a();
 std::span<const std::pair<const char*, const char*>> portuguese_texts_from_a();
+std::span<const std::pair<const char*, const char*>> portuguese_texts_of_zookeeper();
 
 // Null if the table does not have the text.
 const char* in_portuguese(std::string_view english);

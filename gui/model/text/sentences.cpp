@@ -5,10 +5,14 @@
 #include "core/protocol/errors.hpp"
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
+#include "core/zookeeper/wire/types.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
 #include "gui/model/text/verdict.hpp"
 #include "gui/model/transactions.hpp"
+#include "gui/model/zookeeper/ensemble.hpp"
+#include "gui/model/zookeeper/znode_texts.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -108,6 +112,14 @@ const std::map<std::string_view, const char*> sentences = {
     {"time_reached", tr_later("simulated up to here")},
     {"log_line", tr_later("{text}")}};
 
+// A server of ZooKeeper reports its log under the name of Kafka's metadata log.
+std::string about_transaction_log(std::string_view kind, std::string text, Translator tr) {
+    constexpr std::string_view log = "{topic}-{partition}";
+    if (kind == "quorum_committed") return tr("transaction log committed below {to}");
+    if (kind == "quorum_snapshot") return tr("snapshot of the tree below {end}, {bytes} bytes");
+    return text.starts_with(log) ? tr("transaction log:") + text.substr(log.size()) : text;
+}
+
 std::string value_text(const trace::Field& field,
                        bool has_peer,
                        const trace::Snapshot& names,
@@ -137,7 +149,13 @@ std::string value_text(const trace::Field& field,
 
 }  // namespace
 
+bool is_of_zookeeper(std::int16_t api_key) {
+    return api_key >= zookeeper::api_key_base + int(zookeeper::OpCode::close_session) &&
+           api_key <= zookeeper::api_key_base + int(zookeeper::OpCode::who_am_i);
+}
+
 std::string api_name(std::int16_t api_key) {
+    if (is_of_zookeeper(api_key)) return name(zookeeper::OpCode(api_key - zookeeper::api_key_base));
     if (api_key == -1) return "TCP";  // not a message of Kafka
     return protocol::api_name(static_cast<protocol::ApiKey>(api_key));
 }
@@ -193,7 +211,8 @@ bool is_traffic(const trace::Event& event) {
     return (number >= kinds::ConnectionOpened::kind.number &&
             number < kinds::LogOpened::kind.number) ||
            number == kinds::DiskSynced::kind.number || number == kinds::TimeReached::kind.number ||
-           number == kinds::Highlighted::kind.number || number == kinds::PanesShown::kind.number;
+           number == kinds::Highlighted::kind.number || number == kinds::PanesShown::kind.number ||
+           number == kinds::SessionRenewed::kind.number;
 }
 
 std::string sentence(const trace::Event& event, const trace::Snapshot& names, Translator tr) {
@@ -207,9 +226,11 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
                   transaction_state_text(changed->state, tr)) +
                " · " + tr("epoch %1", changed->producer_epoch);
     }
+    if (std::string text = zookeeper_sentence(event, names, tr); !text.empty()) return text;
     const auto found = sentences.find(kind);
     if (found == sentences.end()) return kind + " " + trace::fields_text(number, event.payload);
     std::string text = tr(found->second);
+    if (is_zookeeper_server(names, event.node)) text = about_transaction_log(kind, text, tr);
     const bool has_peer =
         number < trace::kinds::RequestReceived::kind.number;  // of connections, messages and links
     for (const trace::Field& field : trace::fields_of(number, event.payload)) {

@@ -16,11 +16,14 @@ std::string event_line(const trace::Event& event, const trace::Snapshot& names, 
 // True for the events of messages and requests.
 bool is_message(const trace::Event& event);
 
-// True for the events of connections, messages and requests, for syncs of single files, and for
-// what a lesson shows.
+// True for the events of connections, messages and requests, for syncs of single files, for the
+// renewal of a session, and for what a lesson shows.
 bool is_traffic(const trace::Event& event);
 
-// "Produce", "Fetch", …; "request 99" when unknown.
+// True for the number that a trace has instead of the API key in a message of ZooKeeper.
+bool is_of_zookeeper(std::int16_t api_key);
+
+// "Produce", "Fetch", ZooKeeper's "getData", …; "API 99" when unknown.
 std::string api_name(std::int16_t api_key);
 
 // "UNKNOWN_MEMBER_ID".

@@ -64,6 +64,18 @@ Polygon hexagon(Box box) {
             {box.left() + inset, box.bottom()}};
 }
 
+Polygon octagon(Box box) {
+    const double cut = std::min(box.width, box.height) * 0.293;
+    return {box.top_left() + Point(0, cut),
+            box.top_left() + Point(cut, 0),
+            box.top_right() - Point(cut, 0),
+            box.top_right() + Point(0, cut),
+            box.bottom_right() - Point(0, cut),
+            box.bottom_right() - Point(cut, 0),
+            box.bottom_left() + Point(cut, 0),
+            box.bottom_left() - Point(0, cut)};
+}
+
 Polygon pointer(Point tip) {
     return {tip, tip + Point(-6, 10), tip + Point(6, 10)};
 }

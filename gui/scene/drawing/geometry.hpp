@@ -110,6 +110,9 @@ struct Line {
 // With a corner at the left and at the right.
 Polygon hexagon(Box box);
 
+// The box with its corners cut off.
+Polygon octagon(Box box);
+
 // With its tip at `tip`, and its base 10 pixels below.
 Polygon pointer(Point tip);
 

@@ -2,6 +2,7 @@
 
 #include "gui/model/roles.hpp"
 #include "gui/model/text/sentences.hpp"
+#include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/groups_layout.hpp"
 #include "gui/scene/logs/cells.hpp"
 #include "gui/scene/logs/record_rows.hpp"
@@ -403,7 +404,7 @@ std::string position_text(const View& view, const ClientPicture& client) {
 }
 
 std::vector<Replicas> partitions_in_order(const View& view) {
-    const bool has_own_pane = has_quorum(view.all);
+    const bool has_own_pane = has_quorum(view.all) || has_zookeeper(view.all);
     std::set<trace::PartitionName> seen;
     std::vector<Replicas> out;
     for (const ReplicaPicture* log : logs_in_order(view.now, view.focus)) {

@@ -3,8 +3,11 @@
 #include "gui/model/flights.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/text/sentences.hpp"
+#include "gui/model/zookeeper/ensemble.hpp"
+#include "gui/scene/map/map_clients.hpp"
 #include "gui/scene/map/map_labels.hpp"
 #include "gui/scene/map/map_replicas.hpp"
+#include "gui/scene/map/map_zookeeper.hpp"
 #include "gui/scene/map/marks.hpp"
 #include "gui/scene/quorum_layout.hpp"
 #include "gui/scene/transactions_layout.hpp"
@@ -25,7 +28,6 @@ using trace::NodeState;
 constexpr double margin = 12;
 constexpr double title_height = 26;  // of a zone
 constexpr double client_height = 62;
-constexpr std::size_t client_lines_max = 4;
 constexpr double client_slot = 100;  // with less room clients are placed in two rows
 constexpr double controller_height = 48;
 constexpr double gap_min = 66;         // between brokers and clients
@@ -61,7 +63,10 @@ struct Token {
 class MapLayout {
 public:
     explicit MapLayout(const View& view)
-        : view_(view), scene_(view.size), has_quorum_(has_quorum(view.all)) {}
+        : view_(view),
+          scene_(view.size),
+          has_quorum_(has_quorum(view.all)),
+          has_zookeeper_(has_zookeeper(view.all)) {}
 
     Scene build() {
         place();
@@ -72,10 +77,13 @@ public:
         const Letters letters = Letters::strong(Color::secondary);
         if (!controllers_.empty())
             scene_.text_at(controllers_.top_left() + Point(12, 13),
-                           view_.tr("Controllers"),
+                           has_zookeeper_ ? view_.tr("ZooKeeper: a small shared tree, no records")
+                                          : view_.tr("Controllers"),
                            letters);
-        scene_.text_at(brokers_.top_left() + Point(12, 13), view_.tr("Brokers"), letters);
-        scene_.text_at(clients_.bottom_left() + Point(12, -11), view_.tr("Clients"), letters);
+        if (!brokers_.empty())
+            scene_.text_at(brokers_.top_left() + Point(12, 13), view_.tr("Brokers"), letters);
+        if (!clients_.empty())
+            scene_.text_at(clients_.bottom_left() + Point(12, -11), view_.tr("Clients"), letters);
         draw_links();
         for (const trace::ReplicaPicture* log : logs_in_order(view_.now, view_.focus)) {
             if (is_shown(*log)) logs_[log->node].push_back(log);
@@ -85,8 +93,11 @@ public:
         for (const auto& [id, box] : boxes_)
             draw_node(id, box);
         Scene coordinators;
-        for (const auto& [id, box] : boxes_)
-            labels_.reserve(draw_coordinator_label(coordinators, view_, id, box));
+        for (const auto& [id, box] : boxes_) {
+            const Box role = draw_role_label(coordinators, view_, id, box);  // has the same place
+            labels_.reserve(role.empty() ? draw_coordinator_label(coordinators, view_, id, box)
+                                         : role);
+        }
         labels_.draw(scene_);
         if (!view_.is_compact) draw_legend();
         scene_.highlight(view_.highlights);
@@ -98,7 +109,7 @@ private:
     bool is_server(NodeId id) const {
         const auto found = view_.all.nodes->find(id);
         const std::string role = found == view_.all.nodes->end() ? "" : found->second->role;
-        return role == "broker" || role == "controller" || role.empty();
+        return role == "broker" || role == "controller" || role == "zookeeper" || role.empty();
     }
 
     // False when there is only one voter.
@@ -121,7 +132,7 @@ private:
 
     // Brokers without a role in the quorum have no second line, so there is more room for replicas.
     bool has_facts() const {
-        if (!has_quorum_) return !view_.is_lesson;
+        if (!has_quorum_) return !view_.is_lesson && !has_zookeeper_;
         return std::ranges::any_of(*view_.all.nodes, [](const auto& entry) {
             return entry.second->role == "broker" && entry.second->is_voter;
         });
@@ -157,7 +168,6 @@ private:
     void draw_node(NodeId id, Box box);
     void draw_broker(const NodePicture& node, Box box, const std::string& state);
     void draw_badge(const NodePicture& node, Box box);
-    void draw_client(NodeId id, Box box, const std::string& state);
     void draw_messages();
     void draw_requests();
     void draw_lane(NodeId from, NodeId to, const Messages& messages);
@@ -168,7 +178,8 @@ private:
     const View& view_;
     Scene scene_;
     bool has_quorum_;
-    Box controllers_;  // of controllers that are not brokers; may be empty
+    bool has_zookeeper_;
+    Box controllers_;  // of controllers that are not brokers, or of ZooKeeper; may be empty
     Box brokers_;
     Box clients_;
     std::map<NodeId, Box> boxes_;
@@ -188,7 +199,7 @@ void MapLayout::place() {
     std::vector<NodeId> clients;
     for (const auto& [id, node] : *view_.all.nodes) {
         if (id == no_node || is_hidden(*node)) continue;
-        const bool is_above = is_controller(id);
+        const bool is_above = is_controller(id) || node->role == "zookeeper";
         (is_above ? controllers : is_server(id) ? brokers : clients).push_back(id);
     }
     std::map<NodeId, double> replicas;
@@ -208,7 +219,7 @@ void MapLayout::place() {
         controllers_ = {margin, top, width, title_height + controller_height + below};
         place_row(controllers,
                   controllers_.adjusted(0, title_height, 0, 0),
-                  {190, controller_height},
+                  {has_zookeeper_ ? 100.0 : 190.0, controller_height},
                   0);
         top = controllers_.bottom() + links_height_ * 0.65;
     }
@@ -216,14 +227,17 @@ void MapLayout::place() {
     const double step = has_two_rows ? client_height + 6 : 0;
     const double clients_height = client_height + step + 36;
     clients_ = {margin, bottom - clients_height, width, clients_height};
+    if (has_zookeeper_ && clients.empty()) clients_ = {margin, bottom, 0, 0};
     const double below = brokers.size() > 1 ? links_height_ : 12;
     const double room = clients_.top() - top - title_height - below;
     const double wanted = replicas_top() + 6 + replica_row_height * replicas_most;
     const double gap =
         has_two_rows || view_.is_compact ? gap_min / 2 : std::max(gap_min, room * 0.3);
     const double height = std::max(60.0, std::min(room - gap, wanted));
-    brokers_ = {margin, top, width, title_height + height + below};
-    place_row(brokers, brokers_.adjusted(0, title_height, 0, 0), {280, height}, 0);
+    const double title = title_height + (has_zookeeper_ ? 5 : 0);  // room for a role label
+    brokers_ = {margin, top, width, title + height + below};
+    if (has_zookeeper_ && brokers.empty()) brokers_ = {};
+    place_row(brokers, brokers_.adjusted(0, title, 0, 0), {280, height}, 0);
     place_row(clients, clients_.adjusted(0, 12, 0, 0), {150, client_height}, step);
 }
 
@@ -347,12 +361,14 @@ void MapLayout::draw_node(NodeId id, Box box) {
     Look look = Look::framed(line, sizes::node_line, Color::paper, 10);
     if (has_crashed(node) || is_absent) look.dash = Dash::dashed;
     const std::string state = state_text(node);
-    if (is_server(id)) {
+    if (is_zookeeper_server(view_.all, id)) {
+        draw_zookeeper_server(scene_, view_, node, box, state);
+    } else if (is_server(id)) {
         scene_.rectangle(box, look, scene_id);
         draw_broker(node, box, state);
     } else if (view_.all.nodes->at(id)->role == "consumer") {
         scene_.ellipse(box, look, scene_id);
-        draw_client(id, box, state);
+        draw_client(scene_, view_, id, box, state);
     } else {
         const double tip = std::min(20.0, box.width / 8);
         const Polygon plate{box.top_left(),
@@ -361,7 +377,7 @@ void MapLayout::draw_node(NodeId id, Box box) {
                             box.bottom_right() - Point(tip, 0),
                             box.bottom_left()};
         scene_.polygon(plate, look, scene_id);
-        draw_client(id, box.adjusted(0, 0, -tip / 2, 0), state);
+        draw_client(scene_, view_, id, box.adjusted(0, 0, -tip / 2, 0), state);
     }
 }
 
@@ -408,44 +424,6 @@ void MapLayout::draw_badge(const NodePicture& node, Box box) {
     scene_.polygon(hexagon(Box::around(at, {22, 19})), Look::framed(line, 1.6, Color::paper));
     if (node.quorum.role == "leader")
         scene_.polygon(hexagon(Box::around(at, {14, 12})), Look::solid(line));
-}
-
-void MapLayout::draw_client(NodeId id, Box box, const std::string& state) {
-    std::int64_t sent = 0, acked = 0, failed = 0, read = 0, unasked = 0;
-    for (const auto& [key, client] : *view_.now.clients) {
-        if (key.node != id) continue;
-        sent += client->produced;
-        acked += client->acked;
-        failed += client->failed;
-        read += client->consumed;
-        unasked += client->unasked;
-    }
-    std::string first = read > 0 ? view_.tr("%1 read", read) : std::string();
-    if (sent > 0) first = view_.tr("%1 acked", acked);
-    std::string second = sent > 0 ? view_.tr("%1 sent", sent) : std::string();
-    if (acked > 0 && acked == unasked) {  // acks=0
-        first = view_.tr("%1 sent", sent);
-        second = view_.tr("no answer requested");
-    }
-    if (failed > 0) second = view_.tr("%1 failed", failed);
-    if (const std::string note = client_note(view_, id); !note.empty()) second = note;
-    if (!state.empty()) second = state;
-    const std::string name = view_.all.node_name(id);
-    const double room = box.width - 4;
-    const Letters name_letters = title_letters.fitted(name, room);
-    const Letters letters = Letters::small(Color::ink).centred();
-    std::vector<std::string> lines = name_letters.wrap(name, room);
-    const std::size_t name_lines = lines.size();
-    const std::vector<std::string> upper = letters.wrap(first, room);
-    const std::vector<std::string> lower = letters.wrap(second, room);
-    if (name_lines + upper.size() + lower.size() <= client_lines_max)
-        lines.insert(lines.end(), upper.begin(), upper.end());
-    if (name_lines + lower.size() <= client_lines_max)
-        lines.insert(lines.end(), lower.begin(), lower.end());
-    const double step = lines.size() > 3 ? 14 : 17;
-    Box line{box.left() + 2, box.center().y - step * double(lines.size()) / 2, room, step};
-    for (std::size_t i = 0; i < lines.size(); ++i, line.y += step)
-        scene_.text(line, lines[i], i < name_lines ? name_letters : letters);
 }
 
 void MapLayout::draw_messages() {
@@ -524,8 +502,10 @@ void MapLayout::draw_requests() {
 // label: added to the name of the message; without it, neither is drawn.
 void MapLayout::draw_message(const MessagePicture& message,
                              const std::optional<std::string>& label) {
+    const NodeId asking = message.is_response ? message.to : message.from;
+    const Family family = family_of(message.api_key, !is_server(asking));
     std::string name = api_name(message.api_key);
-    if (message.is_response) name += view_.tr(" response");
+    if (message.is_response && family != Family::watch) name += view_.tr(" response");
     if (label && !label->empty()) name += ' ' + *label;
     const bool is_lost = message.dropped.has_value();
     const double part = progress(message, message.dropped.value_or(view_.time));
@@ -535,8 +515,7 @@ void MapLayout::draw_message(const MessagePicture& message,
     }
     draw_token({.way = way(message.from, message.to, is_lost ? lost_side : side),
                 .part = is_lost ? std::max(part, 0.05) : part,  // not on top of its sender
-                .family = family_of(message.api_key,
-                                    !is_server(message.is_response ? message.to : message.from)),
+                .family = family,
                 .is_hollow = message.is_response || is_lost,
                 .is_lost = is_lost,
                 .id = event_id("message", message.event),
@@ -563,14 +542,17 @@ void MapLayout::draw_legend() {
                                  view_.tr("Vote"),
                                  view_.tr("Group"),
                                  view_.tr("Metadata, admin"),
-                                 view_.tr("Transaction")};
+                                 view_.tr("Transaction"),
+                                 "ZooKeeper",
+                                 view_.tr("Watch event")};
     Legend legend(scene_, margin, view_.size.height - legend_height_ + 14);
     for (const Family family : families_)
         add_mark(scene_, family, legend.add(22, names[int(family)]) + Point(9, 0), false);
     legend.add(0, view_.tr("filled = request, hollow = response"));
     if (is_crowded_) legend.add(0, view_.tr("dot = message; click a node for its own"));
     if (has_dropped_) legend.add(0, view_.tr("✕ = lost"));
-    legend.add(0, has_squares_ ? view_.tr("■ = leader, ☐ = follower") : view_.tr("★ = leader"));
+    if (!has_zookeeper_ || !logs_.empty())
+        legend.add(0, has_squares_ ? view_.tr("■ = leader, ☐ = follower") : view_.tr("★ = leader"));
     if (has_quorum_) legend.add(0, view_.tr("⬡ = controller, filled: active"));
 }
 
@@ -585,11 +567,12 @@ Size map_size_min(const View& view) {
     for (const auto& [id, node] : *view.all.nodes) {
         if (!is_hidden(*node)) ++counts[node->role];
     }
-    const double servers = std::max(counts["broker"], counts["controller"]);
-    const double clients = counts["producer"] + counts["consumer"] + counts["admin"] +
-                           counts["connector"] + counts["job"] + counts["registry"];
-    const double above =
-        std::min(counts["controller"], 2.0) * 15 + (counts["controller"] > 0 ? 90 : 0);
+    const double voters = counts["controller"] + counts["zookeeper"];
+    const double servers = std::max(counts["broker"], voters);
+    double clients = -voters - counts["broker"] - counts[""];
+    for (const auto& [role, count] : counts)
+        clients += count;
+    const double above = std::min(voters, 2.0) * 15 + (voters > 0 ? 90 : 0);
     return {std::max(servers * 112, clients * client_slot) + 2 * margin,
             above + (view.is_compact ? 260 : 420)};
 }

@@ -1,6 +1,8 @@
 #include "gui/scene/map/marks.hpp"
 
 #include "core/protocol/api_list.hpp"
+#include "core/zookeeper/wire/types.hpp"
+#include "gui/model/text/sentences.hpp"
 
 #include <algorithm>
 
@@ -10,9 +12,17 @@ namespace {
 constexpr double line_height = 17;
 constexpr double gap = 14;  // between two parts
 
+void add_envelope(Scene& scene, Box box, const std::string& id) {
+    scene.rectangle(box, Look::framed(Color::ink, 1.4, Color::halo), id);
+    scene.line(box.top_left(), box.center(), Look::stroke(Color::ink));
+    scene.line(box.center(), box.top_right(), Look::stroke(Color::ink));
+}
+
 }  // namespace
 
 Family family_of(std::int16_t api_key, bool is_of_client) {
+    if (api_key == zookeeper::api_key_base) return Family::watch;
+    if (is_of_zookeeper(api_key)) return Family::zookeeper;
     using protocol::ApiKey;
     const auto api = static_cast<ApiKey>(api_key);
     const auto is_one_of = [api](std::initializer_list<ApiKey> keys) {
@@ -50,7 +60,9 @@ void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::
                             Color::quorum,
                             Color::secondary,
                             Color::ink,
-                            Color::produce};
+                            Color::produce,
+                            Color::quorum,
+                            Color::ink};
     const Color color = colors[int(family)];
     const Color line = family == Family::consume && !is_hollow ? Color::ink : color;
     const Look look = Look::framed(line, is_hollow ? 2.4 : 1, is_hollow ? Color::paper : color);
@@ -58,6 +70,8 @@ void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::
     const Box box(at.x - r, at.y - r, 2 * r, 2 * r);
     if (family == Family::produce) return scene.ellipse(box, look, id);
     if (family == Family::consume) return scene.rectangle(box.adjusted(1, 1, -1, -1), look, id);
+    if (family == Family::zookeeper) return scene.polygon(octagon(box), look, id);
+    if (family == Family::watch) return add_envelope(scene, box.adjusted(-2, 1, 2, -1), id);
     const Point x(r + 2, 0);
     const Point y(0, r + 2);
     if (family == Family::quorum)

@@ -8,9 +8,19 @@
 
 namespace glasslog::gui {
 
-// Families of APIs, drawn as circle, square, triangle, diamond, hexagon, pentagon, and a triangle
-// that points down.
-enum class Family : std::uint8_t { produce, consume, replicate, quorum, group, other, transaction };
+// Families of APIs, drawn as circle, square, triangle, diamond, hexagon, pentagon, a triangle that
+// points down, an octagon, and an envelope.
+enum class Family : std::uint8_t {
+    produce,
+    consume,
+    replicate,
+    quorum,
+    group,
+    other,
+    transaction,
+    zookeeper,
+    watch
+};
 
 // A Fetch from a broker or controller replicates a log; one from a client consumes records.
 Family family_of(std::int16_t api_key, bool is_of_client);

@@ -77,6 +77,9 @@ Expected<void, InputError> take_ask_translation(TokenReader& line, AskStep& ask)
 }
 
 Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabulary& words) {
+    if (line.peek().kind == TokenKind::text && line.peek().text.starts_with('/') &&
+        line.peek().text.find(' ') == std::string::npos)
+        return Highlight{HighlightKind::znode, TRY(line.take_text())};
     const bool is_watermark = line.skip("high-watermark");
     if (is_watermark || line.skip("last-stable")) {
         TRY(line.take_sign("("));
@@ -144,8 +147,15 @@ Expected<Step, InputError> take_lesson_step(TokenReader& line,
         return Step(std::move(step));
     }
     if (word == "show") {
-        static const std::vector<std::string>
-            panes{"map", "logs", "groups", "transactions", "quorum", "metrics", "disk", "values"};
+        static const std::vector<std::string> panes{"map",
+                                                    "logs",
+                                                    "groups",
+                                                    "transactions",
+                                                    "quorum",
+                                                    "zookeeper",
+                                                    "metrics",
+                                                    "disk",
+                                                    "values"};
         ShowStep step;
         do {
             step.panes.push_back(TRY(line.take_one_of(panes)));
@@ -230,6 +240,8 @@ std::string print_lesson_step(const HighlightStep& step) {
             out += fmt::format(" high-watermark({})", target.name);
         } else if (target.kind == HighlightKind::last_stable) {
             out += fmt::format(" last-stable({})", target.name);
+        } else if (target.kind == HighlightKind::znode) {
+            out += fmt::format(" \"{}\"", target.name);
         } else {
             out += " " + target.name;
         }

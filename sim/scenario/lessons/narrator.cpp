@@ -96,6 +96,7 @@ void Narrator::perform(const HighlightStep& step) {
         if (kind == HighlightKind::high_watermark) targets.push_back("hw:" + name);
         if (kind == HighlightKind::last_stable) targets.push_back("lso:" + name);
         if (kind == HighlightKind::group) targets.push_back("group:" + name);
+        if (kind == HighlightKind::znode) targets.push_back("znode:" + name);
         if (kind != HighlightKind::node) continue;
         for (const NodeId node : find_nodes_(name))
             targets.push_back(fmt::format("node:{}", node.value()));

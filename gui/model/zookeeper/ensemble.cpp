@@ -1,0 +1,142 @@
+#include "gui/model/zookeeper/ensemble.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui {
+namespace {
+
+Role controller_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
+    Role role{standing, tr("not the controller"), {}, claim.event};
+    if (claim.state == "trying") role.text = tr("tries to create /controller");
+    if (claim.state == "lost") role.text = tr("lost the race for /controller");
+    if (standing == Standing::holding) {
+        role.text = tr("★ controller, epoch %1", claim.token);
+        role.label = tr("controller, epoch %1", claim.token);
+    } else if (standing == Standing::stale) {
+        role.text = tr("still acts as controller, epoch %1", claim.token);
+        role.label = tr("old controller, epoch %1", claim.token);
+    }
+    return role;
+}
+
+Role lock_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
+    Role role{standing, tr("waits for the lock"), {}, claim.event};
+    if (claim.state == "resigned") role.text = tr("no longer holds the lock");
+    if (standing == Standing::holding) {
+        role.text = tr("★ holds the lock, token %1", claim.token);
+        role.label = tr("lock, token %1", claim.token);
+    } else if (standing == Standing::stale) {
+        role.text = tr("still uses the lock, token %1", claim.token);
+        role.label = tr("old lock, token %1", claim.token);
+    }
+    return role;
+}
+
+}  // namespace
+
+bool is_zookeeper_server(const trace::Snapshot& snapshot, NodeId id) {
+    const auto found = snapshot.nodes->find(id);
+    return found != snapshot.nodes->end() && found->second->role == "zookeeper";
+}
+
+bool has_zookeeper(const trace::Snapshot& all) {
+    const auto is_server = [](const auto& entry) { return entry.second->role == "zookeeper"; };
+    return !all.zookeeper->sessions->empty() || std::ranges::any_of(*all.nodes, is_server);
+}
+
+std::string ensemble_text(const trace::Snapshot& now, Translator tr) {
+    const trace::NodePicture* leader = nullptr;
+    int count = 0;
+    int running = 0;
+    bool is_leader_unknown = false;  // a live server reports that it follows, but not whom
+    for (const auto& [id, node] : *now.nodes) {
+        if (node->role != "zookeeper") continue;
+        ++count;
+        if (node->state != trace::NodeState::up) continue;
+        ++running;
+        const trace::QuorumPicture& quorum = node->quorum;
+        if (quorum.role == "follower" && quorum.leader == no_node) is_leader_unknown = true;
+        if (quorum.role == "leader" && (leader == nullptr || leader->quorum.epoch < quorum.epoch))
+            leader = &*node;
+    }
+    if (count == 0) return {};
+    const std::string servers = tr("servers running: %1 of %2", running, count);
+    if (leader != nullptr) return tr("leader %1", leader->name) + " · " + servers;
+    return is_leader_unknown ? servers : tr("no leader") + " · " + servers;
+}
+
+std::string server_name(const trace::Snapshot& snapshot, std::int32_t server) {
+    const NodeId node(server);
+    return is_zookeeper_server(snapshot, node) ? snapshot.node_name(node)
+                                               : fmt::format("z{}", server);
+}
+
+std::string session_name(const trace::Snapshot& snapshot, std::int64_t session) {
+    const trace::SessionPicture* const known = snapshot.zookeeper->session(session);
+    if (known != nullptr && known->client != no_node) return snapshot.node_name(known->client);
+    const auto bits = std::uint64_t(session);
+    return fmt::format("0x{:x}…{:04x}", bits >> 56, bits & 0xFFFF);
+}
+
+std::string session_state_text(const trace::SessionPicture& session, Translator tr) {
+    if (session.change == "expired") return tr("✕ expired");
+    return session.has_ended() ? tr("ended") : tr("alive");
+}
+
+std::optional<Duration> time_left(const trace::SessionPicture& session, Instant time) {
+    if (session.has_ended() || !session.expires) return std::nullopt;
+    return std::max(Duration(), *session.expires - time);
+}
+
+std::string seconds_text(Duration duration) {
+    const std::int64_t tenths = duration.milliseconds() / 100;
+    return fmt::format("{}.{} s", tenths / 10, tenths % 10);
+}
+
+std::vector<std::int64_t> watchers_of(const trace::Snapshot& now, const std::string& path) {
+    const auto& watches = *now.zookeeper->watches;
+    std::vector<std::int64_t> sessions;
+    for (auto at = watches.lower_bound({path, INT64_MIN, {}, no_node});
+         at != watches.end() && at->first.path == path;
+         ++at) {
+        if (sessions.empty() || sessions.back() != at->first.session)
+            sessions.push_back(at->first.session);
+    }
+    return sessions;
+}
+
+const trace::NotificationPicture* notification_in_flight(const trace::Snapshot& now,
+                                                         std::int64_t session) {
+    const trace::SessionPicture* const known = now.zookeeper->session(session);
+    if (known == nullptr || known->seen != "connected") return nullptr;
+    for (const trace::NotificationPicture& one : *now.zookeeper->notifications) {
+        const auto found = one.receivers.find(session);
+        if (found != one.receivers.end() && found->second == trace::Delivery::sent) return &one;
+    }
+    return nullptr;
+}
+
+bool is_controller_path(std::string_view path) {
+    return path.ends_with("/controller");
+}
+
+std::optional<Role> role_of(const trace::Snapshot& now, NodeId node, Translator tr) {
+    const auto& claims = *now.zookeeper->claims;
+    std::optional<Role> role;
+    for (auto at = claims.lower_bound({node, ""}); at != claims.end() && at->first.first == node;
+         ++at) {
+        const trace::ClaimPicture& claim = at->second;
+        const trace::SessionPicture* const session = now.zookeeper->session(claim.session);
+        Standing standing = Standing::waiting;
+        if (claim.state == "won" || claim.state == "found") {
+            const bool has_ended = session == nullptr ? claim.session != 0 : session->has_ended();
+            standing = has_ended ? Standing::stale : Standing::holding;
+        }
+        if (role && role->standing >= standing) continue;
+        role = is_controller_path(at->first.second) ? controller_role(claim, standing, tr)
+                                                    : lock_role(claim, standing, tr);
+    }
+    return role;
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,51 @@
+#include "gui/scene/map/map_clients.hpp"
+
+#include "gui/scene/transactions_layout.hpp"
+
+namespace glasslog::gui {
+namespace {
+
+constexpr std::size_t client_lines_max = 4;
+
+}  // namespace
+
+void draw_client(Scene& scene, const View& view, NodeId id, Box box, const std::string& state) {
+    std::int64_t sent = 0, acked = 0, failed = 0, read = 0, unasked = 0;
+    for (const auto& [key, client] : *view.now.clients) {
+        if (key.node != id) continue;
+        sent += client->produced;
+        acked += client->acked;
+        failed += client->failed;
+        read += client->consumed;
+        unasked += client->unasked;
+    }
+    std::string first = read > 0 ? view.tr("%1 read", read) : std::string();
+    if (sent > 0) first = view.tr("%1 acked", acked);
+    std::string second = sent > 0 ? view.tr("%1 sent", sent) : std::string();
+    if (acked > 0 && acked == unasked) {  // acks=0
+        first = view.tr("%1 sent", sent);
+        second = view.tr("no answer requested");
+    }
+    if (failed > 0) second = view.tr("%1 failed", failed);
+    if (const std::string note = client_note(view, id); !note.empty()) second = note;
+    if (!state.empty()) second = state;
+    const std::string name = view.all.node_name(id);
+    const double room = box.width - 4;
+    const Letters title{.pixels = sizes::title, .is_bold = true, .is_centred = true};
+    const Letters name_letters = title.fitted(name, room);
+    const Letters letters = Letters::small(Color::ink).centred();
+    std::vector<std::string> lines = name_letters.wrap(name, room);
+    const std::size_t name_lines = lines.size();
+    const std::vector<std::string> upper = letters.wrap(first, room);
+    const std::vector<std::string> lower = letters.wrap(second, room);
+    if (name_lines + upper.size() + lower.size() <= client_lines_max)
+        lines.insert(lines.end(), upper.begin(), upper.end());
+    if (name_lines + lower.size() <= client_lines_max)
+        lines.insert(lines.end(), lower.begin(), lower.end());
+    const double step = lines.size() > 3 ? 14 : 17;
+    Box line{box.left() + 2, box.center().y - step * double(lines.size()) / 2, room, step};
+    for (std::size_t i = 0; i < lines.size(); ++i, line.y += step)
+        scene.text(line, lines[i], i < name_lines ? name_letters : letters);
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,151 @@
+#include "gui/scene/zookeeper/zookeeper_layout.hpp"
+
+#include "gui/model/inspection.hpp"
+#include "gui/model/text/sentences.hpp"
+#include "gui/model/zookeeper/znode_texts.hpp"
+#include "gui/scene/map/map_layout.hpp"
+#include "gui/scene/page_layout.hpp"
+#include "tests/core/trace/zookeeper_sample.hpp"
+#include "tests/gui/describe.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace glasslog::gui {
+namespace {
+
+using ::testing::HasSubstr;
+
+class ZookeeperLayoutTest : public ::testing::Test {
+protected:
+    View view(std::int64_t ms, Size size = {570, 480}) const {
+        return view_at(trace::timeline_of(script_.events()), ms, size);
+    }
+
+    // The texts in the row of an object, from left to right.
+    static std::string row(const View& view, const std::string& id) {
+        const Scene scene = layout_zookeeper(view);
+        std::map<double, std::string> texts;
+        for (const Drawable& one : scene.drawables()) {
+            if (one.shape == Shape::text && box_of(scene, id).contains(one.box.center()))
+                texts[one.box.x] = one.text;
+        }
+        std::vector<std::string> parts;
+        for (const auto& [x, text] : texts)
+            parts.push_back(text);
+        return join(parts, " | ");
+    }
+
+    void add_partitions(int count) {
+        for (int i = 0; i < count; ++i) {
+            const std::string path = fmt::format("/brokers/topics/t/partitions/{}/state", i);
+            script_.write(9'000, {0, "created", path, R"({"leader":2,"version":1,"isr":[2,3]})"});
+        }
+    }
+
+    trace::FailoverScript script_;
+};
+
+TEST_F(ZookeeperLayoutTest, AZnodeHasDataVersionOwnerAndWatchers) {
+    EXPECT_EQ(row(view(500), "znode:/controller"), "/controller | brokerid: 1 | 0 | b1 | b2 b3");
+    EXPECT_EQ(row(view(8'000), "znode:/controller"), "/controller | brokerid: 2 | 0 | b2 | b3");
+    EXPECT_EQ(row(view(8'000), "znode:/controller_epoch"),
+              "/controller_epoch | 2 | counts the elections | 2");
+}
+
+TEST_F(ZookeeperLayoutTest, TheSessionOfAPausedClientRunsOut) {
+    EXPECT_EQ(row(view(5'010), "session:10"),
+              "b1 | 1.0 s left | ❚❚ paused | ★ controller, epoch 1");
+    EXPECT_EQ(row(view(5'000), "session:20"), "b2 | 5.0 s left | lost the race for /controller");
+}
+
+TEST_F(ZookeeperLayoutTest, AWatchEventIsInFlightUntilItsClientReceivesIt) {
+    EXPECT_THAT(row(view(7'025), "session:30"), ::testing::EndsWith("NodeDeleted"));
+    EXPECT_THAT(row(view(7'025), "session:20"), ::testing::EndsWith("/controller"));
+    EXPECT_EQ(row(view(7'025), "znode:/controller"), "/controller | deleted | b1");
+    EXPECT_THAT(layout_zookeeper(view(7'025)).words(),
+                HasSubstr("watch: NodeDeleted /controller → b2 ✓, b3 …"));
+}
+
+TEST_F(ZookeeperLayoutTest, TwoControllersMeet) {
+    EXPECT_EQ(row(view(9'000), "session:10"), "b1 | ✕ expired | still acts as controller, epoch 1");
+    EXPECT_EQ(row(view(9'000), event_id("event", script_.rejection)),
+              "9.000 s | b3 rejects LeaderAndIsr from b1: epoch 1 is older than 2");
+    EXPECT_EQ(lines_with(layout_map(view(9'000)), "controller"),
+              "text 'old controller, epoch 1'\ntext 'controller, epoch 2'");
+}
+
+TEST_F(ZookeeperLayoutTest, ALargeTreeLeavesTheControllerAndTheBrokersInView) {
+    add_partitions(1'000);
+
+    EXPECT_EQ(lines_with(layout_zookeeper(view(9'000, {570, zookeeper_height_min})), "znode:"),
+              "rectangle znode:/controller filled\n"
+              "rectangle znode:/controller_epoch filled\n"
+              "rectangle znode:/brokers filled\n"
+              "rectangle znode:/brokers/ids filled\n"
+              "rectangle znode:/brokers/ids/2 filled\n"
+              "rectangle znode:/brokers/ids/3 filled");
+    EXPECT_EQ(row(view(9'000, {570, zookeeper_height_min}), "znode:/brokers"),
+              "/brokers | +2003 more");
+}
+
+TEST_F(ZookeeperLayoutTest, AHighlightedZnodeGetsARow) {
+    add_partitions(1'000);
+    View lesson = view(9'000);
+    lesson.highlights = {"znode:/brokers/topics/t/partitions/777/state"};
+
+    EXPECT_EQ(row(lesson, lesson.highlights[0]), "/777/state | leader: 2, isr: [2,3] | 0");
+}
+
+TEST_F(ZookeeperLayoutTest, AllTextsAreReadableInBothLanguages) {
+    add_partitions(5);
+    for (const Size size : {Size{420, zookeeper_height_min}, Size{570, 600}}) {
+        for (const Language language : {Language::english, Language::portuguese}) {
+            for (const std::int64_t ms : {0, 5'000, 7'025, 9'000}) {
+                View one = view(ms, size);
+                one.tr = language;
+                EXPECT_EQ(unreadable_texts(layout_zookeeper(one)), "") << ms;
+                EXPECT_EQ(unreadable_texts(layout_map(one.sized({470, 600}))), "") << ms;
+            }
+        }
+    }
+}
+
+TEST_F(ZookeeperLayoutTest, TheEnsembleIsNotShownAsTheMetadataQuorum) {
+    script_.add(9'000, trace::FailoverScript::leader, trace::kinds::QuorumCommitted{Offset(5)});
+    gui::Run run;
+    ASSERT_TRUE(run.append(script_.events()));
+
+    EXPECT_TRUE(shows_pane(run, {}, "zookeeper"));
+    EXPECT_FALSE(shows_pane(run, {}, "quorum"));
+    EXPECT_EQ(sentence(run.events().back(), run.all()), "transaction log committed below 5");
+    const Scene map = layout_map(view(500));
+    const auto server = std::ranges::find(map.drawables(), "node:101", &Drawable::id);
+    EXPECT_EQ(server->points.size(), 8U);
+}
+
+TEST_F(ZookeeperLayoutTest, TheTimelineAndTheInspectorNameTheOwnerOfASession) {
+    gui::Run run;
+    ASSERT_TRUE(run.append(script_.events()));
+
+    ASSERT_EQ(run.marks().size(), 4U);
+    EXPECT_EQ(run.marks()[2].text.pt, "a sessão de b1 expira");
+    EXPECT_THAT(inspect(run, run.all(), "znode:/controller", {}).summary(),
+                HasSubstr("owner: session of b2; children: 0; watched by: b3"));
+    EXPECT_THAT(inspect(run, run.all(), "session:10", {}).summary(),
+                HasSubstr("state: ✕ expired; server: z1; timeout: 6.0 s"));
+}
+
+TEST(ZnodeTextTest, SummarisesJsonThatIsCutShortAndEscapesBytes) {
+    EXPECT_EQ(data_summary(R"({"endpoints":["PLAINTEXT://kafka1:9092"],"rack":"r)"), "kafka1:9092");
+    EXPECT_EQ(data_summary(R"({"partitions":{"0":[1,2],"1":[)"), "partitions: {0:[1,2],1:[");
+    EXPECT_EQ(data_summary("a\n\xff"), "a\\x0a\\xff");
+}
+
+TEST(ZnodeTextTest, NamesTheMessagesOfZookeeperAndOfItsController) {
+    EXPECT_EQ(api_name(1004), "getData");
+    EXPECT_EQ(api_name(4), "LeaderAndIsr");
+}
+
+}  // namespace
+}  // namespace glasslog::gui
