@@ -32,6 +32,10 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
     if (!request.is_pre_vote && request.epoch > state_.epoch) become_unattached(request.epoch);
 
     const bool is_granted = grants_vote(request);
+    // A node with a shorter log has lost the leader, too. It may have rejected our pre-vote before
+    // it noticed that; without a second request, both would wait for their election timeouts.
+    if (request.is_pre_vote && !is_granted && state_.role == Role::prospective)
+        std::erase(state_.election.rejected, request.candidate.id);
     if (is_granted && !request.is_pre_vote) {
         CHECK(request.epoch == state_.epoch, "a vote counts in the epoch of the voter");
         CHECK(state_.voted.id == no_node || state_.voted.id == request.candidate.id,
