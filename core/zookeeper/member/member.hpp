@@ -122,7 +122,7 @@ private:
     Error remove_watches(const Client& client, const Request& request);
     void restore_watches(const Client& client, const Request& request);
     void fire_watches(const Change& change);
-    void notify(const Client& client, const WatchEvent& event);
+    void notify(const Client& client, const WatchEvent& event, Bytes frame);
     void limit_watches();
 
     MemberOptions options_;

@@ -53,7 +53,8 @@ void Member::restore_watches(const Client& client, const Request& request) {
         for (const std::string& path : request.watches[index]) {
             const auto missed = missed_event(type, tree_.state().znodes.find(path), request.zxid);
             if (missed) {
-                notify(client, {*missed, path, Zxid(-1)});
+                const WatchEvent event{*missed, path, Zxid(-1)};
+                notify(client, event, encode(notification(event)));
             } else {
                 set_watch(client, {path, client.id, type});
             }
@@ -63,20 +64,24 @@ void Member::restore_watches(const Client& client, const Request& request) {
 
 // A connection gets one event, however many of its watches fire.
 void Member::fire_watches(const Change& change) {
+    const std::vector<WatchEntry> fired = state_.watches.fired_by(change.type, change.path);
+    if (fired.empty()) return;
+    const WatchEvent event{change.type, change.path, tree_.state().zxid};
+    const Bytes frame = encode(notification(event));
+    const Znode* const znode = tree_.state().znodes.find(change.path);
+    const auto& acl = znode && change.type != EventType::deleted ? znode->acl : change.acl;
     std::optional<ConnectionId> notified;
-    for (const WatchEntry& watch : state_.watches.fired_by(change.type, change.path)) {
+    for (const WatchEntry& watch : fired) {
         const Client client = *find(watch.connection);
         if (fires_once(watch.type)) remove_watch(watch, client.connection.session);
         if (std::exchange(notified, client.id) == client.id) continue;
-        const Znode* const znode = tree_.state().znodes.find(change.path);
-        const auto& acl = znode && change.type != EventType::deleted ? znode->acl : change.acl;
-        if (options_.policy.skips_acl ||
-            permits(acl, Permission::read, client.connection.identities))
-            notify(client, {change.type, change.path, tree_.state().zxid});
+        const std::vector<Identity>& identities = client.connection.identities;
+        if (options_.policy.skips_acl || permits(acl, Permission::read, identities))
+            notify(client, event, frame);
     }
 }
 
-void Member::notify(const Client& client, const WatchEvent& event) {
+void Member::notify(const Client& client, const WatchEvent& event, Bytes frame) {
     if (is_traced_) {
         effects_.events.push_back(trace::kinds::WatchFired{event.zxid.value(),
                                                            client.connection.session.value(),
@@ -85,7 +90,7 @@ void Member::notify(const Client& client, const WatchEvent& event) {
     }
     if (options_.rules.event == EventRule::after_next_reply)
         return client.connection.late_events.push_back(event);
-    send(client, {notification_xid, OpCode::notification}, encode(notification(event)));
+    send(client, {notification_xid, OpCode::notification}, std::move(frame));
 }
 
 void Member::limit_watches() {

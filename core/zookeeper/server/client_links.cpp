@@ -203,12 +203,21 @@ bool ClientLinks::pass_frame(Link& link) {
 void ClientLinks::write(MemberEffects& effects) {
     for (const Output& output : effects.outputs) {
         Link* const link = find(output.connection);
-        if (link == nullptr) continue;
+        if (link == nullptr || link->phase == Phase::closing) continue;
+        // One batch of the log can have gigabytes of events, for many connections.
+        if (bytes_ > link_bytes_max && !link->unsent.empty()) {
+            link->unsent = std::vector<std::uint8_t>();
+            count_bytes(*link);
+            close(*link, "the buffers of all clients are full");
+            owner_.execute(member_.disconnect(link->id));
+            continue;
+        }
         if (link->unsent.empty()) {
             link->tag = tag_of(output.header, Sender::server);
             settle_soon(link->id);
         }
         append_frame(link->unsent, output.frame.view());
+        count_bytes(*link);
         if (output.header.op != OpCode::reconfig) continue;
         held_.insert(link->id);
         held_at_ = runtime_.clock.now();

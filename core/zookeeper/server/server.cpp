@@ -20,7 +20,30 @@ constexpr std::size_t proposal_bytes_max = 512U << 10;
 // The leader refuses forwarded commands while this many records are not committed.
 constexpr std::int64_t uncommitted_count_max = 100'000;
 
+// Clients keep their connections during an election of at most half a tick.
+constexpr int leaderless_count_max = 3;
+
 constexpr Duration resubmit_backoff = Duration::milliseconds(50);
+
+// The cluster id in meta.properties.
+std::string directory_kind(const Config& config) {
+    return fmt::format("{}{}", ensemble_cluster_id, config.servers.empty() ? "-standalone" : "");
+}
+
+// A standalone server leads epochs of its own. In an ensemble, its records would be taken for those
+// that the others have at the same offsets.
+std::optional<std::string> directory_complaint(const Config& config,
+                                               const storage::MetaProperties& meta) {
+    if (meta.cluster_id != directory_kind(config)) {
+        return config.servers.empty()
+                   ? "the data is not that of a standalone server; restore the lines server.N, or use another dataDir"
+                   : "the data is not that of an ensemble; remove the lines server.N, or use another dataDir";
+    }
+    if (meta.node_id == config.member.id) return std::nullopt;
+    return fmt::format("the data belongs to server {}, but myid is {}; correct myid, or use another dataDir",
+                       meta.node_id,
+                       config.member.id);
+}
 
 bool is_reconfig(const Command& command) {
     const auto header = peek_request(command.payload.view());
@@ -53,10 +76,8 @@ public:
     void start(UniqueFunction<void(Expected<Listening, IoError>)> done) {
         started_ = std::move(done);
         const NodeId id = config_.member.id;
-        const std::string cluster_id(ensemble_cluster_id);
         storage::OpenDirectory how;
-        how.owner.cluster_id = cluster_id;
-        how.format = storage::MetaProperties{cluster_id, id, directory_id_of(id)};
+        how.format = storage::MetaProperties{directory_kind(config_), id, directory_id_of(id)};
         directory_.open(how, gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
             if (is_stopping_) return;
             if (!opened) return fail(std::move(opened).error());
@@ -91,13 +112,8 @@ private:
     // --- start
 
     void open_log(const storage::OpenedDirectory& opened) {
-        if (opened.meta.node_id != config_.member.id) {
-            return fail({.subject = directory_.path(),
-                         .detail = fmt::format("the data belongs to server {}, but myid is {}; "
-                                               "correct myid, or use another dataDir",
-                                               opened.meta.node_id,
-                                               config_.member.id)});
-        }
+        if (const auto complaint = directory_complaint(config_, opened.meta))
+            return fail({.subject = directory_.path(), .detail = *complaint});
         raft::QuorumOptions options = quorum_options(config_, opened);
         options.machine.rules = rules_.quorum;
         options.on_step = rules_.on_quorum_step;
@@ -114,7 +130,6 @@ private:
             if (!started) return fail(std::move(started).error());
             auto listening = listen();
             if (!listening) return fail(std::move(listening).error());
-            leader_seen_at_ = now();
             arm_timer();
             std::exchange(started_, {})(std::move(*listening));
         }));
@@ -301,7 +316,7 @@ private:
 
     void enter(Role role) {
         const Role before = member_.state().role;
-        leader_seen_at_ = now();
+        if (role >= Role::follower) leaderless_count_ = 0;
         member_.set_traced(runtime_.trace.wants(runtime::TraceLevel::state));
         execute(member_.enter(now(), role));
         if (role == before) return;
@@ -319,15 +334,12 @@ private:
         timer_ = runtime_.executor.at(Instant() + interval * count, [this] { on_timer(); });
     }
 
-    // Clients keep their connections during a short election.
     void on_timer() {
         arm_timer();
-        // One reading: a process that is held up between two would take a live leader for lost.
-        const Instant at = now();
-        if (has_leader()) leader_seen_at_ = at;
+        leaderless_count_ =
+            has_leader() ? 0 : std::min(leaderless_count_ + 1, leaderless_count_max);
         const Role without_quorum = config_.has_read_only_mode ? Role::read_only : Role::looking;
-        const Duration patience = std::min(config_.member.tick, config_.timing().fetch_timeout) / 4;
-        if (at - leader_seen_at_ > patience && member_.state().role != without_quorum)
+        if (leaderless_count_ == leaderless_count_max && member_.state().role != without_quorum)
             enter(without_quorum);
         follow_if_current();
         execute(member_.on_timer(now(), runtime_.clock.wall()));
@@ -407,8 +419,8 @@ private:
     std::vector<Bytes> proposal_;
     std::size_t proposal_bytes_ = 0;
     LeaderEpoch applied_epoch_ = no_leader_epoch;
-    Offset reconfig_end_{0};  // after the last reconfig that this leader has proposed
-    Instant leader_seen_at_;
+    Offset reconfig_end_{0};    // after the last reconfig that this leader has proposed
+    int leaderless_count_ = 0;  // timers in a row without a leader
 
     UniqueFunction<void(Expected<Listening, IoError>)> started_;
     UniqueFunction<void(IoError)> failed_;
