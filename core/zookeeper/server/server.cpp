@@ -35,14 +35,16 @@ std::string directory_kind(const Config& config) {
 std::optional<std::string> directory_complaint(const Config& config,
                                                const storage::MetaProperties& meta) {
     if (meta.cluster_id != directory_kind(config)) {
-        return config.servers.empty()
-                   ? "the data is not that of a standalone server; restore the lines server.N, or use another dataDir"
-                   : "the data is not that of an ensemble; remove the lines server.N, or use another dataDir";
+        return config.servers.empty() ? "the data is not that of a standalone server; restore the "
+                                        "lines server.N, or use another dataDir"
+                                      : "the data is not that of an ensemble; remove the lines "
+                                        "server.N, or use another dataDir";
     }
     if (meta.node_id == config.member.id) return std::nullopt;
-    return fmt::format("the data belongs to server {}, but myid is {}; correct myid, or use another dataDir",
-                       meta.node_id,
-                       config.member.id);
+    return fmt::format(
+        "the data belongs to server {}, but myid is {}; correct myid, or use another dataDir",
+        meta.node_id,
+        config.member.id);
 }
 
 bool is_reconfig(const Command& command) {

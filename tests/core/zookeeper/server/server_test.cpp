@@ -182,7 +182,8 @@ TEST_F(EnsembleTest, ReconfigReplacesVotersButNotWithServersThatAreDown) {
 TEST_F(EnsembleTest, TheDataOfAStandaloneServerCannotJoinAnEnsemble) {
     Properties properties{{"dataDir", "/data"}, {"clientPort", "2181"}};
     const NodeId node = world.add_node({.name = "z1"}, [&](auto reactors) {
-        return std::make_unique<ServerProcess>(reactors.front(), *config_from(properties, NodeId(1), "zoo.cfg"));
+        return std::make_unique<ServerProcess>(reactors.front(),
+                                               *config_from(properties, NodeId(1), "zoo.cfg"));
     });
     world.start(node);
     world.run_for(Duration::seconds(1));
@@ -193,7 +194,8 @@ TEST_F(EnsembleTest, TheDataOfAStandaloneServerCannotJoinAnEnsemble) {
     world.restart(node);
     world.run_for(Duration::seconds(1));
 
-    EXPECT_THAT(static_cast<ServerProcess*>(world.program(node))->failure, testing::HasSubstr("use another dataDir"));
+    EXPECT_THAT(static_cast<ServerProcess*>(world.program(node))->failure,
+                testing::HasSubstr("use another dataDir"));
 }
 
 }  // namespace
