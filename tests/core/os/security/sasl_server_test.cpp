@@ -87,6 +87,13 @@ TEST_F(SaslServerTest, RejectsAResponseFromAnotherExchange) {
     EXPECT_FALSE(other(response({})));
 }
 
+TEST_F(SaslServerTest, RejectsAResponseWithoutTheRealmOnWhichTheLibraryWouldCrash) {
+    std::string token = response({});
+    token.replace(token.find("realm"), 5, "other");
+
+    EXPECT_EQ(exchange_(token).error(), "the token lacks the realm zk-sasl-md5");
+}
+
 TEST_F(SaslServerTest, RejectsMalformedTokens) {
     for (const std::string& token :
          {std::string("username"), std::string("realm,nc,qop=,\""), std::string(5000, 'x')}) {
