@@ -1,10 +1,13 @@
-# libFuzzer programs (preset fuzz, ./run fuzz). glasslog_fuzz(name DEPENDS …) builds name.cpp.
-function(glasslog_fuzz name)
+# libFuzzer programs (preset fuzz, ./run fuzz). glasslog_fuzz(path DEPENDS …) builds path.cpp.
+add_custom_target(fuzzers)
+function(glasslog_fuzz path)
+    cmake_path(GET path FILENAME name)
     cmake_parse_arguments(ARG "" "" "DEPENDS" ${ARGN})
-    add_executable(${name} ${name}.cpp ${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp)
+    add_executable(${name} ${path}.cpp ${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp)
     target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
     target_link_libraries(${name} PRIVATE ${ARG_DEPENDS} glasslog_warnings)
+    add_dependencies(fuzzers ${name})
 endfunction()
 
 glasslog_fuzz(fuzz_frame DEPENDS glasslog_protocol glasslog_rpc)
@@ -12,5 +15,8 @@ glasslog_fuzz(fuzz_groups DEPENDS glasslog_coordinator)
 target_sources(fuzz_groups PRIVATE ${PROJECT_SOURCE_DIR}/tests/core/coordinator/group/group_lab.cpp)
 glasslog_fuzz(fuzz_record_batch DEPENDS glasslog_protocol)
 glasslog_fuzz(fuzz_storage DEPENDS glasslog_storage)
-
-add_custom_target(fuzzers DEPENDS fuzz_frame fuzz_groups fuzz_record_batch fuzz_storage)
+glasslog_fuzz(fuzz_security DEPENDS glasslog_os_security)
+glasslog_fuzz(zookeeper/fuzz_zookeeper_config DEPENDS glasslog_broker glasslog_zookeeper_server)
+glasslog_fuzz(zookeeper/fuzz_zookeeper_frames DEPENDS glasslog_zookeeper)
+glasslog_fuzz(zookeeper/fuzz_zookeeper_records DEPENDS glasslog_zookeeper)
+glasslog_fuzz(zookeeper/fuzz_zookeeper_words DEPENDS glasslog_zookeeper_server)
