@@ -1,6 +1,6 @@
 #pragma once
 
-// The search for a planted mistake by its name, for the simulations of Raft and of partitions.
+// Planted mistakes, and the search for one by its name, for the direct simulations.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -10,6 +10,17 @@
 #include <string_view>
 
 namespace glasslog::sim::direct {
+
+// exhibit: the name of a script that shows the mistake.
+template <typename PlantedRules>
+struct NamedMistake {
+    std::string_view rule;
+    std::string_view value;
+    std::string_view exhibit;
+    void (*plant)(PlantedRules&);
+
+    std::string text() const { return std::string(rule) + "=" + std::string(value); }
+};
 
 // text: "commit=any_epoch", or the name of an exhibit. where: for the error.
 template <typename Mistake>

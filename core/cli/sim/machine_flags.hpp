@@ -1,6 +1,6 @@
 #pragma once
 
-// What `glasslog sim direct` and `glasslog sim partitions` have in common: both run state machines
+// What `glasslog sim direct`, `partitions` and `zookeeper` have in common: they run state machines
 // alone, with random commands or those of a script.
 
 #include "core/cli/sim/campaign.hpp"
@@ -28,7 +28,7 @@ struct MachineFlags {
     bool is_shrunk = false;
 };
 
-// The words in which the help of both differs.
+// The words in which the help differs.
 struct MachineWords {
     std::string verb;      // "direct"; also the folder of its exhibits
     std::string property;  // an example: "R4"

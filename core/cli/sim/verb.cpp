@@ -197,6 +197,7 @@ void add_sim_verb(CLI::App& app, Action& action) {
     add_message_verb(*verb, action);
     add_direct_verb(*verb, action);
     add_partitions_verb(*verb, action);
+    add_sim_zookeeper_verb(*verb, action);
     add_bench_verb(*verb, action);
     add_elections_verb(*verb, action);
     add_history_verb(*verb, action);

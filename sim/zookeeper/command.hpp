@@ -1,0 +1,101 @@
+#pragma once
+
+// Commands: every event in a world of ZooKeeper is a command, so a run is a list of commands. A
+// command that does not apply has no effect. There is no command to pause a client or to delay a
+// message: then nothing is delivered, and a list of commands only has what is.
+
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace glasslog::sim::zk {
+
+enum class Verb : std::uint8_t {
+    // Client `who` sends a request for `path`.
+    create,      // `count` is the CreateMode; 7: a createTTL without a TTL mode
+    remove,      // `count` 0: any version; otherwise the version plus 1
+    set,         // likewise
+    set_acl,     // likewise
+    multi,       // a part for each digit of `count`: see part_of() in requests.cpp
+    get,         // `count` 1: with a watch
+    exists,      // likewise
+    ls,          // likewise
+    reads,       // likewise; a multiRead of data and children
+    count,       // getAllChildrenNumber
+    ephemerals,  // getEphemerals
+    watch,       // addWatch; `count` 1: recursive
+    unwatch,     // removeWatches of the type `count`
+    // Further requests of client `who`.
+    sync,
+    ping,
+    close,  // closeSession
+    // Its recipes (recipes.hpp).
+    lock,     // queues for the lock
+    act,      // writes to the resource, if it believes that it holds the lock
+    unlock,   // releases the lock
+    elect,    // tries to become the controller
+    control,  // writes to ZooKeeper, if it believes that it is the controller
+    direct,   // likewise, sends a request to a broker
+    // Its connection.
+    connect,  // to server `count`; the server of its last connection does not notice that
+    serve,    // the server receives the next frame
+    late,     // the same on the connection that the client has left
+    take,     // the client receives the next frame, or the end of the connection
+    cut,      // the connection ends for both; frames in flight are lost
+    // Server `who`.
+    forward,   // the leader receives its message number `count`, from 0
+    drop,      // its oldest message is lost
+    resubmit,  // it sends its unanswered commands again
+    apply,     // it applies the next `count` records of the log; 0: all
+    snapshot,  // it takes a snapshot
+    install,   // it loads the newest snapshot of any server
+    restart,   // it crashes, and starts from its snapshot
+    look,      // it loses the quorum; if it leads, the ensemble has no leader
+    lead,      // it becomes the leader; the former one notices that when it applies the log
+    stall,     // it misses its next `count` + 1 timers
+    // All.
+    wait,     // `count` + 1 timer intervals pass
+    deliver,  // delivers and applies everything; no time passes
+    settle,   // ends all faults, and checks liveness
+};
+
+inline constexpr std::size_t verb_count = 40;
+
+// "last": the znode that the client has created last, which may have a sequence number.
+inline constexpr std::array<std::string_view, 6> paths{"/a", "/a/b", "/a/b/b", "/b", "/", "last"};
+
+// Clients and servers are numbered from 1. path: an index into `paths`.
+struct Command {
+    Verb verb = Verb::deliver;
+    std::uint8_t who = 0;
+    std::uint8_t path = 0;
+    std::uint32_t count = 0;
+
+    friend bool operator==(const Command&, const Command&) = default;
+};
+
+constexpr bool has_path(Verb verb) {
+    return verb <= Verb::unwatch;
+}
+
+constexpr bool is_of_client(Verb verb) {
+    return verb <= Verb::cut;
+}
+
+constexpr bool is_of_server(Verb verb) {
+    return Verb::cut < verb && verb < Verb::wait;
+}
+
+std::string_view word(Verb verb);
+
+// "connect 1 2", "get 1 /a 1", "apply 3", "deliver". A count of 0 is omitted.
+std::string text(const Command& command);
+
+// Parses one line of text().
+Expected<Command, InputError> parse_command(std::string_view line, std::string_view where);
+
+}  // namespace glasslog::sim::zk
