@@ -117,7 +117,9 @@ bool Member::is_ready_for(ConnectionId id, ByteView frame) const {
     if (connection.stage == Stage::attaching) return false;
     if (connection.stage == Stage::greeting) return true;
     const auto header = peek_request(frame);
-    if (!header || !is_logged(header->op)) return connection.unanswered.empty();
+    // With a planted mistake, a connection is open before the log has resumed its session.
+    const bool has_writes = !connection.unanswered.empty() && connection.attached_at != no_offset;
+    if (!header || !is_logged(header->op)) return !has_writes;
     // A small write does not wait for those of other connections.
     if (connection.unanswered.empty()) return has_room || frame.size() <= small_write_bytes_max;
     return has_room && connection.attached_at != no_offset;

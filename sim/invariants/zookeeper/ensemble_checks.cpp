@@ -93,6 +93,7 @@ void EnsembleChecks::see_reply(Link link, const Reply& reply) {
     report(Theorem::session_monotonic, session.order.see_reply(reply));
     // The watches of a session end with it.
     if (reply.op == OpCode::close_session) return;
+    report(Theorem::ephemeral_iff_session, served_while_open(model_, connection.session, reply));
     report(Theorem::watch_before_value, session.watches.see_reply(model_, sent.request, reply));
     report(Theorem::replies_match_model, compare(connection.session, sent, reply));
 }

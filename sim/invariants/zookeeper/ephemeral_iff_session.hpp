@@ -2,8 +2,8 @@
 
 // Z4 "ephemeral_iff_session": an ephemeral znode exists at a server exactly as long as its session
 // is open in the history that the server has applied, also after a restart from a snapshot
-// (ZOOKEEPER-1367, 2355, 3144). A closed session is never resumed, and an open one is never
-// reported as expired.
+// (ZOOKEEPER-1367, 2355, 3144). A closed session is never resumed or served, and an open one is
+// never reported as expired.
 
 #include "sim/invariants/zookeeper/tree_model.hpp"
 
@@ -44,6 +44,17 @@ inline std::optional<std::string> resumed_iff_open(const TreeModel& model,
     if (!is_resumed && model.is_open(session, model.newest()))
         return fmt::format("session {} is reported as expired, but it is open", hex(session));
     return std::nullopt;
+}
+
+// A client that receives replies believes that its ephemeral znodes exist.
+inline std::optional<std::string> served_while_open(const TreeModel& model,
+                                                    SessionId session,
+                                                    const Reply& reply) {
+    if (reply.error == Error::session_expired || !model.is_closed(session, reply.zxid))
+        return std::nullopt;
+    return fmt::format("session {} receives a reply at zxid {}, after it was closed",
+                       hex(session),
+                       hex(reply.zxid));
 }
 
 }  // namespace glasslog::sim::zk

@@ -274,9 +274,12 @@ Ephemerals TreeModel::ephemerals(Zxid at) const {
 
 bool TreeModel::is_open(SessionId session, Zxid at) const {
     const auto found = sessions_.find(session);
-    if (found == sessions_.end()) return false;
-    const Lifetime& lifetime = found->second;
-    return lifetime.opened <= at && (!lifetime.closed || at < *lifetime.closed);
+    return found != sessions_.end() && found->second.opened <= at && !is_closed(session, at);
+}
+
+bool TreeModel::is_closed(SessionId session, Zxid at) const {
+    const auto found = sessions_.find(session);
+    return found != sessions_.end() && found->second.closed && *found->second.closed <= at;
 }
 
 }  // namespace glasslog::sim::zk

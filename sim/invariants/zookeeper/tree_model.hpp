@@ -62,6 +62,7 @@ public:
     std::vector<std::string> children(const std::string& path, Zxid at) const;
     Ephemerals ephemerals(Zxid at) const;
     bool is_open(SessionId session, Zxid at) const;
+    bool is_closed(SessionId session, Zxid at) const;  // false if it was never opened
 
     // All changes so far, as the events that they cause, in order.
     const std::vector<WatchEvent>& changes() const { return changes_; }

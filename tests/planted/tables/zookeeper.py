@@ -27,7 +27,7 @@ DEVIATIONS = {
         ""),
     "a read overtakes the writes of its connection": (
         "core/zookeeper/member/member.cpp",
-        "!is_logged(header->op)) return connection.unanswered.empty();",
+        "!is_logged(header->op)) return !has_writes;",
         "!is_logged(header->op)) return true;"),
     "connections stay open while a server loads a snapshot": (
         "core/zookeeper/member/member.cpp",
