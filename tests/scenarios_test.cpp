@@ -121,7 +121,9 @@ TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
         const RunReport report = run_scenario(scenario, seed);
         const RunCode expected = is_twin ? RunCode::violated : RunCode::holds;
         ASSERT_EQ(report.code, expected) << report_text(report);
-        ASSERT_GT(report.acked + 30 * report.topics_acked, load_min) << report_text(report);
+        const std::int64_t kafka_load = report.acked + 30 * report.topics_acked;
+        ASSERT_GT(scenario.brokers.empty() ? report.znode_changes : kafka_load, load_min)
+            << report_text(report);
         if (!is_twin) continue;
         ASSERT_THAT(report.verdict, HasSubstr(expected_failure(GetParam()))) << seed;
     }

@@ -68,8 +68,8 @@ Read<Chaos> take_chaos(TokenReader& line) {
     } while (line.skip(","));
     TRY(line.take_sign("}"));
     TRY(line.take_one_of({"on"}));
-    chaos.targets =
-        TRY(line.take_one_of({"controllers", "brokers", "servers", "clients", "members", "all"}));
+    chaos.targets = TRY(line.take_one_of(
+        {"controllers", "ensemble", "brokers", "servers", "clients", "members", "all"}));
     if (line.skip("at-most")) chaos.at_most = TRY(line.take_count(1, 100));
     return chaos;
 }

@@ -33,7 +33,11 @@ constexpr std::array relevant{
     kinds::CommitAnswered::kind.number,     kinds::LogLine::kind.number,
     kinds::MarkerAppended::kind.number,     kinds::LastStableOffsetMoved::kind.number,
     kinds::OffsetPending::kind.number,      kinds::SegmentsCompacted::kind.number,
-    kinds::DiskFailed::kind.number,         kinds::PartitionDeleted::kind.number};
+    kinds::DiskFailed::kind.number,         kinds::PartitionDeleted::kind.number,
+    kinds::ZnodeChanged::kind.number,       kinds::ZnodeWriteRejected::kind.number,
+    kinds::SessionChanged::kind.number,     kinds::WatchFired::kind.number,
+    kinds::SessionSeen::kind.number,        kinds::RoleClaimed::kind.number,
+    kinds::TokenChecked::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {
@@ -77,70 +81,6 @@ std::int64_t total_of(const ConsumerHistory& consumer) {
 
 }  // namespace
 
-const std::vector<ConditionFunction>& condition_functions() {
-    static const std::vector<ConditionFunction> list{{"log-start", Subject::partition},
-                                                     {"log-end", Subject::partition},
-                                                     {"high-watermark", Subject::partition},
-                                                     {"last-stable", Subject::partition},
-                                                     {"markers", Subject::partition},
-                                                     {"synced", Subject::partition},
-                                                     {"leader", Subject::partition},
-                                                     {"follower", Subject::partition},
-                                                     {"isr", Subject::partition},
-                                                     {"recoveries", Subject::partition},
-                                                     {"recovery-cuts", Subject::partition},
-                                                     {"cut-bytes", Subject::partition},
-                                                     {"compactions", Subject::partition},
-                                                     {"compacted", Subject::partition},
-                                                     {"produced", Subject::producer},
-                                                     {"acked", Subject::producer},
-                                                     {"failed", Subject::producer},
-                                                     {"in-log", Subject::producer},
-                                                     {"lost", Subject::producer},
-                                                     {"duplicated", Subject::producer},
-                                                     {"consumed", Subject::consumer},
-                                                     {"gaps", Subject::consumer},
-                                                     {"repeats", Subject::consumer},
-                                                     {"reordered", Subject::consumer},
-                                                     {"behind", Subject::consumer},
-                                                     {"keys", Subject::consumer},
-                                                     {"total", Subject::consumer},
-                                                     {"aborted-read", Subject::consumer},
-                                                     {"commits", Subject::writer},
-                                                     {"aborts", Subject::writer},
-                                                     {"fenced", Subject::writer},
-                                                     {"transaction-coordinator", Subject::writer},
-                                                     {"assigned", Subject::member},
-                                                     {"processed-by", Subject::member},
-                                                     {"coordinator", Subject::group},
-                                                     {"members", Subject::group},
-                                                     {"idle", Subject::group},
-                                                     {"generation", Subject::group},
-                                                     {"stable", Subject::group},
-                                                     {"offsets", Subject::group},
-                                                     {"lag", Subject::group},
-                                                     {"refused-commits", Subject::group},
-                                                     {"processed", Subject::group},
-                                                     {"processed-twice", Subject::group},
-                                                     {"skipped", Subject::group},
-                                                     {"topics-asked", Subject::creator},
-                                                     {"topics-acked", Subject::creator},
-                                                     {"topics-failed", Subject::creator},
-                                                     {"topics-lost", Subject::creator},
-                                                     {"voters-changed", Subject::changer},
-                                                     {"reassigned", Subject::mover},
-                                                     {"stored-position", Subject::resumer},
-                                                     {"refused-schemas", Subject::registry},
-                                                     {"led-by", Subject::server},
-                                                     {"in-sync-on", Subject::server},
-                                                     {"epoch", Subject::server},
-                                                     {"committed", Subject::server},
-                                                     {"elections", Subject::server},
-                                                     {"metadata-version", Subject::server},
-                                                     {"running", Subject::node}};
-    return list;
-}
-
 trace::AnyKind decode_if_relevant(const trace::Event& event) {
     if (!is_relevant[std::min<std::size_t>(event.kind.value(), is_relevant.size() - 1)]) return {};
     return trace::decode(event);
@@ -148,7 +88,8 @@ trace::AnyKind decode_if_relevant(const trace::Event& event) {
 
 bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
     const bool is_of_group = groups_.see(node, kind);
-    return see_server(node, kind) || see_transactions(node, kind) || is_of_group;
+    const bool is_of_ensemble = ensemble_.see(node, kind);
+    return see_server(node, kind) || see_transactions(node, kind) || is_of_group || is_of_ensemble;
 }
 
 bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
@@ -390,6 +331,13 @@ std::int64_t ConditionEvaluator::call(const Call& call,
     if (call.function == "running") {
         const auto running = bound.find("running " + call.argument);
         return running == bound.end() ? 0 : running->second;
+    }
+    if (function->subject == Subject::znode)
+        return ensemble_.of_znode(call.function, call.argument);
+    if (function->subject == Subject::zookeeper_client) {
+        const auto node = bound.find(call.argument);
+        if (node == bound.end()) return -1;
+        return ensemble_.of_client(call.function, NodeId(static_cast<std::int32_t>(node->second)));
     }
     if (function->subject == Subject::group)
         return of_group(call.function, groups_.groups().at(call.argument));

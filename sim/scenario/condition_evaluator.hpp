@@ -8,6 +8,7 @@
 #include "sim/scenario/checks/history.hpp"
 #include "sim/scenario/groups/group_history.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/scenario/zookeeper/ensemble_history.hpp"
 
 #include <cstdint>
 #include <map>
@@ -92,6 +93,8 @@ public:
 
     const GroupHistory& group_history() const { return groups_; }
 
+    EnsembleHistory& ensemble_history() { return ensemble_; }
+
 private:
     bool see_server(NodeId node, const trace::AnyKind& kind);
     bool see_transactions(NodeId node, const trace::AnyKind& kind);
@@ -106,6 +109,7 @@ private:
 
     const History& history_;
     GroupHistory groups_;
+    EnsembleHistory ensemble_;
     std::map<std::string, ReplicatedPartition> partitions_;
     std::map<NodeId, QuorumMemberValues> members_;
     std::map<std::string, std::vector<TopicPartition>> reading_;

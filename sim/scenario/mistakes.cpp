@@ -7,6 +7,7 @@ namespace glasslog::sim {
 namespace {
 
 namespace transaction = coordinator::transaction;
+namespace mode = zookeeper::kafka;
 using broker::BrokerRules;
 
 struct Mistake {
@@ -141,6 +142,24 @@ constexpr std::array mistakes{
             [](BrokerRules& rules) {
                 rules.transactions.resumption = transaction::Resumption::assume_written;
             }},
+    Mistake{"stale-controller-command",
+            [](BrokerRules& rules) {
+                rules.zookeeper_mode.controller_epoch = mode::ControllerEpochRule::ignored;
+            }},
+    Mistake{
+        "zk-resigns-late",
+        [](BrokerRules& rules) { rules.zookeeper_mode.resign = mode::ResignRule::when_fenced; }},
+    Mistake{"zk-expiry-zombie",
+            [](BrokerRules& rules) {
+                rules.zookeeper_mode.writes = mode::WriteRule::unconditional;
+                rules.zookeeper_mode.resign = mode::ResignRule::when_fenced;
+            }},
+    Mistake{"zk-unfenced-controller",
+            [](BrokerRules& rules) {
+                rules.zookeeper_mode = {mode::ControllerEpochRule::ignored,
+                                        mode::WriteRule::unconditional,
+                                        mode::ResignRule::when_fenced};
+            }},
     Mistake{"quorum-never-flushes",
             [](BrokerRules& rules) { rules.quorum.flush = raft::FlushRule::never; }},
     Mistake{"disruptive-rejoin",
@@ -153,12 +172,62 @@ constexpr std::array mistakes{
             [](BrokerRules& rules) { rules.quorum.vote = raft::VoteRule::reply_at_once; }},
 };
 
+struct EnsembleMistake {
+    const char* name;
+    void (*make)(EnsembleRules& rules);
+};
+
+constexpr std::array ensemble_mistakes{
+    EnsembleMistake{
+        "zk-event-after-reply",
+        [](EnsembleRules& rules) { rules.member.event = zookeeper::EventRule::after_next_reply; }},
+    EnsembleMistake{
+        "zk-watch-after-read",
+        [](EnsembleRules& rules) { rules.member.watch = zookeeper::WatchRule::after_next_write; }},
+    EnsembleMistake{
+        "zk-last-zxid-ignored",
+        [](EnsembleRules& rules) { rules.member.last_zxid = zookeeper::LastZxidRule::ignored; }},
+    EnsembleMistake{
+        "zk-resume-from-own-state",
+        [](EnsembleRules& rules) { rules.member.resume = zookeeper::ResumeRule::own_state; }},
+    EnsembleMistake{"zk-ephemeral-survives-restart",
+                    [](EnsembleRules& rules) {
+                        rules.member.snapshot = zookeeper::SnapshotRule::drops_owners;
+                    }},
+    EnsembleMistake{"zk-multi-keeps-counter",
+                    [](EnsembleRules& rules) {
+                        rules.member.rollback = zookeeper::RollbackRule::keeps_counter;
+                    }},
+    EnsembleMistake{
+        "zk-moved-session-stuck",
+        [](EnsembleRules& rules) { rules.member.moved = zookeeper::MovedRule::keeps_connection; }},
+    EnsembleMistake{"zk-unappliable-write",
+                    [](EnsembleRules& rules) {
+                        rules.member.invalid_write = zookeeper::InvalidWriteRule::stops_replica;
+                    }},
+    EnsembleMistake{
+        "zk-local-expiry",
+        [](EnsembleRules& rules) { rules.member.expiry = zookeeper::ExpiryRule::each_server; }},
+    EnsembleMistake{"zk-timeouts-not-renewed",
+                    [](EnsembleRules& rules) {
+                        rules.member.new_leader = zookeeper::NewLeaderRule::keeps_timeouts;
+                    }},
+    EnsembleMistake{
+        "zab-ack-newleader-early",
+        [](EnsembleRules& rules) { rules.server.quorum.flush = raft::FlushRule::never; }},
+    EnsembleMistake{"lock-without-fencing",
+                    [](EnsembleRules& rules) { rules.ignores_tokens = true; }},
+    EnsembleMistake{"zk-herd", [](EnsembleRules& rules) { rules.makes_herds = true; }},
+};
+
 }  // namespace
 
 const std::vector<std::string>& mistake_names() {
     static const std::vector<std::string> names = [] {
         std::vector<std::string> out;
         for (const Mistake& mistake : mistakes)
+            out.emplace_back(mistake.name);
+        for (const EnsembleMistake& mistake : ensemble_mistakes)
             out.emplace_back(mistake.name);
         return out;
     }();
@@ -168,6 +237,15 @@ const std::vector<std::string>& mistake_names() {
 broker::BrokerRules rules_with(const std::string& mistake) {
     BrokerRules rules;
     for (const Mistake& known : mistakes) {
+        if (known.name == mistake) known.make(rules);
+    }
+    return rules;
+}
+
+EnsembleRules ensemble_rules_with(const std::string& mistake) {
+    EnsembleRules rules;
+    rules.server.quorum = rules_with(mistake).quorum;
+    for (const EnsembleMistake& known : ensemble_mistakes) {
         if (known.name == mistake) known.make(rules);
     }
     return rules;

@@ -5,6 +5,7 @@
 // real broker.
 
 #include "core/broker/broker.hpp"
+#include "sim/scenario/zookeeper/scenario_ensemble.hpp"
 
 #include <string>
 #include <vector>
@@ -15,5 +16,8 @@ const std::vector<std::string>& mistake_names();
 
 // The rules with this mistake; "" for no mistake.
 broker::BrokerRules rules_with(const std::string& mistake);
+
+// The same for ZooKeeper servers and the programs of their clients.
+EnsembleRules ensemble_rules_with(const std::string& mistake);
 
 }  // namespace glasslog::sim

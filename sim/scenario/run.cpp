@@ -13,6 +13,7 @@
 #include "sim/scenario/storage/storage_checks.hpp"
 #include "sim/scenario/transactions/transaction_checks.hpp"
 #include "sim/scenario/transactions/transaction_parser.hpp"
+#include "sim/scenario/zookeeper/checks/zookeeper_checks.hpp"
 
 #include <fmt/format.h>
 
@@ -27,7 +28,7 @@ struct Run::Parts {
           seed(seed_given),
           options(std::move(options_given)),
           conditions(history),
-          cluster(scenario, seed, history),
+          cluster(scenario, seed, history, conditions.ensemble_history()),
           expectations(scenario, history),
           steps(scenario, cluster, conditions, expectations) {
         const auto broken = [this](const std::string& promise, const std::string& text) {
@@ -40,9 +41,18 @@ struct Run::Parts {
         const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
         if (std::ranges::any_of(storage_promises(), is_named))
             storage_checks.emplace(scenario, cluster.world(), history, broken);
+        if (wants_zookeeper_checks(scenario, expectations))
+            zookeeper_checks.emplace(scenario,
+                                     cluster,
+                                     history,
+                                     conditions.ensemble_history(),
+                                     expectations);
+        const bool has_replica_promise =
+            is_named("replication-sound") || std::ranges::any_of(replica_promises(), is_named);
+        if (!scenario.controllers.empty() || (scenario.is_zookeeper_mode && has_replica_promise))
+            replica_checks.emplace(cluster, broken);
         if (scenario.controllers.empty()) return;
         quorum_checks.emplace(cluster, history, broken);
-        replica_checks.emplace(cluster, broken);
         if (std::ranges::any_of(liveness_promises(), is_named))
             liveness_checks.emplace(scenario, cluster, conditions, broken);
     }
@@ -58,7 +68,8 @@ struct Run::Parts {
     Expectations expectations;
     StepRunner steps;
     std::optional<QuorumChecks> quorum_checks;            // only with controllers
-    std::optional<ReplicaChecks> replica_checks;          // the same
+    std::optional<ZooKeeperChecks> zookeeper_checks;      // only if the scenario names one
+    std::optional<ReplicaChecks> replica_checks;          // with controllers, or in ZooKeeper mode
     std::optional<LivenessChecks> liveness_checks;        // only if the scenario names one of them
     std::optional<StorageChecks> storage_checks;          // the same
     std::optional<GroupChecks> group_checks;              // only with groups
@@ -70,13 +81,18 @@ struct Run::Parts {
         if (event.id == options.last_event) is_aborted = true;
         const trace::AnyKind kind = decode_if_relevant(event);
         if (kind.empty()) return;
+        if (zookeeper_checks) zookeeper_checks->see(event.node, kind);
+        if (!cluster.ensemble().has_server(event.node)) see_kafka(event, kind);
+        if (conditions.see(event.node, kind)) steps.poke();
+    }
+
+    void see_kafka(const trace::Event& event, const trace::AnyKind& kind) {
         expectations.see(event.node, kind);
         if (quorum_checks) quorum_checks->see(event.node, kind);
         if (replica_checks) replica_checks->see(event.node, kind);
         if (storage_checks) storage_checks->see(event.node, kind);
         if (transaction_checks) transaction_checks->see(event.node, kind);
         if (group_checks) group_checks->see(event.node, kind);
-        if (conditions.see(event.node, kind)) steps.poke();
     }
 
     // True when a state machine broke one of its rules, or after RunOptions::last_event: no further
@@ -251,8 +267,9 @@ void Run::Parts::wait_for_quiet() {
     run_until([this] { return cluster.are_brokers_ready() && cluster.are_topics_created(); },
               ready_limit);
     if (!run_until([this] { return cluster.are_loads_idle(); }, idle_limit)) {
-        expectations.problem(
-            fmt::format("producers still wait for responses {} after the end", idle_limit));
+        expectations.problem(fmt::format("{} still wait for responses {} after the end",
+                                         scenario.ensemble.empty() ? "producers" : "clients",
+                                         idle_limit));
     }
     if (!run_until([this] { return cluster.is_metadata_quiet(); }, quiet_limit)) {
         expectations.problem(
@@ -261,6 +278,8 @@ void Run::Parts::wait_for_quiet() {
     }
     if (quorum_checks)
         run_until([this] { return quorum_checks->has_common_leader(); }, leader_limit);
+    if (zookeeper_checks)
+        run_until([this] { return zookeeper_checks->has_settled(); }, quiet_limit);
     const bool is_replicated = std::ranges::any_of(scenario.topics, [](const TopicSpec& topic) {
         return topic.replicas > 1;
     });
@@ -357,10 +376,12 @@ void Run::Parts::check_final_state() {
         wait_for_transactions();
         wait_for_consumers();
     }
-    const std::optional<std::string> unread = is_aborted ? std::nullopt : audit();
+    const std::optional<std::string> unread =
+        is_aborted || scenario.brokers.empty() ? std::nullopt : audit();
     run_until([this] { return are_commits_replicated(); }, catch_up_limit);
     if (is_aborted) return;
     if (quorum_checks) quorum_checks->conclude();
+    if (zookeeper_checks) zookeeper_checks->conclude();
     if (replica_checks) replica_checks->conclude();
     if (transaction_checks && !unread) transaction_checks->conclude();
     if (storage_checks) storage_checks->conclude();
@@ -415,6 +436,7 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.produced += std::ssize(producer.records);
         report.acked += producer.acked;
     }
+    report.znode_changes = conditions.ensemble_history().change_count();
     for (const auto& [name, creator] : history.creators())
         report.topics_acked += creator.acked;
     for (const auto& [name, consumer] : history.consumers())

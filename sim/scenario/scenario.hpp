@@ -155,7 +155,9 @@ struct LoadSpec {
                  ReassignLoad,
                  SourceLoad,
                  JobLoad,
-                 RegistryLoad>
+                 RegistryLoad,
+                 SessionLoad,
+                 ResourceLoad>
         work;
     TextPlace place;
     TracedValues values = TracedValues::none;
@@ -176,7 +178,7 @@ struct Chaos {
     Duration to;
     bool is_swarm = false;
     std::vector<ChaosKind> kinds;
-    std::string targets;       // "controllers", "brokers", "servers", "clients", "members", "all"
+    std::string targets;       // "controllers", "brokers", "servers", "clients", "members", …
     std::int64_t at_most = 1;  // targets that may be faulty at a time: the fault budget
 };
 
@@ -235,6 +237,9 @@ struct Scenario {
     std::vector<std::string> late_brokers;  // of `brokers`: started by a `restart` step
     std::vector<std::string> controllers;   // empty: b1 is the only controller
     bool is_combined = false;               // `controllers` are the brokers
+    std::vector<std::string> ensemble;      // ZooKeeper servers
+    Settings ensemble_configs;              // keys of zoo.cfg
+    bool is_zookeeper_mode = false;         // of the brokers; then there are no `controllers`
     std::int32_t reactors = 1;
     std::string release;  // of all servers at the start, "3.9"; empty: the newest
     Settings broker_configs;
@@ -259,6 +264,9 @@ struct Scenario {
 
 // The names of all servers: brokers, then separate controllers, in the order of their node ids.
 std::vector<std::string> server_names(const Scenario& scenario);
+
+// The same, followed by the ZooKeeper servers.
+std::vector<std::string> all_server_names(const Scenario& scenario);
 
 // True if these configurations of a topic set a limit for its old records.
 bool has_retention(const Settings& configs);

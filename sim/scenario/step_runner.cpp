@@ -22,6 +22,9 @@ const std::string follower_of = "follower(";
 const std::string followers_of = "followers(";
 const std::string coordinator_of = "coordinator(";
 const std::string transaction_coordinator_of = "transaction-coordinator(";
+const std::string owner_of = "owner(";
+const std::string holder_of = "holder(";
+const std::string server_of = "server(";
 
 // These faults end by a restart, all others by healing.
 bool ends_by_restart(const std::string& verb) {
@@ -47,6 +50,10 @@ std::string missing_node(const std::string& name) {
     if (name.starts_with(coordinator_of)) return "the group has no coordinator at this time";
     if (name.starts_with(transaction_coordinator_of))
         return "the transactional id has no coordinator at this time";
+    if (name.starts_with(owner_of)) return "the znode has no owner at this time";
+    if (name.starts_with(holder_of)) return "the lock has no holder at this time";
+    if (name.starts_with(server_of)) return "the client has no connection at this time";
+    if (name.starts_with("ensemble-")) return "the ensemble has no such server at this time";
     if (name == "controller") return "there is no active controller at this time";
     if (name == "follower") return "no controller except the active one is running at this time";
     return "no such node at this time";
@@ -98,9 +105,10 @@ void StepRunner::begin() {
 std::vector<std::string> StepRunner::targets_of(const Chaos& chaos) const {
     if (chaos.targets == "brokers") return scenario_.brokers;
     if (chaos.targets == "controllers") return scenario_.controllers;
+    if (chaos.targets == "ensemble") return scenario_.ensemble;
     if (chaos.targets == "members") return vocabulary_of(scenario_).members;
     std::vector<std::string> names;
-    if (chaos.targets != "clients") names = server_names(scenario_);
+    if (chaos.targets != "clients") names = all_server_names(scenario_);
     if (chaos.targets == "servers") return names;
     for (const LoadSpec& load : scenario_.loads)
         names.push_back(load.client);
@@ -182,7 +190,8 @@ const std::map<std::string, std::int64_t>& StepRunner::bound() {
         bound_["running " + name] = world.is_running(node) ? 1 : 0;
         bound_[fmt::format("metadata-version {}", node)] = cluster_.metadata_version(node);
     }
-    for (const std::string role : {"controller", "follower"}) {
+    for (const std::string role :
+         {"controller", "follower", "ensemble-leader", "ensemble-follower"}) {
         bound_.erase(role);
         const auto node = node_of(role);
         bound_["running " + role] = node ? 1 : 0;
@@ -227,6 +236,7 @@ void StepRunner::perform(const Step& step) {
             [&](const SetTopicStep& s) { configure(s); },
             [&](const SetProducerStep& s) { configure(s); },
             [&](const ReassignStep& s) { reassign(s); },
+            [&](const ZnodeStep& s) { request(s); },
             [&](const HealStep& s) {
                 const auto found = labels_.find(s.label);
                 if (found != labels_.end()) {
@@ -277,7 +287,16 @@ void StepRunner::reassign(const ReassignStep& step) {
     cluster_.operator_client().reassign(step.partition, std::move(replicas));
 }
 
+void StepRunner::request(const ZnodeStep& step) {
+    if (const auto refusal = refusal_of(Step(step)))
+        return expectations_.problem(fmt::format("{}: {}", print(Step(step)), *refusal));
+    cluster_.ensemble().perform(step);
+}
+
 std::optional<std::string> StepRunner::refusal_of(const Step& step) {
+    const auto* const request = std::get_if<ZnodeStep>(&step);
+    if (request != nullptr && !cluster_.world().is_running(*node_of(request->client)))
+        return request->client + " is not running";
     if (const auto* heal = std::get_if<HealStep>(&step)) {
         if (labels_.contains(heal->label)) return std::nullopt;
         return fmt::format("there is no fault named '{}'", heal->label);
@@ -319,18 +338,26 @@ std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
 
 std::optional<NodeId> StepRunner::node_of(const std::string& name) {
     if (name == "others") return no_node;
-    for (const std::string& role :
-         {leader_of, follower_of, coordinator_of, transaction_coordinator_of}) {
+    for (const std::string& role : {leader_of,
+                                    follower_of,
+                                    coordinator_of,
+                                    transaction_coordinator_of,
+                                    owner_of,
+                                    holder_of,
+                                    server_of}) {
         if (!name.starts_with(role)) continue;
         const Call call{role.substr(0, role.size() - 1),
                         name.substr(role.size(), name.size() - role.size() - 1),
                         {}};
-        const std::int64_t node = conditions_.value(call, {}).value_or(-1);
+        const std::int64_t node =
+            conditions_.value(call, role == server_of ? bound() : bound_).value_or(-1);
         if (node < 1) return std::nullopt;
         return NodeId(static_cast<std::int32_t>(node));
     }
     if (name == "controller") return cluster_.controller();
     if (name == "follower") return cluster_.follower();
+    if (name == "ensemble-leader") return cluster_.ensemble().leader();
+    if (name == "ensemble-follower") return cluster_.ensemble().follower();
     if (const auto node = cluster_.world().find_node(name)) return node;
     const auto let = bound_.find(name);
     const std::int64_t value = let == bound_.end() ? 0 : let->second;
@@ -396,7 +423,8 @@ void StepRunner::change_cluster(const FaultStep& step, NodeId node) {
         expectations_.problem(
             fmt::format("line {}: {}: {}", step.place.line, print(Step(step)), what));
     };
-    const std::vector<std::string> servers = server_names(scenario_);
+    const std::vector<std::string> servers =
+        step.verb == "clone" ? server_names(scenario_) : all_server_names(scenario_);
     if (std::ranges::find(servers, name) == servers.end())  // possible only with a let
         return problem(name + " is not a broker or controller");
     world.emit(no_node, trace::kinds::FaultInjected{step.verb + " " + name});
@@ -444,10 +472,11 @@ void StepRunner::start_again(FaultId after, NodeId node) {
 void StepRunner::happen(const ChaosPlay::Happening& what) {
     World& world = cluster_.world();
     FaultStep step = chaos_step(what);
-    // Members and transactional producers have no connections to each other.
+    // Members, transactional producers and ZooKeeper clients have no connections to each other.
     const Vocabulary words = vocabulary_of(scenario_);
     const auto is_client = [&words](const std::string& name) {
-        return std::ranges::count(words.members, name) + std::ranges::count(words.writers, name) >
+        return std::ranges::count(words.members, name) + std::ranges::count(words.writers, name) +
+                   std::ranges::count(words.sessions, name) >
                0;
     };
     if (is_client(step.first) && is_client(step.second)) step.second = "others";

@@ -70,6 +70,7 @@ private:
     void perform(const Step& step);
     void define(const LetStep& step);
     void reassign(const ReassignStep& step);
+    void request(const ZnodeStep& step);
     void inject(const FaultStep& step);
     bool inject_for_each(const FaultStep& step);
     void lasts(const Injected& injected, const FaultStep& step);

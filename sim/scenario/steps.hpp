@@ -4,6 +4,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/disk/crash_model.hpp"
+#include "sim/scenario/zookeeper/loads.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -185,6 +186,7 @@ using Step = std::variant<SayStep,
                           SetTopicStep,
                           SetProducerStep,
                           ReassignStep,
+                          ZnodeStep,
                           HealStep,
                           LetStep,
                           CheckStep>;

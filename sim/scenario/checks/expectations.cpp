@@ -10,6 +10,7 @@
 #include "sim/scenario/parser/step_parser.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
 #include "sim/scenario/transactions/transaction_checks.hpp"
+#include "sim/scenario/zookeeper/checks/zookeeper_checks.hpp"
 
 #include <fmt/format.h>
 
@@ -44,6 +45,7 @@ const std::vector<std::string>& promise_names() {
         out.insert(out.end(), delivery_promises().begin(), delivery_promises().end());
         out.insert(out.end(), storage_promises().begin(), storage_promises().end());
         out.insert(out.end(), transaction_promises().begin(), transaction_promises().end());
+        out.insert(out.end(), zookeeper_promises().begin(), zookeeper_promises().end());
         return out;
     }();
     return names;

@@ -39,6 +39,9 @@ public:
     // replica_checks.hpp, liveness_checks.hpp).
     void see_broken(const std::string& promise, const std::string& text);
 
+    // The same for exactly this name, whatever group it belongs to.
+    void violate(const std::string& promise, const std::string& text);
+
     // Called if an invariant of a state machine is violated (machine_checks.hpp). No scenario can
     // expect this.
     void see_broken_rule(const std::string& invariants, const std::string& text);
@@ -66,7 +69,6 @@ public:
     std::string summary() const;
 
 private:
-    void violate(const std::string& promise, const std::string& text);
     void note_result(const std::string& text, bool is_met, const std::string& why);
     bool is_expected_broken(const std::string& promise) const;
     const Violation* find(const std::string& promise) const;

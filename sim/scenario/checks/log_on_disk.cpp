@@ -9,8 +9,6 @@
 namespace glasslog::sim {
 namespace {
 
-constexpr std::string_view folder = "data/__cluster_metadata-0";
-
 std::uint64_t digest_of(ByteView batch) {
     return StableHash().add(batch).value();
 }
@@ -64,7 +62,7 @@ void LogOnDisk::read_file(const DiskImage& disk, InodeId file, const CommittedPr
 
 std::size_t LogOnDisk::read(const DiskImage& disk, const CommittedPrefix& committed) {
     forget_what_changed(disk);
-    const auto entries = disk.list(std::string(folder));
+    const auto entries = disk.list(folder_);
     std::vector<std::string> names;
     if (entries) {
         for (const runtime::DirectoryEntry& entry : *entries) {
@@ -74,14 +72,14 @@ std::size_t LogOnDisk::read(const DiskImage& disk, const CommittedPrefix& commit
     std::ranges::sort(names);
     // A log with another first file was replaced by a snapshot.
     const auto first =
-        names.empty() ? std::nullopt : disk.find(fmt::format("{}/{}", folder, names.front()));
+        names.empty() ? std::nullopt : disk.find(fmt::format("{}/{}", folder_, names.front()));
     if (!places_.empty() && first != places_.front().file) {
         places_.clear();
         batches_.clear();
     }
     const std::size_t known = batches_.size();
     for (const std::string& name : names) {
-        const auto file = disk.find(fmt::format("{}/{}", folder, name));
+        const auto file = disk.find(fmt::format("{}/{}", folder_, name));
         if (file) read_file(disk, *file, committed);
     }
     return known;

@@ -1,6 +1,6 @@
 #pragma once
 
-// LogOnDisk: the batches of a node's metadata log, read from its files and not from a process.
+// LogOnDisk: the batches of a node's Raft log, read from its files and not from a process.
 // Each read continues after the last known batch. If batches before that position have changed, it
 // reads again from the first changed one.
 
@@ -9,12 +9,15 @@
 
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
 
 class LogOnDisk {
 public:
+    explicit LogOnDisk(std::string folder) : folder_(std::move(folder)) {}
+
     // Reads up to the first incomplete batch. committed: the records below a log that begins with a
     // snapshot. Returns how many of batches() were known before.
     std::size_t read(const DiskImage& disk, const CommittedPrefix& committed);
@@ -35,6 +38,7 @@ private:
     void forget_what_changed(const DiskImage& disk);
     void read_file(const DiskImage& disk, InodeId file, const CommittedPrefix& committed);
 
+    std::string folder_;
     std::vector<LoggedBatch> batches_;
     std::vector<Place> places_;  // of each
 };

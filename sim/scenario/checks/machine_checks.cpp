@@ -8,6 +8,16 @@
 
 namespace glasslog::sim {
 
+raft::StepObserver quorum_observer(const std::string& name,
+                                   const std::function<void(const BrokenRule&)>& report) {
+    return [name, report](const raft::Mark& before, const raft::State& after) {
+        auto broken = raft::check_step(before, after);
+        if (!broken) broken = raft::check_invariants(after);
+        if (!broken) return;
+        report({"raft-invariants", "quorum node on " + name, *std::move(broken)});
+    };
+}
+
 void check_machines(broker::BrokerRules& rules,
                     const std::string& name,
                     const std::function<void(const BrokenRule&)>& report) {
@@ -22,12 +32,7 @@ void check_machines(broker::BrokerRules& rules,
                 fmt::format("partition {}-{} on {}", topic, index, name),
                 *std::move(broken)});
     };
-    rules.on_quorum_step = [name, report](const raft::Mark& before, const raft::State& after) {
-        auto broken = raft::check_step(before, after);
-        if (!broken) broken = raft::check_invariants(after);
-        if (!broken) return;
-        report({"raft-invariants", "quorum node on " + name, *std::move(broken)});
-    };
+    rules.on_quorum_step = quorum_observer(name, report);
     rules.on_transaction_step = [name, report](const coordinator::transaction::State& state) {
         const auto broken = check_invariants(state);
         if (!broken) return;

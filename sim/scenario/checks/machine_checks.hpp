@@ -24,4 +24,8 @@ void check_machines(broker::BrokerRules& rules,
                     const std::string& name,
                     const std::function<void(const BrokenRule&)>& report);
 
+// Only that of the quorum node, for a ZooKeeper server.
+raft::StepObserver quorum_observer(const std::string& name,
+                                   const std::function<void(const BrokenRule&)>& report);
+
 }  // namespace glasslog::sim

@@ -7,6 +7,7 @@
 #include "sim/scenario/ecosystem/registry_program.hpp"
 #include "sim/scenario/ecosystem/source_program.hpp"
 #include "sim/scenario/groups/member_program.hpp"
+#include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/transactions/transactional_program.hpp"
 
 #include <algorithm>
@@ -31,62 +32,66 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
     client::ClusterConfig cluster = client_config_;
     cluster.client_id = load.client;
     const auto topic = std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
+    const EnsembleRules rules = ensemble_rules_with(scenario_.mistake);
     using Made = std::unique_ptr<LoadProgram>;
     return std::visit(
-        overloaded{[&](const TopicsLoad&) -> Made {
-                       return std::make_unique<TopicsProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const ProduceLoad& work) -> Made {
-                       cluster.request_timeout = work.request_timeout;
-                       if (work.transaction_records > 0)
-                           return std::make_unique<TransactionProgram>(runtime,
-                                                                       cluster,
-                                                                       load,
-                                                                       scenario_,
-                                                                       history_);
-                       return std::make_unique<ProducerProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const ConsumeLoad& work) -> Made {
-                       cluster.request_timeout = work.request_timeout;
-                       return std::make_unique<ConsumerProgram>(runtime,
+        overloaded{
+            [&](const TopicsLoad&) -> Made {
+                return std::make_unique<TopicsProgram>(runtime, cluster, load, history_);
+            },
+            [&](const ProduceLoad& work) -> Made {
+                cluster.request_timeout = work.request_timeout;
+                if (work.transaction_records > 0)
+                    return std::make_unique<TransactionProgram>(runtime,
                                                                 cluster,
                                                                 load,
-                                                                topic->partitions,
+                                                                scenario_,
                                                                 history_);
-                   },
-                   [&](const MemberLoad& member) -> Made {
-                       cluster.request_timeout = member.request_timeout;
-                       if (!member.output.empty())
-                           return std::make_unique<ProcessorProgram>(runtime,
-                                                                     cluster,
-                                                                     load,
-                                                                     scenario_,
-                                                                     history_);
-                       return std::make_unique<MemberProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const SourceLoad&) -> Made {
-                       return std::make_unique<SourceProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const JobLoad&) -> Made {
-                       return std::make_unique<JobProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const RegistryLoad&) -> Made {
-                       return std::make_unique<RegistryProgram>(runtime, cluster, load, history_);
-                   },
-                   [&](const VotersLoad&) { return voters_program(load, runtime, cluster); },
-                   [&](const ReassignLoad&) -> Made {
-                       // Otherwise a broker without power could block it for the whole run.
-                       cluster.request_timeout = Duration::seconds(2);
-                       std::vector<NodeId> brokers;
-                       for (const std::string& name : scenario_.brokers)
-                           brokers.push_back(*world_.find_node(name));
-                       return std::make_unique<ReassignProgram>(runtime,
-                                                                cluster,
-                                                                std::move(brokers),
-                                                                *topic,
-                                                                load,
-                                                                history_);
-                   }},
+                return std::make_unique<ProducerProgram>(runtime, cluster, load, history_);
+            },
+            [&](const ConsumeLoad& work) -> Made {
+                cluster.request_timeout = work.request_timeout;
+                return std::make_unique<ConsumerProgram>(runtime,
+                                                         cluster,
+                                                         load,
+                                                         topic->partitions,
+                                                         history_);
+            },
+            [&](const MemberLoad& member) -> Made {
+                cluster.request_timeout = member.request_timeout;
+                if (!member.output.empty())
+                    return std::make_unique<ProcessorProgram>(runtime,
+                                                              cluster,
+                                                              load,
+                                                              scenario_,
+                                                              history_);
+                return std::make_unique<MemberProgram>(runtime, cluster, load, history_);
+            },
+            [&](const SourceLoad&) -> Made {
+                return std::make_unique<SourceProgram>(runtime, cluster, load, history_);
+            },
+            [&](const JobLoad&) -> Made {
+                return std::make_unique<JobProgram>(runtime, cluster, load, history_);
+            },
+            [&](const RegistryLoad&) -> Made {
+                return std::make_unique<RegistryProgram>(runtime, cluster, load, history_);
+            },
+            [&](const SessionLoad&) { return ensemble_.load_program(load, runtime, rules); },
+            [&](const ResourceLoad&) { return ensemble_.load_program(load, runtime, rules); },
+            [&](const VotersLoad&) { return voters_program(load, runtime, cluster); },
+            [&](const ReassignLoad&) -> Made {
+                // Otherwise a broker without power could block it for the whole run.
+                cluster.request_timeout = Duration::seconds(2);
+                std::vector<NodeId> brokers;
+                for (const std::string& name : scenario_.brokers)
+                    brokers.push_back(*world_.find_node(name));
+                return std::make_unique<ReassignProgram>(runtime,
+                                                         cluster,
+                                                         std::move(brokers),
+                                                         *topic,
+                                                         load,
+                                                         history_);
+            }},
         load.work);
 }
 

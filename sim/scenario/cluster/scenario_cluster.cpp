@@ -43,6 +43,15 @@ NodeConfig node_config(const std::string& name, const std::string& role) {
     return config;
 }
 
+// A scenario that was written for KRaft keeps the time after which a silent broker is gone.
+void use_zookeeper(const Scenario& scenario, broker::Properties& properties) {
+    properties["zookeeper.connect"] = connection_string(scenario.ensemble);
+    properties.try_emplace("zookeeper.connection.timeout.ms", "86400000");
+    const auto session = properties.find("broker.session.timeout.ms");
+    properties.try_emplace("zookeeper.session.timeout.ms",
+                           session == properties.end() ? "9000" : session->second);
+}
+
 }  // namespace
 
 broker::Properties server_properties(const Scenario& scenario, const std::string& name) {
@@ -80,6 +89,7 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     }
     for (const auto& [key, value] : scenario.broker_configs)
         properties[key] = value;
+    if (scenario.is_zookeeper_mode) use_zookeeper(scenario, properties);
     return properties;
 }
 
@@ -97,8 +107,14 @@ PartitionIndex transaction_partition_of(const Scenario& scenario, const std::str
     return coordinator::partition_of(id, count);
 }
 
-ScenarioCluster::ScenarioCluster(const Scenario& scenario, std::uint64_t seed, History& history)
-    : scenario_(scenario), history_(history), world_(world_config(scenario, seed)) {
+ScenarioCluster::ScenarioCluster(const Scenario& scenario,
+                                 std::uint64_t seed,
+                                 History& history,
+                                 EnsembleHistory& sessions)
+    : scenario_(scenario),
+      history_(history),
+      ensemble_(scenario_, world_, sessions),
+      world_(world_config(scenario, seed)) {
     for (const std::string& name : scenario_.brokers) {
         if (!is_one_of(scenario_.late_brokers, name))
             client_config_.bootstrap.push_back({name, broker_port});
@@ -108,15 +124,32 @@ ScenarioCluster::ScenarioCluster(const Scenario& scenario, std::uint64_t seed, H
     for (const std::string& name : server_names(scenario_)) {
         if (!scenario_.controllers.empty()) format(name);
     }
-    add_admin();
+    for (const std::string& name : scenario_.ensemble)
+        add_zookeeper_server(name);
+    if (!scenario_.brokers.empty()) add_admin();
     for (const LoadSpec& load : scenario_.loads)
         add_load(load);
-    add_auditor();
+    if (!scenario_.brokers.empty()) add_auditor();
 }
 
 void ScenarioCluster::add_server(const std::string& name) {
     names_.push_back(name);
     add_broker_node(name, server_properties(scenario_, name));
+}
+
+void ScenarioCluster::add_zookeeper_server(const std::string& name) {
+    names_.push_back(name);
+    NodeConfig config = node_config(name, "zookeeper");
+    config.disk = scenario_.disk;
+    world_.add_node(config, [this, name](std::vector<runtime::Runtime> reactors) {
+        const auto ended = [this, name](bool has_started, const IoError& error) {
+            end_broker(name, has_started ? BrokerEnd::failed_later : BrokerEnd::never_ready, error);
+        };
+        stopping_.erase(*world_.find_node(name));
+        EnsembleRules rules = ensemble_rules_with(mistake_of(name));
+        rules.server.on_quorum_step = quorum_observer(name, broken_rule_);
+        return ensemble_.server_program(name, reactors.front(), std::move(rules), ended);
+    });
 }
 
 void ScenarioCluster::add_broker_node(const std::string& name,
@@ -137,7 +170,10 @@ void ScenarioCluster::add_broker_node(const std::string& name,
             stopping_.erase(*world_.find_node(name));
             broker::BrokerRules rules = rules_of(name);
             check_machines(rules, name, broken_rule_);
-            return std::make_unique<BrokerProgram>(std::move(reactors), settings, rules, ended);
+            std::vector<runtime::Runtime> observed;
+            for (const runtime::Runtime& reactor : reactors)
+                observed.push_back(ensemble_.observed(reactor));
+            return std::make_unique<BrokerProgram>(std::move(observed), settings, rules, ended);
         });
 }
 
@@ -220,7 +256,8 @@ void ScenarioCluster::wipe(const std::string& name) {
     const NodeId node = *world_.find_node(name);
     ignore(world_.power_loss(node, CrashModel{}), "all data is lost anyway");
     world_.disk(node) = DiskImage();
-    if (!scenario_.controllers.empty()) format_as(name, draw_id(name), false);
+    if (!scenario_.controllers.empty() && !ensemble_.has_server(node))
+        format_as(name, draw_id(name), false);
 }
 
 void ScenarioCluster::backup(const std::string& name) {
@@ -243,10 +280,14 @@ void ScenarioCluster::upgrade(const std::string& name, const std::string& releas
     stop(*world_.find_node(name));
 }
 
+std::string ScenarioCluster::mistake_of(const std::string& name) const {
+    return upgraded_.contains(name) ? "" : scenario_.mistake;
+}
+
 broker::BrokerRules ScenarioCluster::rules_of(const std::string& name) const {
     const auto upgraded = upgraded_.find(name);
     const bool is_upgraded = upgraded != upgraded_.end();
-    broker::BrokerRules rules = rules_with(is_upgraded ? "" : scenario_.mistake);
+    broker::BrokerRules rules = rules_with(mistake_of(name));
     rules.metadata_version_max =
         release_named(is_upgraded ? upgraded->second : scenario_.release).level;
     return rules;
@@ -260,7 +301,7 @@ bool ScenarioCluster::is_outdated(const std::string& name) {
 }
 
 bool ScenarioCluster::has_damaged_server() {
-    return std::ranges::any_of(server_names(scenario_), [this](const std::string& name) {
+    return std::ranges::any_of(all_server_names(scenario_), [this](const std::string& name) {
         return has_disk_fault(*world_.find_node(name)) || has_running_copy(name);
     });
 }
@@ -293,7 +334,7 @@ void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const I
         problems_.push_back(
             fmt::format("{} {} although its disk has no fault: {}", name, what, error.text()));
     }
-    end_process(name, "broker", error.text());
+    end_process(name, ensemble_.has_server(node) ? "zookeeper" : "broker", error.text());
 }
 
 void ScenarioCluster::end_process(const std::string& name,
@@ -329,6 +370,8 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
                                                    [](const SourceLoad&) { return "connector"; },
                                                    [](const JobLoad&) { return "job"; },
                                                    [](const RegistryLoad&) { return "registry"; },
+                                                   [](const SessionLoad&) { return "client"; },
+                                                   [](const ResourceLoad&) { return "resource"; },
                                                    [](const auto&) { return "admin"; }},
                                         load.work);
     world_.add_node(node_config(load.client, role),
@@ -360,19 +403,22 @@ void ScenarioCluster::add_auditor() {
 }
 
 void ScenarioCluster::begin() {
-    for (const std::string& name : server_names(scenario_)) {
+    for (const std::string& name : all_server_names(scenario_)) {
         if (!is_one_of(scenario_.late_brokers, name)) world_.start(*world_.find_node(name));
     }
+    if (scenario_.brokers.empty()) return start_loads();
     world_.start(*world_.find_node("admin"));
 }
 
 void ScenarioCluster::start_loads() {
-    world_.stop(*world_.find_node("admin"));
+    if (const auto admin = world_.find_node("admin")) world_.stop(*admin);
     if (are_loads_finished_) return;
     for (const LoadSpec& load : scenario_.loads) {
         const auto* const member = std::get_if<MemberLoad>(&load.work);
         const auto* const producer = std::get_if<ProduceLoad>(&load.work);
         const auto* const source = std::get_if<SourceLoad>(&load.work);
+        const auto* const session = std::get_if<SessionLoad>(&load.work);
+        if (session != nullptr && session->starts_later) continue;
         if (member != nullptr && member->starts_later) continue;
         if (source != nullptr && source->starts_later) continue;
         if (producer != nullptr && producer->starts_later) continue;
@@ -390,13 +436,13 @@ void ScenarioCluster::stop(NodeId node) {
         if (!load->leave([this, node] { world_.stop(node); })) world_.stop(node);
         return;
     }
-    auto* const broker = dynamic_cast<BrokerProgram*>(world_.program(node));
-    if (broker == nullptr) {
+    auto* const server = dynamic_cast<ServerProgram*>(world_.program(node));
+    if (server == nullptr) {
         world_.stop(node);
         return;
     }
     stopping_.insert(node);
-    broker->stop([this, node] {
+    server->stop([this, node] {
         world_.at(world_.now(), [this, node] {
             world_.stop(node);
             // At the end every server is started again; this one may still have been stopping.
@@ -430,97 +476,20 @@ LoadProgram* ScenarioCluster::running_load(const LoadSpec& load) {
 void ScenarioCluster::start_brokers() {
     for (auto& [name, release] : upgraded_)
         release.clear();
-    for (const std::string& name : server_names(scenario_))
+    for (const std::string& name : all_server_names(scenario_))
         world_.restart(*world_.find_node(name));
 }
 
 bool ScenarioCluster::are_brokers_ready() {
-    return std::ranges::all_of(server_names(scenario_), [this](const std::string& name) {
-        const auto* const broker =
-            dynamic_cast<BrokerProgram*>(world_.program(*world_.find_node(name)));
-        return broker != nullptr && broker->is_ready();
+    return std::ranges::all_of(all_server_names(scenario_), [this](const std::string& name) {
+        const auto* const server =
+            dynamic_cast<ServerProgram*>(world_.program(*world_.find_node(name)));
+        return server != nullptr && server->is_ready();
     });
 }
 
 bool ScenarioCluster::are_topics_created() {
-    return !world_.is_running(*world_.find_node("admin"));
-}
-
-metadata::Service* ScenarioCluster::metadata(NodeId node) {
-    auto* const server = dynamic_cast<BrokerProgram*>(world_.program(node));
-    return server == nullptr ? nullptr : server->metadata();
-}
-
-const raft::State* ScenarioCluster::quorum_state(NodeId node) {
-    metadata::Service* const service = metadata(node);
-    if (service == nullptr || service->log().state().voter_history.empty()) return nullptr;
-    return &service->log().state();
-}
-
-std::int16_t ScenarioCluster::metadata_version(NodeId node) {
-    const metadata::Service* const service = metadata(node);
-    if (service == nullptr) return -1;
-    const metadata::ImagePtr image = service->image();
-    const auto level = image->features.find(std::string(metadata::metadata_version));
-    return level == image->features.end() ? std::int16_t{-1} : level->second;
-}
-
-std::optional<NodeId> ScenarioCluster::controller() {
-    std::optional<NodeId> found;
-    LeaderEpoch newest{-1};
-    for (const std::string& name : scenario_.controllers) {
-        const NodeId node = *world_.find_node(name);
-        metadata::Service* const service = metadata(node);
-        if (service == nullptr || !service->is_active()) continue;
-        const LeaderEpoch epoch = service->log().state().epoch;
-        if (epoch > newest) found = node;
-        newest = std::max(newest, epoch);
-    }
-    return found;
-}
-
-std::optional<NodeId> ScenarioCluster::follower() {
-    const auto active = controller();
-    for (const std::string& name : scenario_.controllers) {
-        const NodeId node = *world_.find_node(name);
-        if (active && node != *active && world_.is_running(node)) return node;
-    }
-    return std::nullopt;
-}
-
-metadata::ImagePtr ScenarioCluster::latest_image() {
-    metadata::ImagePtr latest;
-    for (const std::string& name : scenario_.controllers) {
-        metadata::Service* const service = metadata(*world_.find_node(name));
-        if (service == nullptr) continue;
-        const metadata::ImagePtr image = service->image();
-        if (latest == nullptr || image->offset > latest->offset) latest = image;
-    }
-    return latest;
-}
-
-bool ScenarioCluster::are_replicas_in_sync() {
-    const metadata::ImagePtr image = latest_image();
-    if (image == nullptr) return false;
-    bool are_all = true;
-    image->topics.for_each([&](const std::string& /*name*/, const metadata::TopicPtr& topic) {
-        for (const metadata::PartitionState& state : topic->partitions) {
-            are_all =
-                are_all && state.leader != no_node && state.isr.size() == state.replicas.size();
-        }
-    });
-    return are_all;
-}
-
-bool ScenarioCluster::is_metadata_quiet() {
-    if (scenario_.controllers.empty()) return true;
-    const auto active = controller();
-    if (!active) return false;
-    if (!quiet_at_) quiet_at_ = metadata(*active)->image()->offset;
-    return std::ranges::all_of(server_names(scenario_), [this](const std::string& name) {
-        metadata::Service* const service = metadata(*world_.find_node(name));
-        return service != nullptr && service->image()->offset >= *quiet_at_;
-    });
+    return scenario_.brokers.empty() || !world_.is_running(*world_.find_node("admin"));
 }
 
 void ScenarioCluster::audit(AuditProgram::Done done) {

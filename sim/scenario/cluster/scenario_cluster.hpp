@@ -1,8 +1,8 @@
 #pragma once
 
-// ScenarioCluster: the simulated cluster of a scenario: its brokers and controllers, an admin
-// client that creates the topics, clients that start when the topics exist, and an auditor that
-// reads the logs at the end.
+// ScenarioCluster: the simulated cluster of a scenario: its brokers, controllers and ZooKeeper
+// servers, an admin client that creates the topics, clients that start when the topics exist, and
+// an auditor that reads the logs at the end.
 
 #include "core/broker/config/config.hpp"
 #include "core/metadata/service.hpp"
@@ -12,6 +12,7 @@
 #include "sim/scenario/cluster/operator_program.hpp"
 #include "sim/scenario/cluster/workload.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/scenario/zookeeper/scenario_ensemble.hpp"
 #include "sim/world.hpp"
 
 #include <functional>
@@ -38,9 +39,17 @@ inline constexpr std::uint16_t controller_port = 9093;
 
 class ScenarioCluster {
 public:
-    ScenarioCluster(const Scenario& scenario, std::uint64_t seed, History& history);
+    ScenarioCluster(const Scenario& scenario,
+                    std::uint64_t seed,
+                    History& history,
+                    EnsembleHistory& sessions);
 
     World& world() { return world_; }
+
+    ScenarioEnsemble& ensemble() { return ensemble_; }
+
+    // nullptr unless the node is a running broker in ZooKeeper mode.
+    zookeeper::kafka::Coordination* zookeeper_mode(NodeId node);
 
     // Called for each step in which a state machine of a server breaks one of its rules.
     void on_broken_rule(std::function<void(const BrokenRule&)> report) {
@@ -59,7 +68,8 @@ public:
     // highest epoch. Empty when no node is active.
     std::optional<NodeId> controller();
 
-    // The first controller that runs and is not the active one, while there is an active one.
+    // The first controller that runs and is not the active one, while there is an active one. In
+    // ZooKeeper mode every broker can be the controller.
     std::optional<NodeId> follower();
 
     // The metadata service of a node; nullptr when the node is not running or still opens its
@@ -147,13 +157,17 @@ public:
 
 private:
     void add_server(const std::string& name);
+    void add_zookeeper_server(const std::string& name);
     void add_copy(const std::string& name, const std::string& copy);
     bool has_running_copy(const std::string& name);
     void add_broker_node(const std::string& name, const broker::Properties& properties);
     void format(const std::string& name);
     void format_as(const std::string& name, const Uuid& directory_id, bool is_voter);
     Uuid draw_id(const std::string& entity);
+    std::string mistake_of(const std::string& name) const;
     broker::BrokerRules rules_of(const std::string& name) const;
+    const std::vector<std::string>& candidates() const;
+    bool has_same_partitions(const metadata::Image& image, const std::string& name);
     bool is_outdated(const std::string& name);
     bool has_disk_fault(NodeId node);
     void end_broker(const std::string& name, BrokerEnd end, const IoError& error);
@@ -183,6 +197,7 @@ private:
     bool are_loads_finished_ = false;
     AuditProgram::Done audited_;
     std::function<void(const BrokenRule&)> broken_rule_;
+    ScenarioEnsemble ensemble_;
     World world_;  // last, so that it is destroyed first
 };
 

@@ -10,6 +10,7 @@
 #include "core/client/producer/producer.hpp"
 #include "core/runtime/gate.hpp"
 #include "sim/scenario/checks/history.hpp"
+#include "sim/scenario/cluster/load_program.hpp"
 #include "sim/scenario/ecosystem/registry_client.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world.hpp"
@@ -21,35 +22,12 @@
 
 namespace glasslog::sim {
 
-// A client that sends requests until finish() is called.
-class LoadProgram : public Program {
-public:
-    // Sends no further requests.
-    virtual void finish() {}
-
-    // Completes the current poll and its records, leaves its group, and calls `done`. Returns false
-    // if it has nothing to leave.
-    virtual bool leave(UniqueFunction<void()> /*done*/) { return false; }
-
-    // True when every request has its response.
-    virtual bool is_idle() const { return true; }
-
-    // `failed` is called with the reason if the application cannot continue. It ends the process.
-    void on_failure(UniqueFunction<void(std::string)> failed) { failed_ = std::move(failed); }
-
-protected:
-    void fail(std::string reason) { failed_(std::move(reason)); }
-
-private:
-    UniqueFunction<void(std::string)> failed_;
-};
-
 // How a broker failed: before it was ready, or later.
 enum class BrokerEnd : std::uint8_t { never_ready, failed_later };
 
 // A broker. `ended` is called with the error if the broker cannot start, or if its disk fails
 // later. A real process would exit then.
-class BrokerProgram final : public Program {
+class BrokerProgram final : public ServerProgram {
 public:
     using Ended = UniqueFunction<void(BrokerEnd end, const IoError& error)>;
 
@@ -60,13 +38,14 @@ public:
 
     void start() override;
 
-    bool is_ready() const { return is_ready_; }
+    bool is_ready() const override { return is_ready_; }
 
     // nullptr while the broker opens its directory.
     metadata::Service* metadata() { return broker_.metadata(); }
 
-    // Shuts the broker down cleanly. `done` is called once.
-    void stop(UniqueFunction<void()> done) { broker_.stop(std::move(done)); }
+    zookeeper::kafka::Coordination* zookeeper_mode() { return broker_.zookeeper_mode(); }
+
+    void stop(UniqueFunction<void()> done) override { broker_.stop(std::move(done)); }
 
 private:
     broker::Broker broker_;

@@ -9,6 +9,7 @@
 #include "core/client/records.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
+#include "sim/network/exchange.hpp"
 #include "sim/scenario/ecosystem/loads.hpp"
 
 #include <cstdint>
@@ -20,27 +21,6 @@
 namespace glasslog::sim {
 
 inline constexpr std::uint16_t registry_port = 8081;
-
-// A connection for one request and its response. After an error no callback runs, so both ends
-// need a timeout.
-class Exchange {
-public:
-    static constexpr Duration timeout = Duration::seconds(1);
-
-    explicit Exchange(std::unique_ptr<runtime::Connection> connection)
-        : connection_(std::move(connection)) {}
-
-    // Sends the text, and closes this direction.
-    void send(const std::string& text, runtime::MessageTag tag);
-
-    // Reads until the peer has closed its direction.
-    void receive(UniqueFunction<void(std::string text)> done);
-
-private:
-    std::unique_ptr<runtime::Connection> connection_;
-    std::string received_;
-    runtime::Gate gate_;
-};
 
 // One call at a time. It waits as long as the registry does not respond.
 class RegistryClient {

@@ -28,7 +28,8 @@ void Narrator::define(const LetStep& let, std::int64_t value) {
     const auto* const call = std::get_if<Call>(&let.value);
     const bool is_role =
         call != nullptr && (call->function == "leader" || call->function == "follower" ||
-                            call->function.ends_with("coordinator"));
+                            call->function.ends_with("coordinator") || call->function == "owner" ||
+                            call->function == "holder" || call->function == "server");
     std::string text = std::to_string(value);
     if (name != nullptr || is_role) {
         const bool exists = value >= 1 && value <= world_.node_count();

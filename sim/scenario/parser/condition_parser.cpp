@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
+#include "sim/scenario/zookeeper/zookeeper_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -17,6 +18,8 @@ namespace {
 Expected<std::string, InputError> take_subject(TokenReader& line,
                                                const Vocabulary& words,
                                                const ConditionFunction& function) {
+    if (function.subject == Subject::znode) return take_znode_path(line);
+
     struct Choice {
         const char* kind;
         const std::vector<std::string>* names;
@@ -49,6 +52,8 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
             case Subject::server:
                 return {"a broker or controller", &words.servers};
             case Subject::node:
+            case Subject::zookeeper_client:
+            case Subject::znode:
                 break;
         }
         return {"a node", &words.nodes};

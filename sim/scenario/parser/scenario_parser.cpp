@@ -2,19 +2,19 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
-#include "core/metadata/configs/configs.hpp"
 #include "sim/scenario/chaos.hpp"
-#include "sim/scenario/cluster/scenario_cluster.hpp"
 #include "sim/scenario/ecosystem/ecosystem_parser.hpp"
 #include "sim/scenario/groups/member_parser.hpp"
 #include "sim/scenario/lessons/changes.hpp"
 #include "sim/scenario/lessons/lesson_parser.hpp"
 #include "sim/scenario/lessons/values.hpp"
 #include "sim/scenario/mistakes.hpp"
+#include "sim/scenario/parser/cluster_parser.hpp"
 #include "sim/scenario/parser/setting_parser.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
 #include "sim/scenario/parser/token_reader.hpp"
 #include "sim/scenario/transactions/transaction_parser.hpp"
+#include "sim/scenario/zookeeper/zookeeper_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -30,7 +30,6 @@ template <typename T>
 using Read = Expected<T, InputError>;
 
 constexpr std::int64_t partitions_max = 1'000;
-constexpr std::int64_t members_max = 9;
 
 const std::vector<std::string>& header_words() {
     static const std::vector<std::string> words{"scenario",
@@ -95,7 +94,7 @@ public:
     Read<Scenario> parse(std::vector<TokenReader> lines, std::int32_t line_count) {
         for (TokenReader& line : lines)
             TRY(read_line(line));
-        if (scenario_.brokers.empty()) {
+        if (all_server_names(scenario_).empty()) {
             return Unexpected{InputError{fmt::format("{}:{}:1", where_, line_count + 1),
                                          "the scenario has no cluster line",
                                          "cluster brokers b1",
@@ -126,7 +125,7 @@ private:
         }
         const std::string word = TRY(line.take_one_of(openers()));
         if (word == "at" || word == "when" || word == "after") return read_block(line, word, place);
-        if (word == "cluster") return read_cluster(line);
+        if (word == "cluster") return take_cluster(line, names_, scenario_);
         if (word == "net") return read_net(line);
         if (word == "disk") return read_disk(line);
         if (word == "topic") return read_topic(line);
@@ -200,116 +199,6 @@ private:
 
     // --- the cluster
 
-    Read<void> take_new_name(TokenReader& line, std::string& into) {
-        const TextPlace place = line.place();
-        into = TRY(line.take_word("a name"));
-        if (names_.insert(into).second) return {};
-        return Unexpected{
-            line.error_at(place,
-                          fmt::format("the name '{}' is already used", into),
-                          "an unused name",
-                          "'brokers N' and 'controllers N' use the names b1, … and c1, …")};
-    }
-
-    static bool is_cluster_word(const TokenReader& line) {
-        const std::string& text = line.peek().text;
-        return text == "reactors" || text == "controllers" || text == "release" ||
-               text == "later" || text.find('=') != std::string::npos;
-    }
-
-    Read<void> take_names(TokenReader& line, std::vector<std::string>& into) {
-        do {
-            into.emplace_back();
-            TRY(take_new_name(line, into.back()));
-        } while (!line.is_at_end() && !is_cluster_word(line));
-        return {};
-    }
-
-    Read<void> read_cluster(TokenReader& line) {
-        names_.insert({"controller", "follower", "others", "leader", "followers", "operator"});
-        TRY(line.take_one_of({"brokers"}));
-        const TextPlace place = line.place();
-        TRY(take_members(line, "b", scenario_.brokers));
-        while (!line.is_at_end()) {
-            if (line.skip("reactors")) {
-                scenario_.reactors = static_cast<std::int32_t>(TRY(line.take_count(1, 8)));
-            } else if (line.skip("controllers")) {
-                TRY(read_controllers(line));
-            } else if (line.skip("later")) {
-                TRY(take_late_broker(line));
-            } else if (!scenario_.controllers.empty() && line.skip("release")) {
-                scenario_.release = TRY(take_release(line));
-            } else if (line.peek().text.find('=') != std::string::npos) {
-                TRY(take_setting(line, scenario_.broker_configs));
-            } else {
-                return Unexpected{line.error(
-                    "controllers, release (after controllers), reactors, later or key=value",
-                    {"controllers", "reactors"})};
-            }
-        }
-        if (scenario_.brokers.size() > 1 && scenario_.controllers.empty()) {
-            std::string hint = "for example controllers 3";
-            for (const std::string& name : scenario_.brokers) {
-                const std::string meant = nearest_word(name, {"controllers", "reactors"});
-                if (!meant.empty()) hint = fmt::format("did you mean '{}'?", meant);
-            }
-            return Unexpected{line.error_at(place,
-                                            "several brokers without controllers",
-                                            "one broker, or a list of controllers",
-                                            hint)};
-        }
-        const std::string where = fmt::format("{}:{}:{}", where_, place.line, place.column);
-        for (const std::string& name : server_names(scenario_)) {
-            const auto config = TRY(broker::config_from(server_properties(scenario_, name), where));
-            for (const std::string& key : broker::unknown_keys(config)) {
-                return Unexpected{
-                    line.error_at(place,
-                                  fmt::format("unknown broker setting {}", key),
-                                  {},
-                                  similar_setting(key, metadata::broker_config_table()))};
-            }
-        }
-        return {};
-    }
-
-    // The first broker always starts, so that clients have a bootstrap server.
-    Read<void> take_late_broker(TokenReader& line) {
-        const std::vector<std::string> others(scenario_.brokers.begin() + 1,
-                                              scenario_.brokers.end());
-        scenario_.late_brokers.push_back(TRY(line.take_name("a broker except the first", others)));
-        return {};
-    }
-
-    // "controllers c1 c2 c3", "controllers 3", "controllers combined": the brokers.
-    Read<void> read_controllers(TokenReader& line) {
-        if (line.skip("combined")) {
-            scenario_.is_combined = true;
-            scenario_.controllers = scenario_.brokers;
-            return {};
-        }
-        return take_members(line, "c", scenario_.controllers);
-    }
-
-    // Names, or a number: "3" with the letter c means c1 c2 c3.
-    Read<void> take_members(TokenReader& line,
-                            const std::string& letter,
-                            std::vector<std::string>& into) {
-        if (!parse_number<std::int64_t>(line.peek().text)) return take_names(line, into);
-        const TextPlace place = line.place();
-        const std::int64_t count = TRY(line.take_count(1, members_max));
-        for (std::int64_t i = 1; i <= count; ++i) {
-            const std::string name = fmt::format("{}{}", letter, i);
-            if (!names_.insert(name).second) {
-                return Unexpected{line.error_at(place,
-                                                fmt::format("the name '{}' is already used", name),
-                                                "unused names",
-                                                fmt::format("for example {0}x {0}y", letter))};
-            }
-            into.push_back(name);
-        }
-        return {};
-    }
-
     Read<Latency> take_latency(TokenReader& line) {
         Latency range = TRY(line.take_range());
         if (line.skip("exp")) range.shape = Shape::exponential;
@@ -336,7 +225,9 @@ private:
 
     Read<void> read_topic(TokenReader& line) {
         TopicSpec topic;
-        TRY(take_new_name(line, topic.name));
+        if (scenario_.brokers.empty() && !scenario_.ensemble.empty())
+            return Unexpected{lacks(line, line.place(), "a topic", "brokers")};
+        topic.name = TRY(take_new_name(line, names_));
         while (!line.is_at_end()) {
             if (line.skip("partitions")) {
                 topic.partitions =
@@ -361,9 +252,22 @@ private:
     Read<void> read_load(TokenReader& line) {
         LoadSpec load;
         load.place = line.place();
-        TRY(take_new_name(line, load.client));
-        const std::string work = TRY(line.take_one_of(
-            {"produce", "consume", "topics", "voters", "reassign", "source", "count", "registry"}));
+        load.client = TRY(take_new_name(line, names_));
+        if (std::ranges::count(zookeeper_load_words(), line.peek().text) > 0)
+            return read_zookeeper_load(line, std::move(load));
+        std::vector<std::string> verbs{"produce",
+                                       "consume",
+                                       "topics",
+                                       "voters",
+                                       "reassign",
+                                       "source",
+                                       "count",
+                                       "registry"};
+        if (!scenario_.ensemble.empty()) {
+            if (scenario_.brokers.empty()) verbs.clear();
+            verbs.insert(verbs.end(), zookeeper_load_words().begin(), zookeeper_load_words().end());
+        }
+        const std::string work = TRY(line.take_one_of(verbs));
         if (work == "voters" && scenario_.controllers.empty()) {
             return Unexpected{line.error_at(load.place,
                                             "a voters load without controllers",
@@ -400,9 +304,33 @@ private:
         return {};
     }
 
+    Read<void> read_zookeeper_load(TokenReader& line, LoadSpec load) {
+        if (scenario_.ensemble.empty())
+            return Unexpected{lacks(line, load.place, "a ZooKeeper client", "ensemble")};
+        const std::string verb = TRY(line.take_one_of(zookeeper_load_words()));
+        TRY(take_zookeeper_load(line, verb, scenario_, load));
+        scenario_.loads.push_back(std::move(load));
+        return {};
+    }
+
+    static InputError lacks(const TokenReader& line,
+                            TextPlace place,
+                            const std::string& what,
+                            const std::string& word) {
+        return line.error_at(place,
+                             fmt::format("{}, but the cluster has no {}", what, word),
+                             word + " in the cluster line",
+                             "for example cluster brokers b1 ensemble 3");
+    }
+
     Read<void> read_chaos(TokenReader& line) {
         const TextPlace place = line.place();
         Chaos chaos = TRY(take_chaos(line));
+        if (chaos.targets == "controllers" && scenario_.is_zookeeper_mode)
+            chaos.targets = "ensemble";
+        if ((chaos.targets == "ensemble" && scenario_.ensemble.empty()) ||
+            (chaos.targets == "brokers" && scenario_.brokers.empty()))
+            return Unexpected{lacks(line, place, "chaos on " + chaos.targets, chaos.targets)};
         if (chaos.targets == "controllers" && scenario_.controllers.empty()) {
             return Unexpected{line.error_at(place,
                                             "chaos on controllers, but the cluster has none",

@@ -7,6 +7,7 @@
 #include "sim/scenario/parser/scenario_parser.hpp"
 #include "sim/scenario/parser/setting_parser.hpp"
 #include "sim/scenario/transactions/transaction_parser.hpp"
+#include "sim/scenario/zookeeper/zookeeper_parser.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -76,6 +77,8 @@ const Verb* find_verb(const std::string& word) {
 Read<std::string> take_argument_of(const std::string& role,
                                    TokenReader& line,
                                    const Vocabulary& words) {
+    if (role == "owner" || role == "holder") return take_znode_path(line);
+    if (role == "server") return line.take_name("a node", words.nodes);
     if (role == "coordinator") return line.take_name("a group", words.groups);
     if (role == "transaction-coordinator")
         return line.take_name("a load with transactions", words.writers);
@@ -297,8 +300,9 @@ constexpr std::array<std::pair<const char*, Unsynced>, 5> fates{
 const std::vector<std::string>& step_words() {
     static const std::vector<std::string> list = [] {
         std::vector<std::string> words = lesson_words();
-        words.insert(words.end(),
-                     {"let", "heal", "check", "finalize", "recreate", "grow", "set", "reassign"});
+        words.insert(
+            words.end(),
+            {"let", "heal", "check", "finalize", "recreate", "grow", "set", "reassign", "zk"});
         for (const Verb& verb : verbs)
             words.emplace_back(verb.name);
         return words;
@@ -313,8 +317,14 @@ Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary&
         return "{" + name + "}";
     }
     if (line.is_at_call()) {
-        const std::string role = TRY(line.take_one_of(
-            {"leader", "follower", "followers", "coordinator", "transaction-coordinator"}));
+        const std::string role = TRY(line.take_one_of({"leader",
+                                                       "follower",
+                                                       "followers",
+                                                       "coordinator",
+                                                       "transaction-coordinator",
+                                                       "owner",
+                                                       "holder",
+                                                       "server"}));
         TRY(line.take_sign("("));
         const std::string of = TRY(take_argument_of(role, line, words));
         TRY(line.take_sign(")"));
@@ -325,29 +335,31 @@ Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary&
 
 Vocabulary vocabulary_of(const Scenario& scenario) {
     Vocabulary words;
-    words.servers = server_names(scenario);
-    if (!scenario.controllers.empty()) {
+    words.servers = all_server_names(scenario);
+    if (!scenario.controllers.empty() || scenario.is_zookeeper_mode)
         words.servers.insert(words.servers.end(), {"controller", "follower"});
-    }
+    if (!scenario.ensemble.empty())
+        words.servers.insert(words.servers.end(), {"ensemble-leader", "ensemble-follower"});
     words.nodes = words.servers;
     for (const LoadSpec& load : scenario.loads) {
         words.nodes.push_back(load.client);
         if (transactions_of(load) != nullptr) words.writers.push_back(load.client);
-        std::visit(
-            overloaded{[&](const ProduceLoad&) { words.producers.push_back(load.client); },
-                       [&](const ConsumeLoad&) { words.consumers.push_back(load.client); },
-                       [&](const MemberLoad& member) {
-                           words.members.push_back(load.client);
-                           if (std::ranges::count(words.groups, member.group) == 0)
-                               words.groups.push_back(member.group);
-                       },
-                       [&](const TopicsLoad&) { words.creators.push_back(load.client); },
-                       [&](const VotersLoad&) { words.changers.push_back(load.client); },
-                       [&](const ReassignLoad&) { words.movers.push_back(load.client); },
-                       [&](const SourceLoad&) { words.resumers.push_back(load.client); },
-                       [&](const JobLoad&) { words.resumers.push_back(load.client); },
-                       [&](const RegistryLoad&) { words.registries.push_back(load.client); }},
-            load.work);
+        std::visit(overloaded{[&](const ProduceLoad&) { words.producers.push_back(load.client); },
+                              [&](const ConsumeLoad&) { words.consumers.push_back(load.client); },
+                              [&](const MemberLoad& member) {
+                                  words.members.push_back(load.client);
+                                  if (std::ranges::count(words.groups, member.group) == 0)
+                                      words.groups.push_back(member.group);
+                              },
+                              [&](const TopicsLoad&) { words.creators.push_back(load.client); },
+                              [&](const VotersLoad&) { words.changers.push_back(load.client); },
+                              [&](const ReassignLoad&) { words.movers.push_back(load.client); },
+                              [&](const SourceLoad&) { words.resumers.push_back(load.client); },
+                              [&](const JobLoad&) { words.resumers.push_back(load.client); },
+                              [&](const RegistryLoad&) { words.registries.push_back(load.client); },
+                              [&](const SessionLoad&) { words.sessions.push_back(load.client); },
+                              [](const ResourceLoad&) {}},
+                   load.work);
     }
     for (const TopicSpec& topic : scenario.topics) {
         words.topics.push_back(topic.name);
@@ -364,6 +376,7 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
         return take_lesson_step(line, words, word, place);
     if (word == "set") return take_set_step(line, words);
     if (word == "reassign") return take_reassign(line, words);
+    if (word == "zk") return take_znode_step(line, words);
     if (word == "let") {
         LetStep let;
         let.place = place;
@@ -530,6 +543,7 @@ std::string print(const Step& step) {
             [](const ReassignStep& s) {
                 return fmt::format("reassign {} to {}", s.partition, fmt::join(s.brokers, " "));
             },
+            [](const ZnodeStep& s) { return print_znode_step(s); },
             [](const HealStep& s) { return "heal " + s.label; },
             [](const LetStep& s) { return fmt::format("let {} = {}", s.name, print(s.value)); },
             [](const CheckStep& s) { return "check " + print(s.condition); },

@@ -1,0 +1,21 @@
+#pragma once
+
+// Parses the `cluster` line of a scenario.
+
+#include "sim/scenario/parser/token_reader.hpp"
+
+#include <set>
+#include <string>
+
+namespace glasslog::sim {
+
+// Reads the rest of the line. names: all that the scenario has defined; it gets those of the
+// servers.
+Expected<void, InputError> take_cluster(TokenReader& line,
+                                        std::set<std::string>& names,
+                                        Scenario& into);
+
+// Reads a name that is not in `names`, and adds it.
+Expected<std::string, InputError> take_new_name(TokenReader& line, std::set<std::string>& names);
+
+}  // namespace glasslog::sim
