@@ -1,5 +1,5 @@
 glasslog_library(glasslog_storage
-    SOURCES atomic_file.cpp checkpoints.cpp dump.cpp job.cpp log_directory.cpp names.cpp partition_log.cpp retention.cpp
+    SOURCES atomic_file.cpp checkpoints.cpp dump.cpp job.cpp log_directory.cpp names.cpp ownership.cpp partition_log.cpp retention.cpp
         compaction/batch_filter.cpp compaction/cleaner.cpp compaction/compaction_job.cpp compaction/offset_map.cpp
         compaction/policy.cpp compaction/rewritten_batch.cpp compaction/swap.cpp compaction/transaction_survey.cpp
         partition_log/aborted_index.cpp partition_log/change.cpp partition_log/epochs.cpp partition_log/flusher.cpp

@@ -93,6 +93,8 @@ std::string advice(const client::ClientError& error, const Asked& asked) {
     if (error.code == WireError::not_leader_or_follower || error.code == WireError::not_controller)
         return "the quorum has no leader: is a majority of the voters running?";
     if (error.code == WireError::unsupported_version) {
+        if (asked.verb == "quorum describe")
+            return "a cluster in ZooKeeper mode has no quorum; try: glasslog zk get /controller";
         return "adding and removing voters needs kraft.version 1; a quorum that uses "
                "controller.quorum.voters has version 0; upgrade it with: glasslog quorum upgrade";
     }

@@ -183,7 +183,7 @@ std::optional<metadata::Record> record_of(const ConfigEdit& edit) {
     if (parts[0] == "topics") return setting_record(ConfigResourceType::topic, name, edit);
     if (parts[0] == "brokers")
         return setting_record(ConfigResourceType::broker, name == default_name ? "" : name, edit);
-    const auto* const scram = std::ranges::find(scram_keys, edit.key);
+    const auto scram = std::ranges::find(scram_keys, edit.key);
     if (parts[0] != "users" || scram == scram_keys.end()) return quota_record(parts, edit);
     const auto mechanism = static_cast<std::int8_t>(scram - scram_keys.begin() + 1);
     return scram_record(form_decoded(name), mechanism, edit.value);

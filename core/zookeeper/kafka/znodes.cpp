@@ -66,7 +66,7 @@ std::optional<metadata::ListenerEndpoint> parse_endpoint(std::string_view text,
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
     const auto port = parse_digits<std::uint16_t>(text.substr(colon + 1));
     const std::string& mapped = protocols.strings.try_emplace(name, name).first->second;
-    const auto* const known = std::ranges::find(security_protocols, mapped);
+    const auto known = std::ranges::find(security_protocols, mapped);
     if (!port || known == security_protocols.end()) return std::nullopt;
     const auto number = static_cast<std::int16_t>(known - security_protocols.begin());
     return metadata::ListenerEndpoint{name, std::string(host), *port, number};

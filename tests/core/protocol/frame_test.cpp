@@ -72,7 +72,7 @@ TEST(ApiTest, HeaderVersionsFollowTheFlexibleOnes) {
     EXPECT_EQ(response_header_version(FetchRequest::key, Version{12}), Version{1});
     EXPECT_EQ(request_header_version(ApiVersionsRequest::key, Version{99}), Version{2});
     EXPECT_EQ(response_header_version(ApiVersionsRequest::key, Version{4}), Version{0});
-    EXPECT_EQ(request_header_version(ApiKey{4}, Version{0}), std::nullopt);
+    EXPECT_EQ(request_header_version(ApiKey{250}, Version{0}), std::nullopt);
 }
 
 TEST(ApiTest, DescribesInitialMessagesOfAllApis) {
@@ -136,9 +136,9 @@ TEST(FrameTest, RoundTripsAHeaderWithAnUnsupportedVersion) {
 }
 
 TEST(FrameTest, RejectsAnUnsupportedApi) {
-    const std::vector<std::uint8_t> retired{0, 4, 0, 5, 0, 0, 0, 1, 0xFF, 0xFF};
+    const std::vector<std::uint8_t> unknown{0, 250, 0, 5, 0, 0, 0, 1, 0xFF, 0xFF};
 
-    EXPECT_EQ(decode_request_frame(Bytes::from(retired)).error().what, "API 4 is not supported");
+    EXPECT_EQ(decode_request_frame(Bytes::from(unknown)).error().what, "API 250 is not supported");
     EXPECT_FALSE(decode_request_frame(Bytes()).has_value());
 }
 

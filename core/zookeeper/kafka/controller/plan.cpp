@@ -87,6 +87,7 @@ void Plan::add_decision(const std::vector<metadata::Record>& records,
         add_config(entity, of_entity, configs);
 }
 
+// Other types of records belong to KRaft: registrations, features, eligible leader replicas.
 void Plan::add_record(const metadata::Record& record, AskedBy asker) {
     if (const auto* const topic = std::get_if<protocol::TopicRecord>(&record)) {
         Edited& edited = edited_[topic->topic_id];
@@ -102,9 +103,8 @@ void Plan::add_record(const metadata::Record& record, AskedBy asker) {
         const std::string& name = image_.find_topic(removal->topic_id)->name;
         others_.push_back({{create(paths::deletion(name), std::nullopt)}, true});
         deletions_.push_back(removal->topic_id);
-    } else {
-        const auto& block = std::get<protocol::ProducerIdsRecord>(record);
-        const std::string text = producer_ids_text(block.broker_id, block.next_producer_id);
+    } else if (const auto* const block = std::get_if<protocol::ProducerIdsRecord>(&record)) {
+        const std::string text = producer_ids_text(block->broker_id, block->next_producer_id);
         others_.push_back({{set_data(paths::producer_ids, text)}});
         records_.push_back(record);
     }

@@ -55,8 +55,8 @@ public:
                       AskedBy asker,
                       const ConfigWatch& configs);
 
-    // Takes dead and restarted brokers out of the ISR, and elects a leader if there is none. Writes
-    // the first state of a partition whose leader epoch is -1.
+    // Takes dead and restarted brokers out of the ISR, and elects a leader where one is missing.
+    // Writes the first state of a partition whose leader epoch is -1.
     void settle(const metadata::Topic& topic, PartitionIndex index, const HasRestarted& restarted);
 
     // Moves the leadership away from a broker that shuts down, and takes it out of the ISR. False

@@ -1,8 +1,10 @@
 // Brokers in ZooKeeper mode with a ZooKeeper server. The leader epochs are those of Apache
 // Kafka 3.9.
 
+#include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
 #include "core/protocol/messages/transactions/init_producer_id.hpp"
+#include "core/zookeeper/kafka/znodes.hpp"
 #include "tests/core/broker/zookeeper_mode/cluster_lab.hpp"
 
 #include <gmock/gmock.h>
@@ -139,6 +141,36 @@ TEST(ZookeeperModeTest, FollowsTheZnodesThatOldToolsWrite) {
     EXPECT_THAT(lab.znode(zookeeper::get_children("/admin")).names, testing::SizeIs(1));
 }
 
+// The paths alone exceed ZooKeeper's limit for one request. Broker 9 does not exist.
+TEST(ZookeeperModeTest, SplitsTheWritesOfALargeTopic) {
+    ClusterLab lab(1);
+    const std::string topic(249, 't');
+    const metadata::Topic large{
+        topic,
+        {1, 1},
+        std::vector<metadata::PartitionState>(4'000, {.replicas = {NodeId(9)}})};
+
+    lab.znode(zookeeper::create(zookeeper::kafka::paths::topic(topic),
+                                zookeeper::kafka::topic_text(large)));
+    lab.settle(Duration::seconds(20));
+
+    const metadata::ImagePtr image = lab.broker(1).image();
+    ASSERT_NE(image->find_topic(topic), nullptr);
+    EXPECT_EQ(image->find_topic(topic)->partitions.at(3'999).leader_epoch, LeaderEpoch(0));
+}
+
+TEST(ZookeeperModeTest, AdvertisesControlRequestsAndNoQuorum) {
+    ClusterLab lab(1);
+
+    const auto response = lab.ask(1, protocol::ApiVersionsRequest{"test", "1"});
+
+    std::vector<int> keys;
+    for (const auto& api : response.api_keys)
+        keys.push_back(static_cast<int>(api.api_key));
+    EXPECT_THAT(keys, testing::IsSupersetOf({0, 4, 5, 6, 7, 56, 67}));
+    EXPECT_THAT(keys, Not(Contains(55)));
+}
+
 TEST(ZookeeperModeTest, AddsPartitions) {
     ClusterLab lab;
     lab.create("t", {1, 2});
@@ -156,8 +188,10 @@ TEST(ZookeeperModeTest, SettingsQuotasAndCredentialsReachAllBrokers) {
     ClusterLab lab;
     lab.create("t", {1});
     protocol::IncrementalAlterConfigsRequest setting;
-    setting.resources.push_back(
-        {metadata::ConfigResourceType::topic, "t", {{.name = "retention.ms", .value = "60000"}}});
+    setting.resources.push_back({metadata::ConfigResourceType::topic,
+                                 "t",
+                                 {{.name = "retention.ms", .value = "60000"},
+                                  {.name = "min.insync.replicas", .value = "2"}}});
     protocol::AlterClientQuotasRequest quota;
     const protocol::Float64 thousand(0x408F'4000'0000'0000);
     quota.entries.push_back(
