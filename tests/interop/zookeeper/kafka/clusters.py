@@ -1,6 +1,7 @@
 """Three brokers, Apache Kafka 3.9's or Glasslog's, in ZooKeeper mode or in KRaft mode."""
 import contextlib
 import json
+import subprocess
 import time
 import types
 
@@ -28,6 +29,7 @@ class Brokers(Cluster):
         super().__init__(types.SimpleNamespace(name="kafka", options=options), [], config,
                          is_static=True)
         self.heap = heap
+        self.class_archive = self.scratch / "classes.jsa"
         self.log4j = self.scratch / "log4j.properties"
         self.log4j.write_text(LOG4J)
 
@@ -44,7 +46,15 @@ class Brokers(Cluster):
                          heap=self.heap)
 
     def kafka_server(self):
-        return self.java("kafka.Kafka")
+        if self.class_archive.exists():
+            return self.java(f"-XX:SharedArchiveFile={self.class_archive}", "kafka.Kafka")
+        return self.java("-XX:+RecordDynamicDumpInfo", "kafka.Kafka")
+
+    def share_classes(self):
+        """Saves the classes that an Apache broker has loaded, so that restarts cost less."""
+        if node := next((node for node in self.running() if node.is_kafka), None):
+            subprocess.run(["jcmd", str(node.process.pid), "VM.cds", "dynamic_dump",
+                            self.class_archive], check=False, capture_output=True)
 
     def storage_tool(self, node):
         return self.java("kafka.tools.StorageTool") if node.is_kafka else [self.binary, "storage"]

@@ -97,6 +97,8 @@ def run(options):
         cluster.wait_until_in_sync(TOPIC)
         with contextlib.closing(Clients(cluster)) as clients:
             clients.wait_for_service(0)
+            cluster.share_classes()
+            cluster.wait_until_in_sync(TOPIC)
             for number, victims in zip(range(options.rounds or KILLS), itertools.cycle(VICTIMS)):
                 name = " and ".join(victims)
                 seconds, elections = kill_once(ensemble, cluster, clients, victims)
