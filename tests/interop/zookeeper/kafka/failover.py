@@ -154,7 +154,7 @@ def run(options):
             fill(cluster, count)
             say(f"{system}, {count} partitions: set up in {time.monotonic() - began:.0f} s")
             seconds = [f"{value:.3f}" for value in measure(cluster, count)]
-        row = dict(zip(COLUMNS, (system, count, *seconds)))
-        say("  " + ", ".join(f"{name} {row[name]}" for name in COLUMNS[2:]))
-        store(row)
+            row = dict(zip(COLUMNS, (system, count, *seconds)))
+            say("  " + ", ".join(f"{name} {row[name]}" for name in COLUMNS[2:]))
+            store(row)
     plot.write(read_table(), TABLE.parent)

@@ -103,8 +103,9 @@ def run(options):
                 name = " and ".join(victims)
                 seconds, elections = kill_once(ensemble, cluster, clients, victims)
                 results[name].append((seconds, elections))
+                maker = "Kafka" if cluster.wait_until_calm().is_kafka else "Glasslog"
                 say(f"kill {number + 1}, {name}: served after {seconds:.1f} s, "
-                    f"controller epoch +{elections}")
+                    f"controller epoch +{elections}, the controller is {maker}'s")
             clients.finish()
     for name, rows in results.items():
         seconds, elections = zip(*rows)
