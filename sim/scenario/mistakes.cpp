@@ -1,5 +1,7 @@
 #include "sim/scenario/mistakes.hpp"
 
+#include "sim/zookeeper/mistakes.hpp"
+
 #include <algorithm>
 #include <array>
 
@@ -179,40 +181,6 @@ struct EnsembleMistake {
 
 constexpr std::array ensemble_mistakes{
     EnsembleMistake{
-        "zk-event-after-reply",
-        [](EnsembleRules& rules) { rules.member.event = zookeeper::EventRule::after_next_reply; }},
-    EnsembleMistake{
-        "zk-watch-after-read",
-        [](EnsembleRules& rules) { rules.member.watch = zookeeper::WatchRule::after_next_write; }},
-    EnsembleMistake{
-        "zk-last-zxid-ignored",
-        [](EnsembleRules& rules) { rules.member.last_zxid = zookeeper::LastZxidRule::ignored; }},
-    EnsembleMistake{
-        "zk-resume-from-own-state",
-        [](EnsembleRules& rules) { rules.member.resume = zookeeper::ResumeRule::own_state; }},
-    EnsembleMistake{"zk-ephemeral-survives-restart",
-                    [](EnsembleRules& rules) {
-                        rules.member.snapshot = zookeeper::SnapshotRule::drops_owners;
-                    }},
-    EnsembleMistake{"zk-multi-keeps-counter",
-                    [](EnsembleRules& rules) {
-                        rules.member.rollback = zookeeper::RollbackRule::keeps_counter;
-                    }},
-    EnsembleMistake{
-        "zk-moved-session-stuck",
-        [](EnsembleRules& rules) { rules.member.moved = zookeeper::MovedRule::keeps_connection; }},
-    EnsembleMistake{"zk-unappliable-write",
-                    [](EnsembleRules& rules) {
-                        rules.member.invalid_write = zookeeper::InvalidWriteRule::stops_replica;
-                    }},
-    EnsembleMistake{
-        "zk-local-expiry",
-        [](EnsembleRules& rules) { rules.member.expiry = zookeeper::ExpiryRule::each_server; }},
-    EnsembleMistake{"zk-timeouts-not-renewed",
-                    [](EnsembleRules& rules) {
-                        rules.member.new_leader = zookeeper::NewLeaderRule::keeps_timeouts;
-                    }},
-    EnsembleMistake{
         "zab-ack-newleader-early",
         [](EnsembleRules& rules) { rules.server.quorum.flush = raft::FlushRule::never; }},
     EnsembleMistake{"lock-without-fencing",
@@ -227,6 +195,10 @@ const std::vector<std::string>& mistake_names() {
         std::vector<std::string> out;
         for (const Mistake& mistake : mistakes)
             out.emplace_back(mistake.name);
+        // The other ones of the direct simulation are in its models of clients.
+        for (const zk::Mistake& mistake : zk::mistakes()) {
+            if (mistake.exhibit.starts_with("zk-")) out.emplace_back(mistake.exhibit);
+        }
         for (const EnsembleMistake& mistake : ensemble_mistakes)
             out.emplace_back(mistake.name);
         return out;
@@ -244,6 +216,11 @@ broker::BrokerRules rules_with(const std::string& mistake) {
 
 EnsembleRules ensemble_rules_with(const std::string& mistake) {
     EnsembleRules rules;
+    zk::PlantedRules planted;
+    for (const zk::Mistake& known : zk::mistakes()) {
+        if (known.exhibit == mistake) known.plant(planted);
+    }
+    rules.member = planted.ensemble;
     rules.server.quorum = rules_with(mistake).quorum;
     for (const EnsembleMistake& known : ensemble_mistakes) {
         if (known.name == mistake) known.make(rules);

@@ -6,7 +6,7 @@ cd "$(dirname "$(readlink -f "$0")")/../.."
 program=${GLASSLOG_BIN_DIR:-build/release/bin}/glasslog
 code=0
 printf '| scenario | result |\n|---|---|\n'
-for file in scenarios/regressions/*-swarm.scenario; do
+for file in scenarios/regressions/{,*/}*-swarm.scenario; do
     [[ $# -lt 2 || " ${*:2} " == *" $(basename "$file" -swarm.scenario) "* ]] || continue
     if ! output=$("$program" sim run "$file" --seeds "1..${1:-500}" --jobs "${JOBS:-$(nproc)}" 2>&1); then
         printf '%s\n' "$output" >&2

@@ -5,7 +5,7 @@
 set -uo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 program=${GLASSLOG_BIN_DIR:-build/release/bin}/glasslog
-swarms=scenarios/regressions
+swarms=scenarios/regressions/zookeeper
 
 # first_finding FILE COUNT: prints the seed and the promise. A failed assertion ends the process.
 first_finding() {

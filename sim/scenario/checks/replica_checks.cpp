@@ -2,6 +2,7 @@
 
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/trace/kinds/compaction.hpp"
+#include "core/zookeeper/kafka/coordination.hpp"
 #include "sim/invariants/replication/leader_candidate_complete.hpp"
 #include "sim/invariants/replication/replicas_equal.hpp"
 #include "sim/invariants/storage/committed_records_recovered.hpp"
@@ -36,6 +37,18 @@ void add_untraced_batches(ReplicaLog& log, const DiskImage& disk, const kinds::L
                 {batch->base_offset(), batch->last_offset(), batch->leader_epoch(), batch->crc()});
         }
     }
+}
+
+// In ZooKeeper mode, a restarted broker is still registered by its old session, and in the ISR.
+// The controller removes it from there before it sends it a role.
+bool has_role(const zookeeper::kafka::Coordination* mode,
+              const std::string& name,
+              PartitionIndex index) {
+    if (mode == nullptr) return true;
+    const metadata::ImagePtr image = mode->image();
+    const metadata::Topic* const topic = image->find_topic(name);
+    const metadata::PartitionState* const state = topic == nullptr ? nullptr : topic->find(index);
+    return state != nullptr && state->leader_epoch != no_leader_epoch;
 }
 
 }  // namespace
@@ -150,7 +163,9 @@ void ReplicaChecks::check_candidates(Partition& partition, Offset from) {
         const metadata::Broker* const broker = now->find_broker(node);
         const bool is_candidate = log != partition.logs.end() && log->second.is_open &&
                                   broker != nullptr && !broker->is_fenced;
-        if (!is_candidate) continue;
+        if (!is_candidate ||
+            !has_role(cluster_.zookeeper_mode(node), partition.topic, partition.index))
+            continue;
         note(candidates_complete,
              partition,
              leader_candidate_complete(cluster_.world().name_of(node),

@@ -340,6 +340,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
         words.servers.insert(words.servers.end(), {"controller", "follower"});
     if (!scenario.ensemble.empty())
         words.servers.insert(words.servers.end(), {"ensemble-leader", "ensemble-follower"});
+    words.has_brokers = !scenario.brokers.empty();
     words.nodes = words.servers;
     for (const LoadSpec& load : scenario.loads) {
         words.nodes.push_back(load.client);
@@ -386,6 +387,8 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
         return Step(std::move(let));
     }
     if (word == "check") return Step(CheckStep{TRY(take_condition(line, words)), place});
+    if (word == "finalize" && !words.has_brokers)
+        return Unexpected{line.error_at(place, "finalize, but the cluster has no brokers", {}, {})};
     if (word == "finalize") return Step(FinalizeStep{});
     if (word == "recreate") return Step(RecreateStep{TRY(line.take_name("a topic", words.topics))});
     if (word == "grow") {

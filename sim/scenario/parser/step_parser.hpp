@@ -31,6 +31,7 @@ struct Vocabulary {
     std::vector<std::string> partitions;  // "orders-0"
     std::vector<std::string> lets;
     std::vector<std::string> labels;
+    bool has_brokers = true;
     bool has_commands = false;  // labels and lets are known only while the scenario runs
 };
 

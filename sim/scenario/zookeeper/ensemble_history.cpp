@@ -20,7 +20,8 @@ bool EnsembleHistory::see(NodeId node, const trace::AnyKind& kind) {
                       [&](const kinds::RoleClaimed& e) { see_role(node, e); },
                       [&](const kinds::TokenChecked& e) { see_token(node, e); },
                       [&](const kinds::ZnodeWriteRejected& e) {
-                          ++clients_[client_of(e.session)].rejected_count;
+                          if (rejected_.insert(e.zxid).second)
+                              ++clients_[client_of(e.session)].rejected_count;
                       },
                       [&](const kinds::WatchFired& e) {
                           if (!e.is_received) return;

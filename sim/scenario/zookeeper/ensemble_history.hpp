@@ -87,7 +87,8 @@ private:
     std::map<NodeId, SessionClient> clients_;
     std::map<std::int64_t, NodeId> owners_;   // by session
     std::map<std::int64_t, NodeId> servers_;  // by session
-    std::set<std::int64_t> expired_;
+    std::set<std::int64_t> expired_;          // sessions
+    std::set<std::int64_t> rejected_;         // zxids; a server reports them again after a restart
 };
 
 }  // namespace glasslog::sim

@@ -70,6 +70,11 @@ private:
         CHECK(reply.has_value(), "the server has sent an invalid reply to request {}", xid);
         if (xid > 0) operations_.erase(xid);
         owner_.checks_.see_reply(link_, *reply);
+        constexpr zookeeper::Error session_moved{-118};
+        if (reply->error == session_moved && std::exchange(has_moved_, true))
+            owner_.checks_.report(
+                zk::Theorem::ensemble_serves,
+                "a connection stays open, and rejects write after write with SessionMoved");
     }
 
     ObservedTransport& owner_;
@@ -77,6 +82,7 @@ private:
     zk::Link link_;
     bool has_sent_ = false;
     bool has_received_ = false;
+    bool has_moved_ = false;
     std::map<std::int32_t, zookeeper::OpCode> operations_;  // by xid; notification by default
     rpc::FrameBuffer frames_{INT32_MAX};
     runtime::Gate gate_;

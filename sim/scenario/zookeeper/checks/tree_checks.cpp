@@ -20,7 +20,8 @@ constexpr std::array frame_theorems{zk::Theorem::history_contiguous,
                                     zk::Theorem::ephemeral_iff_session,
                                     zk::Theorem::session_monotonic,
                                     zk::Theorem::watch_before_value,
-                                    zk::Theorem::replies_match_model};
+                                    zk::Theorem::replies_match_model,
+                                    zk::Theorem::ensemble_serves};
 
 std::string promise_of(zk::Theorem theorem) {
     std::string promise(name_of(theorem).name);
