@@ -215,7 +215,9 @@ bool is_machine(const std::string& path) {
                                                  "core/metadata/configs/",
                                                  "core/metadata/controller/",
                                                  "core/raft/machine/",
-                                                 "core/replication/partition/"};
+                                                 "core/replication/partition/",
+                                                 "core/zookeeper/member/",
+                                                 "core/zookeeper/tree/"};
     return std::any_of(places.begin(), places.end(), [&](const std::string& place) {
         return starts_with(path, place);
     });
