@@ -133,7 +133,7 @@ class Client:
         self.zxid = self.sent = self.received = 0
 
     def connect(self, address, seconds=30.0):
-        """Resumes the session, or opens one if there is none yet."""
+        """Opens a session, or resumes the one that it has."""
         self.disconnect()
         host, port = address.rsplit(":", 1)
         self.socket = socket.create_connection((host, int(port)), seconds)

@@ -172,7 +172,6 @@ TEST_F(EnsembleTest, ReconfigReplacesVotersButNotWithServersThatAreDown) {
     EXPECT_EQ(reconfig("server.6=z6:2888:3888,server.7=z7:2888:3888"), Error::new_config_no_quorum);
 
     EXPECT_EQ(reconfig("server.4=z4:2888:3888,server.5=z5:2888:3888"), Error::ok);
-    world.run_for(Duration::seconds(10));
     for (const int id : {1, 2, 3})
         world.crash(NodeId(id));
 

@@ -159,10 +159,10 @@ TEST_F(TreeTest, ReconfigNeedsTheSuperUserTheCurrentVersionAndAParticipant) {
         return write({.op = OpCode::reconfig, .zxid = version, .texts = {joining, leaving, {}}});
     };
     EXPECT_EQ(reconfig("server.2=b:1:2", {}, Zxid(-1)).error, Error::no_auth);
-    next.identities = {{"super", ""}};
-
     EXPECT_EQ(reconfig("server.2=b:1:2", {}, Zxid(5)).error, Error::bad_version);
     EXPECT_EQ(reconfig({}, "1", Zxid(-1)).error, Error::bad_arguments);
+    next.identities = {{"super", ""}};
+
     EXPECT_EQ(
         reconfig("server.2=[::1]:1:2:observer;3", {}, Zxid(0)).data,
         "server.1=a:1:2:participant\nserver.2=[::1]:1:2:observer;0.0.0.0:3\nversion=100000005");
