@@ -102,9 +102,11 @@ void UpProbe::poll_zookeeper_broker(Listener& listener) {
         request,
         rpc::SendOptions{.timeout = response_limit},
         listener.gate.wrap([this, &listener](const Got& got) {
+            // Until a controller has sent it the metadata, it lists no broker and names itself.
+            const bool has_joined = got && !got->response.brokers.empty();
             listener.report.is_controller =
-                got && got->response.controller_id == plan_.nodes[listener.node].id;
-            take(listener, is_an_answer(got));
+                has_joined && got->response.controller_id == plan_.nodes[listener.node].id;
+            take(listener, has_joined);
         }));
 }
 

@@ -107,7 +107,8 @@ class CommandsTest(ServerCase):
         self.assertIn("BadVersion", self.zk("set", "/a/b/c", "three", "--version", 0, code=1))
         self.assertEqual(self.zk("get", "/a/b/c"), "two\n")
         self.assertIn("dataVersion = 1\n", self.zk("stat", "/a/b/c"))
-        self.assertEqual(self.run_glasslog("zk", "get", "/c", "-s", self.servers + "/a/b"), "two\n")
+        self.assertEqual(self.run_glasslog("zk", "get", "/c", "-s", self.servers + "/a/b", "--timeout", 60_000),
+                         "two\n")
         self.assertIn("--recursive", self.zk("delete", "/a", code=1))
         self.assertIn("BadVersion", self.zk("delete", "-R", "/a", "--version", 5, code=1))
         self.assertEqual(self.zk("delete", "-R", "/a"), "deleted 4 znodes\n")
@@ -154,7 +155,7 @@ class SecurityTest(ServerCase):
         alice = [*trusting, "--key-store", STORES / "alice.pem"]
         self.zk("create", "/mine", "--acl", "auth::cdrwa", *alice)
         self.assertIn("acl = x509:CN=alice,O=example:cdrwa", self.zk("stat", "/mine", *alice))
-        self.assertIn("NoAuth", self.run_glasslog("zk", "get", "/mine", "-s", plain, code=1))
+        self.assertIn("NoAuth", self.run_glasslog("zk", "get", "/mine", "-s", plain, "--timeout", 60_000, code=1))
         self.assertIn("no session", self.run_glasslog("zk", "ls", "-s", self.servers, "--timeout", 300, code=1))
         context = ssl.create_default_context(cafile=STORES / "ca.pem")
         with context.wrap_socket(socket.create_connection(("127.0.0.1", self.port + 1)),
@@ -214,7 +215,8 @@ class UpTest(Case):
 
     def start(self, *arguments):
         self.cluster = self.spawn("up", "--data", self.place, "--json", "--start-timeout", 120, *arguments)
-        ready = json.loads(self.read_until(self.cluster.stdout, '"ready"'))
+        while (ready := json.loads(self.cluster.stdout.readline()))["event"] != "ready":
+            self.assertLessEqual(len(ready.get("controllers", [])), 1)
         self.servers = ready["zookeeper_connect"]
         return ready
 
