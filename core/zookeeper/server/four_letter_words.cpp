@@ -1,7 +1,7 @@
 #include "core/zookeeper/server/four_letter_words.hpp"
 
 #include <algorithm>
-#include <chrono>
+#include <array>
 
 namespace glasslog::zookeeper {
 namespace {
@@ -9,6 +9,32 @@ namespace {
 // Clients choose features by the number; it is the release whose behaviour was compared.
 constexpr std::string_view release = "3.9.3-glasslog, built on 2026-12-26 00:00 UTC";
 constexpr std::size_t text_bytes_max = 16U << 20;
+
+// "Fri Dec 18 18:26:03 UTC 2026"; valid from 1970 to 2099.
+std::string java_date(WallTime time) {
+    const std::int64_t seconds =
+        std::clamp<std::int64_t>(time.milliseconds() / 1000, 0, UINT32_MAX);
+    auto day = static_cast<std::size_t>(seconds / 86'400);
+    const std::string_view weekday =
+        std::string_view("ThuFriSatSunMonTueWed").substr(day % 7 * 3, 3);
+    std::size_t month = 1970 * 12;
+    for (;; ++month) {
+        constexpr std::array<std::size_t, 12>
+            lengths{31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+        const std::size_t length = lengths[month % 12] + (month % 48 == 1 ? 1 : 0);
+        if (day < length) break;
+        day -= length;
+    }
+    return fmt::format(
+        "{} {} {:02} {:02}:{:02}:{:02} UTC {}",
+        weekday,
+        std::string_view("JanFebMarAprMayJunJulAugSepOctNovDec").substr(month % 12 * 3, 3),
+        day + 1,
+        seconds / 3600 % 24,
+        seconds / 60 % 60,
+        seconds % 60,
+        month / 12);
+}
 
 class WordAnswer {
 public:
@@ -233,23 +259,6 @@ private:
             for (const SessionId session : sessions)
                 add("\t{}\n", hex(session));
         }
-    }
-
-    // "Fri Dec 18 18:26:03 UTC 2026".
-    static std::string java_date(WallTime time) {
-        const std::int64_t seconds = std::max<std::int64_t>(time.milliseconds(), 0) / 1000;
-        const std::chrono::sys_days day{std::chrono::days(seconds / 86'400)};
-        const std::chrono::year_month_day date(day);
-        const std::string_view weekdays = "SunMonTueWedThuFriSat";
-        const std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
-        return fmt::format("{} {} {:02} {:02}:{:02}:{:02} UTC {}",
-                           weekdays.substr(3 * std::chrono::weekday(day).c_encoding(), 3),
-                           months.substr(3 * (unsigned{date.month()} - 1), 3),
-                           unsigned{date.day()},
-                           seconds / 3600 % 24,
-                           seconds / 60 % 60,
-                           seconds % 60,
-                           int{date.year()});
     }
 
     void watches(bool is_by_session) {

@@ -20,7 +20,7 @@ constexpr std::string_view stats_name = "zookeeper_stats";
 constexpr std::size_t quota_text_bytes_max = 256;
 constexpr std::size_t quota_depth_max = 64;
 
-// The number after `key`; -1 if there is none.
+// The number after `key`; -1 if it is missing.
 std::int64_t quota_number(const Znode* znode, std::string_view key) {
     std::int64_t number = -1;
     if (znode == nullptr || !znode->data) return number;

@@ -38,7 +38,7 @@ class Znodes {
 public:
     using Visit = UniqueFunction<void(std::string_view path, const Znode&)>;
 
-    // Null if there is none. The empty path is the root, too.
+    // Null if it does not exist. The empty path is the root, too.
     const Znode* find(std::string_view path) const;
 
     // For changes of counters, zxids and times only. The znode must exist.

@@ -47,5 +47,21 @@ TEST(FourLetterWordsTest, AnswersOnlyWordsOfTheWhitelistAndFewWithoutAQuorum) {
     EXPECT_THAT(answer("dump"), testing::HasSubstr("not in the whitelist"));
 }
 
+TEST(FourLetterWordsTest, TheLeaderListsSessionsByTheDateOfTheirEnd) {
+    const Config config = *config_with({{"4lw.commands.whitelist", "*"}});
+    Member member(config.member);
+    member.enter(Instant(), Role::leader);
+    const Command open{.kind = CommandKind::open_session,
+                       .payload = Bytes::copy_of(as_bytes("0123456789abcdef"))};
+    member.apply(Instant(), open, {});
+
+    const std::string text = answer_word("dump",
+                                         member,
+                                         config,
+                                         {.wall = WallTime::from_milliseconds(1'797'618'360'000)});
+
+    EXPECT_THAT(text, testing::HasSubstr("1 expire at Fri Dec 18 18:26:03 UTC 2026:"));
+}
+
 }  // namespace
 }  // namespace glasslog::zookeeper
