@@ -173,7 +173,7 @@ std::string state_json(Session& session, Activity activity) {
         .value("has_map", shows("map"))
         .value("has_details",
                shows("logs") || shows("groups") || shows("transactions") || shows("quorum") ||
-                   shows("zookeeper"))
+                   shows("zookeeper") || shows("failover"))
         .value("is_loading", activity.is_loading)
         .value("is_moving", activity.is_moving)
         .value("is_following", activity.is_following)

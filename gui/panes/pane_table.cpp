@@ -13,6 +13,7 @@
 #include "gui/scene/page_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
 #include "gui/scene/transactions_layout.hpp"
+#include "gui/scene/zookeeper/failover_layout.hpp"
 #include "gui/scene/zookeeper/zookeeper_layout.hpp"
 
 #include <algorithm>
@@ -94,6 +95,11 @@ Pane* make_logs(Host& host) {
 template <Scene (*layout)(const View&)>
 Pane* make_picture(Host& host) {
     return new Canvas(host, [&host](Size size) { return layout(host.session().view(size)); });
+}
+
+Pane* make_failover(Host& host) {
+    return new Canvas(host,
+                      [&host](Size size) { return layout_failover(size, host.session().tr); });
 }
 
 Pane* make_metrics(Host& host) {
@@ -180,6 +186,8 @@ std::span<const PaneSpec> pane_specs() {
          [](const Session& s) { return double(quorum_height(voters_of(s.run().all()).size())); }},
         {"zookeeper", tr_later("ZooKeeper"), "Ctrl+Shift+K", make_picture<layout_zookeeper>,
          [](const Session& s) { return shows(s, "zookeeper"); }},
+        {"failover", tr_later("Measured fail-overs"), "Ctrl+Shift+M", make_failover,
+         [](const Session& s) { return shows(s, "failover"); }},
         {"lesson", tr_later("Lesson"), "Ctrl+5", make_lesson,
          [](const Session& s) { return s.run().head().has_narration || !s.offers().empty(); }},
         {"inspector", tr_later("Inspector"), "Ctrl+6", make_inspector_pane,

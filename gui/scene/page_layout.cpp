@@ -10,6 +10,7 @@
 #include "gui/scene/map/map_layout.hpp"
 #include "gui/scene/quorum_layout.hpp"
 #include "gui/scene/transactions_layout.hpp"
+#include "gui/scene/zookeeper/failover_layout.hpp"
 #include "gui/scene/zookeeper/zookeeper_layout.hpp"
 
 #include <algorithm>
@@ -192,6 +193,7 @@ bool shows_pane(const Run& run, Instant time, std::string_view pane) {
     if (pane == "logs" && has_zookeeper(all)) return has_topics(all);
     if (pane == "metrics" && has_zookeeper(all))
         return has_topics(all) && !run.head().has_narration;
+    if (pane == "failover") return false;
     if (pane == "groups") return !all.groups->empty();
     // Beside several groups, it would leave no room for the logs.
     if (pane == "transactions") return !all.transactions->empty() && all.groups->size() <= 1;
@@ -199,6 +201,7 @@ bool shows_pane(const Run& run, Instant time, std::string_view pane) {
 }
 
 Scene layout_details(const View& view, const Run& run) {
+    if (shows_pane(run, view.time, "failover")) return layout_failover(view.size, view.tr);
     Scene scene(view.size);
     double y = 0;
     const auto add = [&](Scene (*layout)(const View&), double height) {
@@ -224,6 +227,7 @@ Scene layout_details(const View& view, const Run& run) {
 }
 
 double details_height(const View& view, const Run& run) {
+    if (shows_pane(run, view.time, "failover")) return failover_height;
     double height = 0;
     if (shows_pane(run, view.time, "quorum")) height += quorum_height(voters_of(view.all).size());
     if (shows_pane(run, view.time, "zookeeper")) height += zookeeper_height(view);

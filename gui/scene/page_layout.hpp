@@ -16,8 +16,8 @@ inline constexpr Size handout_size{1120, 792};
 View view_of(const Run& run, Instant time, Size size, Translator tr);
 
 // Whether a lesson shows the pane at this time: "map", "logs", "groups", "transactions", "quorum",
-// "zookeeper" or "metrics"; or "disk", the synced part of each log. Without a `show` step it
-// depends on what the run has, and what it is about.
+// "zookeeper", "failover" or "metrics"; or "disk", the synced part of each log. Without a `show`
+// step it depends on what the run has, and what it is about.
 bool shows_pane(const Run& run, Instant time, std::string_view pane);
 
 // The quorum, the groups and the logs below each other, as far as shows_pane() has them.

@@ -29,22 +29,23 @@ struct Arrangement {
 // In the order of Layout. The timeline is below all columns.
 constexpr Arrangement arrangements[] = {
     {{{{35, "map"},
-       {42, "comparison browser quorum zookeeper groups transactions logs message"},
+       {42, "comparison browser quorum zookeeper failover groups transactions logs message"},
        {23, "lesson metrics inspector faults narration events"}}},
      "events",
      ""},
     {{{{33, "map"},
-       {39, "comparison browser quorum zookeeper groups transactions logs metrics message"},
+       {39,
+        "comparison browser quorum zookeeper failover groups transactions logs metrics message"},
        {28, "lesson faults narration events inspector"}}},
      "lesson",
      "metrics inspector"},
     {{{{34, "map"},
-       {36, "comparison browser quorum zookeeper groups transactions logs metrics"},
+       {36, "comparison browser quorum zookeeper failover groups transactions logs metrics"},
        {30, "lesson faults narration events inspector message"}}},
      "events inspector message metrics timeline",
      ""},
     {{{{35, "map"},
-       {42, "comparison browser quorum zookeeper groups transactions logs metrics"},
+       {42, "comparison browser quorum zookeeper failover groups transactions logs metrics"},
        {23, "lesson faults narration events inspector message"}}},
      "events inspector message metrics timeline",
      ""}};
@@ -68,6 +69,7 @@ bool has_log_highlight(const Session& session) {
 // unless only clients or controllers are highlighted.
 std::string presented_pane(const Session& session) {
     const std::string& focus = session.run().head().focus;
+    if (shows_pane(session.run(), session.time(), "failover")) return "failover";
     if (shows_pane(session.run(), session.time(), "zookeeper") && !has_log_highlight(session))
         return "zookeeper";
     const char* wanted = focus == "quorum" ? "quorum" : focus.empty() ? "map" : "logs";
@@ -152,7 +154,7 @@ bool Docks::is_wanted(const PaneSpec& spec, const std::string& alone) const {
         (lists("groups transactions", name) && alone == "logs" && alone_.empty());
     if (name == alone) return true;
     if (!alone_.empty() && !is_beside_alone &&
-        lists("map logs groups transactions quorum zookeeper metrics", name))
+        lists("map logs groups transactions quorum zookeeper failover metrics", name))
         return false;
     if (const auto chosen = chosen_.find(spec.name); chosen != chosen_.end()) return chosen->second;
     if ((!alone.empty() && !is_beside_alone) || lists(arrangement.hidden, name)) return false;

@@ -60,6 +60,7 @@ struct FalseCondition {
 
 constexpr FalseCondition false_conditions[]{
     {"consumed", "== ", tr_later("records that %1 has received: %2 instead of %3")},
+    {"copy", "== ", tr_later("%1 uses the value %2 instead of %3")},
     {"epoch", "== ", tr_later("the epoch is %2 instead of %3")},
     {"in-sync-on", "> 0", tr_later("%1 has no in-sync replica")},
     {"keys", "== ", tr_later("keys in the table of %1: %2 instead of %3")},
@@ -70,7 +71,9 @@ constexpr FalseCondition false_conditions[]{
     {"processed-by", "== ", tr_later("records that %1 has processed: %2 instead of %3")},
     {"reordered", "== ", tr_later("records that %1 has received out of order: %2 instead of %3")},
     {"skipped", "== ", tr_later("records that %1 has skipped: %2 instead of %3")},
-    {"total", "== ", tr_later("the total of %1 is %2 instead of %3")}};
+    {"tokens-stale", "== ", tr_later("%1 has obeyed an old controller")},
+    {"total", "== ", tr_later("the total of %1 is %2 instead of %3")},
+    {"wake-ups", "== ", tr_later("watch events for %1: %2 instead of %3")}};
 
 std::string mismatch_text(const Mismatch& sides, Translator tr) {
     const auto& [condition, found, wanted] = sides;
@@ -93,7 +96,8 @@ constexpr const char* twin_reasons[]{tr_later("c2 received no old record"),
                                      tr_later("no controller took over"),
                                      tr_later("no follower took over"),
                                      tr_later("no member took over"),
-                                     tr_later("p1 did not continue")};
+                                     tr_later("p1 did not continue"),
+                                     tr_later("the new controller took too long")};
 
 // The text of `else fail` if the verdict ends with one, else the verdict without its line number.
 std::string failure_text(const std::string& verdict, Translator tr) {
@@ -122,6 +126,7 @@ std::string violation_text(const std::string& name, const std::string& text, Tra
     if (name == "consumed-in-order") return tr("a consumer has skipped or repeated records");
     if (name == "committed-no-regress") return tr("a committed offset has moved backwards");
     if (name == "acked-topics-kept") return tr("an acknowledged topic was lost");
+    if (name == "lock-exclusion") return tr("two clients have used the lock at the same time");
     if (text.ends_with("are stored twice")) return tr("records are stored twice");
     if (!is_loss) return name + ": " + text;
     return lost == 1 ? tr("1 acknowledged record was lost")

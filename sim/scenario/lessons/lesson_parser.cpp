@@ -153,6 +153,7 @@ Expected<Step, InputError> take_lesson_step(TokenReader& line,
                                                     "transactions",
                                                     "quorum",
                                                     "zookeeper",
+                                                    "failover",
                                                     "metrics",
                                                     "disk",
                                                     "values"};
