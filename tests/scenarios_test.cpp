@@ -95,6 +95,12 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/connectors.scenario", "consumed(sink) == 9, but the left side was 12"},
         {"lessons/twins/stream-job.scenario", "total(screen) == 8, but the left side was 5"},
         {"lessons/twins/schema-change.scenario", "consumed(ledger) == 5, but the left side was 2"},
+        {"lessons/twins/znode-election.scenario", "no controller took over"},
+        {"lessons/twins/two-controllers.scenario", "expected tokens-stale({F}) == 0"},
+        {"lessons/twins/fencing-token.scenario", "lock-exclusion violated"},
+        {"lessons/twins/watches.scenario", "copy(s2) == 50, but the left side was 20"},
+        {"lessons/twins/herd.scenario", "wake-ups(/herd) == 7, but the left side was 28"},
+        {"lessons/twins/why-kraft.scenario", "the new controller took too long"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
         {"lessons/twins/power-loss.scenario", "the log could not be read within 30.000s: orders-"},
         {"lessons/twins/process-crash.scenario", "acked records of p1 are lost"}};

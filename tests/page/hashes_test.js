@@ -17,7 +17,7 @@ function nativeReport(file, ...options) {
 
 test("every lesson, twin and exercise", async (context) => {
     const { entries, run } = await loaded;
-    assert.ok(entries.length >= 82);
+    assert.ok(entries.length >= 94);
     for (const { name, text } of entries)
         assert.deepEqual(run(text, -1, true).report, nativeReport(path.join(root, `scenarios/lessons/${name}.scenario`)), name);
     context.diagnostic(`${entries.length} equal reports`);

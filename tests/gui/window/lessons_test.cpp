@@ -270,7 +270,7 @@ TEST_F(LessonTest, TheTwinsOfTransactionsAndCompactionFailWithATranslatedSentenc
 
 TEST_F(LessonTest, EveryTwinFailsWithATranslatedSentence) {
     const QDir twins(GLASSLOG_SOURCE_DIR "/scenarios/lessons/twins");
-    ASSERT_GE(twins.entryList(QDir::Files).size(), 36);
+    ASSERT_GE(twins.entryList(QDir::Files).size(), 42);
 
     for (const QFileInfo& twin : twins.entryInfoList(QDir::Files)) {
         open_lesson("twins/" + twin.baseName().toStdString());
