@@ -98,7 +98,7 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/znode-election.scenario", "no controller took over"},
         {"lessons/twins/two-controllers.scenario", "expected tokens-stale({F}) == 0"},
         {"lessons/twins/fencing-token.scenario", "lock-exclusion violated"},
-        {"lessons/twins/watches.scenario", "copy(s2) == 50, but the left side was 20"},
+        {"lessons/twins/watches.scenario", "copy(s2) == 60, but the left side was 20"},
         {"lessons/twins/herd.scenario", "wake-ups(/herd) == 7, but the left side was 28"},
         {"lessons/twins/why-kraft.scenario", "the new controller took too long"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},

@@ -71,7 +71,7 @@ constexpr FalseCondition false_conditions[]{
     {"processed-by", "== ", tr_later("records that %1 has processed: %2 instead of %3")},
     {"reordered", "== ", tr_later("records that %1 has received out of order: %2 instead of %3")},
     {"skipped", "== ", tr_later("records that %1 has skipped: %2 instead of %3")},
-    {"tokens-stale", "== ", tr_later("%1 has obeyed an old controller")},
+    {"tokens-stale", "== ", tr_later("a broker has obeyed an old controller")},
     {"total", "== ", tr_later("the total of %1 is %2 instead of %3")},
     {"wake-ups", "== ", tr_later("watch events for %1: %2 instead of %3")}};
 
