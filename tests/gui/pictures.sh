@@ -58,6 +58,7 @@ picture portuguese --lesson member-crash --stop 3 --lang pt_BR
 picture dark --lesson unclean-election --stop 5 --layout debug --theme dark --select log:orders-0
 picture quorum --lesson controller-failover --stop 4
 picture zombie --lesson zombie --stop 4
+picture zookeeper --lesson two-controllers --stop 3
 picture large tests/gui/large.scenario --at 3.5s --select node:1
 cluster
 schemas

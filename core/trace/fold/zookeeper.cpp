@@ -140,7 +140,7 @@ void session_changed(const Step& step, const kinds::SessionChanged& k) {
         return;
     session->change = k.change;
     session->zxid = k.zxid;
-    session->server = k.server;
+    if (k.server >= 0) session->server = k.server;
     session->since = step.event.time;
     session->event = step.event.id;
     if (k.timeout_ms > 0) session->timeout = Duration::milliseconds(k.timeout_ms);
@@ -189,17 +189,21 @@ void watch_changed(const Step& step, const kinds::WatchChanged& k) {
 }
 
 void watch_fired(const Step& step, const kinds::WatchFired& k) {
+    // A server can still have a connection that its client has given up.
+    const SessionPicture* const session = step.snapshot.zookeeper->session(k.session);
+    const bool is_away = session != nullptr && session->seen == "connecting";
+    const Delivery fired = is_away ? Delivery::lost : Delivery::sent;
     auto& notifications = step.snapshot.zookeeper.edit().notifications;
     for (NotificationPicture& one : notifications.edit() | std::views::reverse) {
         if (one.zxid != k.zxid || one.path != k.path || one.type != k.event) continue;
         if (one.receivers.size() < pictured_receivers_max || one.receivers.contains(k.session))
-            one.receivers[k.session] = k.is_received ? Delivery::received : Delivery::sent;
+            one.receivers[k.session] = k.is_received ? Delivery::received : fired;
         return;
     }
     if (k.is_received) return;
     append_to_history(
         notifications,
-        {k.zxid, k.path, k.event, step.event.time, step.event.id, {{k.session, Delivery::sent}}});
+        {k.zxid, k.path, k.event, step.event.time, step.event.id, {{k.session, fired}}});
 }
 
 // --- roles --------------------------------------------------------------------------------------

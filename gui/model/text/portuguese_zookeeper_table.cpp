@@ -66,6 +66,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts_of_zookeep
         Text{"ended", "encerrada"},
         Text{"ensemble", "ensemble"},
         Text{"finds that its session has expired", "descobre que a sua sessão expirou"},
+        Text{"forwarded request", "requisição encaminhada"},
         Text{"gets the lock %1, token %2", "obtém o lock %1, token %2"},
         Text{"has closed its session", "encerrou a sua sessão"},
         Text{"has created /controller: controller, epoch %1",

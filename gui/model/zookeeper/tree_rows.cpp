@@ -1,5 +1,7 @@
 #include "gui/model/zookeeper/tree_rows.hpp"
 
+#include "core/base/text/parse.hpp"
+
 #include <algorithm>
 #include <deque>
 #include <ranges>
@@ -43,6 +45,14 @@ private:
 
 std::string parent_of(const std::string& path) {
     return path.substr(0, path.rfind('/'));
+}
+
+// Sequential znodes are listed in the order of their creation, which is that of a lock's queue.
+// Empty for other znodes.
+std::optional<std::int64_t> sequence_number_in(const std::string& path) {
+    constexpr std::size_t digit_count = 10;
+    if (path.size() < digit_count) return std::nullopt;
+    return parse_digits<std::int64_t>(std::string_view(path).substr(path.size() - digit_count));
 }
 
 // "", or the chroot.
@@ -137,6 +147,7 @@ std::size_t RowChooser::list(const std::string& path,
     const ZnodePicture* const parent = picture_.root->find(path);
     std::size_t hidden_count = parent == nullptr ? 0 : parent->descendant_count;
     Paths children(chosen_.at(path).begin(), chosen_.at(path).end());
+    std::ranges::stable_sort(children, {}, sequence_number_in);
     for (const char* first : {"/brokers", "/controller_epoch", "/controller"}) {
         std::ranges::stable_partition(children, [first](const std::string& child) {
             return child.ends_with(first);

@@ -2,6 +2,7 @@
 
 #include "gui/model/roles.hpp"
 #include "gui/model/text/sentences.hpp"
+#include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/groups_layout.hpp"
 #include "gui/scene/logs/record_rows.hpp"
 
@@ -199,7 +200,8 @@ std::string ReplicatedLog::role_text(const ReplicaPicture& log) const {
         if (log.state == LogState::recovering) return view_.tr("↻ recovering");
         if (log.leader == log.node && log.leader_epoch < newest_->leader_epoch)
             return view_.tr("old leader");
-        if (node->second->is_fenced) return view_.tr("⊘ fenced");
+        if (node->second->is_fenced)
+            return has_zookeeper(view_.all) ? view_.tr("no session") : view_.tr("⊘ fenced");
     }
     if (&log == leader_) return view_.tr("leader");
     if (isr_.empty()) return view_.tr("follower");

@@ -343,7 +343,9 @@ std::string MapLayout::state_text(const NodePicture& node) const {
     const auto& logs = *view_.now.replicas;
     if (node.state == NodeState::up && std::any_of(logs.begin(), logs.end(), recovers))
         return view_.tr("↻ recovering");
-    if (node.state == NodeState::up && node.is_fenced) return view_.tr("⊘ fenced");
+    // With ZooKeeper, the label of the broker shows that its session has ended.
+    if (node.state == NodeState::up && node.is_fenced && !has_zookeeper_)
+        return view_.tr("⊘ fenced");
     return gui::state_text(node.state, view_.tr);
 }
 
@@ -503,8 +505,13 @@ void MapLayout::draw_requests() {
 void MapLayout::draw_message(const MessagePicture& message,
                              const std::optional<std::string>& label) {
     const NodeId asking = message.is_response ? message.to : message.from;
-    const Family family = family_of(message.api_key, !is_server(asking));
+    Family family = family_of(message.api_key, !is_server(asking));
     std::string name = api_name(message.api_key);
+    // A ZooKeeper server passes requests to its leader in one of Kafka's admin requests.
+    if (family == Family::other && is_zookeeper_server(view_.all, asking)) {
+        family = Family::zookeeper;
+        if (name == "Envelope") name = view_.tr("forwarded request");
+    }
     if (message.is_response && family != Family::watch) name += view_.tr(" response");
     if (label && !label->empty()) name += ' ' + *label;
     const bool is_lost = message.dropped.has_value();

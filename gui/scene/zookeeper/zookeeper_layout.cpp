@@ -23,6 +23,7 @@ constexpr double row_height_min = 18;
 constexpr double row_height_max = 22;
 constexpr double indent = 14;
 constexpr std::size_t session_rows_max = 8;
+constexpr std::size_t tree_rows_min = 7;  // the controller and three brokers
 constexpr std::size_t tree_rows_usual = 11;
 constexpr std::size_t story_rows_max = 7;
 constexpr Duration change_shown = Duration::seconds(1);
@@ -130,9 +131,12 @@ Scene ZookeeperLayout::build() {
     row_height_ = std::clamp(std::floor(room / double(wanted)), row_height_min, row_height_max);
     const auto rows = std::size_t(std::max(room / row_height_, 3.0));
     const std::size_t sessions = std::min(session_row_count(view_), rows / 3);
-    const std::size_t story = std::clamp<std::size_t>((rows - sessions) * 3 / 8, 1, story_rows_max);
+    const std::size_t rest = rows - sessions;
+    const std::size_t spare = rest - std::min(rest, tree_rows_min);
+    const std::size_t story =
+        std::clamp<std::size_t>(std::min(rest * 3 / 8, spare), 1, story_rows_max);
     draw_sessions(sessions);
-    draw_tree(rows - sessions - story);
+    draw_tree(rest - story);
     draw_story(story);
     scene_.highlight(highlights_);
     return std::move(scene_);

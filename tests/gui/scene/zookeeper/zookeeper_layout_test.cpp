@@ -47,8 +47,10 @@ protected:
 };
 
 TEST_F(ZookeeperLayoutTest, AZnodeHasDataVersionOwnerAndWatchers) {
-    EXPECT_EQ(row(view(500), "znode:/controller"), "/controller | brokerid: 1 | 0 | b1 | b2 b3");
-    EXPECT_EQ(row(view(8'000), "znode:/controller"), "/controller | brokerid: 2 | 0 | b2 | b3");
+    EXPECT_EQ(row(view(500), "znode:/controller"),
+              "/controller | brokerid: 1 | who is the controller | 0 | b1 | b2 b3");
+    EXPECT_EQ(row(view(8'000), "znode:/controller"),
+              "/controller | brokerid: 2 | who is the controller | 0 | b2 | b3");
     EXPECT_EQ(row(view(8'000), "znode:/controller_epoch"),
               "/controller_epoch | 2 | counts the elections | 2");
 }
@@ -65,6 +67,14 @@ TEST_F(ZookeeperLayoutTest, AWatchEventIsInFlightUntilItsClientReceivesIt) {
     EXPECT_EQ(row(view(7'025), "znode:/controller"), "/controller | deleted | b1");
     EXPECT_THAT(layout_zookeeper(view(7'025)).words(),
                 HasSubstr("watch: NodeDeleted /controller → b2 ✓, b3 …"));
+}
+
+TEST_F(ZookeeperLayoutTest, AWatchEventForADisconnectedClientIsLost) {
+    script_.add(9'000, NodeId(3), trace::kinds::SessionSeen{30, "connecting"});
+    script_.add(9'000, script_.leader, trace::kinds::WatchFired{99, 30, "/a", "NodeCreated"});
+    script_.add(9'000, NodeId(3), trace::kinds::SessionSeen{30, "connected"});
+
+    EXPECT_THAT(layout_zookeeper(view(9'000)).words(), HasSubstr("NodeCreated /a → b3 ✕"));
 }
 
 TEST_F(ZookeeperLayoutTest, TwoControllersMeet) {
@@ -84,9 +94,10 @@ TEST_F(ZookeeperLayoutTest, ALargeTreeLeavesTheControllerAndTheBrokersInView) {
               "rectangle znode:/brokers filled\n"
               "rectangle znode:/brokers/ids filled\n"
               "rectangle znode:/brokers/ids/2 filled\n"
-              "rectangle znode:/brokers/ids/3 filled");
-    EXPECT_EQ(row(view(9'000, {570, zookeeper_height_min}), "znode:/brokers"),
-              "/brokers | +2003 more");
+              "rectangle znode:/brokers/ids/3 filled\n"
+              "rectangle znode:/brokers/topics filled");
+    EXPECT_EQ(row(view(9'000, {570, zookeeper_height_min}), "znode:/brokers/topics"),
+              "/topics | +2002 more | replicas and leaders");
 }
 
 TEST_F(ZookeeperLayoutTest, AHighlightedZnodeGetsARow) {
@@ -95,6 +106,15 @@ TEST_F(ZookeeperLayoutTest, AHighlightedZnodeGetsARow) {
     lesson.highlights = {"znode:/brokers/topics/t/partitions/777/state"};
 
     EXPECT_EQ(row(lesson, lesson.highlights[0]), "/777/state | leader: 2, isr: [2,3] | 0");
+}
+
+TEST_F(ZookeeperLayoutTest, TheWaitersForALockAreInTheOrderOfTheQueue) {
+    script_.write(9'000, {0, "created", "/lock/b-0000000000", "", 0, 20});
+    script_.write(9'000, {0, "created", "/lock/a-0000000001", "", 0, 30});
+
+    EXPECT_EQ(
+        lines_with(layout_zookeeper(view(9'000)), "znode:/lock/"),
+        "rectangle znode:/lock/b-0000000000 filled\nrectangle znode:/lock/a-0000000001 filled");
 }
 
 TEST_F(ZookeeperLayoutTest, AllTextsAreReadableInBothLanguages) {
