@@ -47,6 +47,20 @@ std::optional<std::string> directory_complaint(const Config& config,
         config.member.id);
 }
 
+// The first record of each batch, and the last of a snapshot: 'E' and the random id that the first
+// leader has chosen. Raft takes two records with the same epoch and offset for equal, which is
+// wrong if they were written in different ensembles.
+Bytes ensemble_record(std::uint64_t id) {
+    std::vector<std::uint8_t> bytes{'E'};
+    append_be(bytes, id);
+    return Bytes::from(std::move(bytes));
+}
+
+std::optional<std::uint64_t> ensemble_in(ByteView record) {
+    if (record.size() != 1 + sizeof(std::uint64_t) || record.front() != 'E') return std::nullopt;
+    return load_be<std::uint64_t>(record.data() + 1);
+}
+
 bool is_reconfig(const Command& command) {
     const auto header = peek_request(command.payload.view());
     return command.kind == CommandKind::request && header && header->op == OpCode::reconfig;
@@ -225,14 +239,21 @@ private:
 
     void append_proposal() {
         proposal_bytes_ = 0;
-        const std::vector<Bytes> records = std::exchange(proposal_, {});
-        if (!records.empty() && !log_->propose(records)) resubmit_soon();
+        std::vector<Bytes> records = std::exchange(proposal_, {});
+        if (records.empty()) return;
+        records.insert(records.begin(), ensemble_record(ensemble_id_.value_or(own_ensemble_id_)));
+        if (!log_->propose(records)) resubmit_soon();
     }
 
     // --- committed records
 
     void load(const raft::LoadedSnapshot& snapshot) {
-        auto tree = Tree::of_snapshot(snapshot.values, config_.member.rules);
+        std::span<const Bytes> records = snapshot.values;
+        if (const auto id = records.empty() ? std::nullopt : ensemble_in(records.back().view())) {
+            if (!join(*id)) return;
+            records = records.first(records.size() - 1);
+        }
+        auto tree = Tree::of_snapshot(records, config_.member.rules);
         if (!tree) {
             return fail(
                 {.subject = fmt::format("{}, snapshot {}", directory_.path(), snapshot.id.end),
@@ -253,6 +274,7 @@ private:
             return fail({.subject = fmt::format("{}, offset {}", directory_.path(), batch.base),
                          .detail = applied.error().text()});
         }
+        if (has_failed_) return;
         snapshots_->applied(*view);
         // Nothing of an earlier epoch can follow: what is unanswered now was lost with its leader.
         if (std::exchange(applied_epoch_, batch.epoch) != batch.epoch && !is_own_epoch())
@@ -263,7 +285,7 @@ private:
         snapshots_->take_if_due(
             {.bytes = std::max(config_.snapshot_after_bytes, tree_bytes),
              .record_count = config_.snapshot_after_count},
-            [this] { return member_.tree().snapshot(); },
+            [this] { return snapshot_records(); },
             [this](IoError error) { fail(std::move(error)); });
     }
 
@@ -274,6 +296,7 @@ private:
         protocol::RecordIterator records = section->records();
         while (records.next()) {
             const ByteView value = records.record().value.value_or(ByteView());
+            if (const auto id = ensemble_in(value); id && !join(*id)) return {};
             if (!is_command(value)) continue;
             const Command command = TRY(decode_command(value));
             const Stamp stamp{batch.base_offset() + records.record().offset_delta,
@@ -284,6 +307,27 @@ private:
         }
         if (records.error()) return Unexpected{*records.error()};
         return {};
+    }
+
+    std::vector<Bytes> snapshot_records() const {
+        std::vector<Bytes> records = member_.tree().snapshot();
+        if (ensemble_id_) records.push_back(ensemble_record(*ensemble_id_));
+        return records;
+    }
+
+    // Fails, and returns false, if the earlier records are those of another ensemble.
+    bool join(std::uint64_t ensemble_id) {
+        if (std::exchange(ensemble_id_, ensemble_id).value_or(ensemble_id) == ensemble_id)
+            return true;
+        enter(Role::looking);
+        links_.stop();
+        fail({.subject = directory_.path(),
+              .detail =
+                  "this server and the leader have the data of different ensembles, probably "
+                  "because "
+                  "a majority of the servers began with an empty dataDir; stop all servers, and "
+                  "restore one ensemble from a backup, or empty this dataDir"});
+        return false;
     }
 
     // --- roles
@@ -365,7 +409,7 @@ private:
         } else if (servers && !has_quorum(*servers, liveness())) {
             command->refusal = Error::new_config_no_quorum;
         }
-        reconfig_end_ = log_->end() + std::ssize(proposal_) + 1;
+        reconfig_end_ = log_->end() + std::ssize(proposal_) + 2;
         return encode(*command);
     }
 
@@ -417,6 +461,9 @@ private:
     std::optional<QuorumPort> quorum_port_;
     Forwarder forwarder_;
     ClientLinks links_;
+
+    std::optional<std::uint64_t> ensemble_id_;  // from the applied records
+    std::uint64_t own_ensemble_id_ = runtime_.random.draw("zookeeper-ensemble", "");
 
     std::vector<Bytes> proposal_;
     std::size_t proposal_bytes_ = 0;

@@ -1,11 +1,15 @@
 #include "core/zookeeper/tree/acl.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/zookeeper/tree/znodes.hpp"
 
 #include <algorithm>
 
 namespace glasslog::zookeeper {
 namespace {
+
+// A multi can search or copy a list 50,000 times, on every server.
+constexpr std::int64_t acl_bytes_max = 8 << 10;
 
 // "10.1.2.3", or "10.0.0.0/8".
 struct Network {
@@ -56,7 +60,7 @@ bool matches(const Identity& entry, const Identity& caller) {
 Expected<std::vector<Acl>, Error> stored_acl(const std::optional<std::vector<Acl>>& requested,
                                              std::span<const Identity> caller) {
     const Unexpected invalid{Error::invalid_acl};
-    if (!requested || requested->empty() || requested->size() > acl_entries_max) return invalid;
+    if (!requested || requested->empty() || bytes_of(*requested) > acl_bytes_max) return invalid;
     std::vector<Acl> stored;
     if (*requested == open_acl()) return stored;
     const auto add = [&](Acl entry) {
@@ -72,8 +76,9 @@ Expected<std::vector<Acl>, Error> stored_acl(const std::optional<std::vector<Acl
         for (const Identity& identity : caller) {
             if (is_authenticated(identity)) add({entry.permissions, identity});
         }
-        if (stored.size() > acl_entries_max) return invalid;
+        if (bytes_of(stored) > acl_bytes_max) return invalid;
     }
+    if (bytes_of(stored) > acl_bytes_max) return invalid;
     if (stored == open_acl()) stored.clear();
     return stored;
 }

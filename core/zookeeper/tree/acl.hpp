@@ -13,11 +13,8 @@ namespace glasslog::zookeeper {
 // The scheme of an identity that passes every check.
 inline constexpr std::string_view super_scheme = "super";
 
-// Every request searches the list, so it is limited.
-inline constexpr std::size_t acl_entries_max = 256;
-
 // The list as a znode stores it: `auth` replaced by the caller's identities, without duplicates,
-// empty if it is the open ACL. Error: invalid_acl.
+// empty if it is the open ACL. Error: invalid_acl, also above 8 KiB (about 80 entries).
 Expected<std::vector<Acl>, Error> stored_acl(const std::optional<std::vector<Acl>>& requested,
                                              std::span<const Identity> caller);
 

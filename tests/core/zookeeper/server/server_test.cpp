@@ -18,6 +18,7 @@ struct ServerProcess final : sim::Program {
         server.start([this](const Expected<Listening, IoError>& started) {
             if (!started) failure = started.error().text();
         });
+        server.on_failure([this](const IoError& error) { failure = error.text(); });
     }
 
     Server server;
@@ -176,6 +177,34 @@ TEST_F(EnsembleTest, ReconfigReplacesVotersButNotWithServersThatAreDown) {
         world.crash(NodeId(id));
 
     EXPECT_EQ(call(connect("z4,z5"), create("/a", "")).error, Error::ok);
+}
+
+TEST_F(EnsembleTest, AServerStopsIfEmptyServersHaveBegunAnotherEnsemble) {
+    Properties properties{{"dataDir", "/data"},
+                          {"clientPort", "2181"},
+                          {"server.1", "z1:2888:3888"}};
+    for (const int id : {1, 2, 3}) {
+        world.add_node({.name = fmt::format("z{}", id)}, [&properties, id](auto reactors) {
+            return std::make_unique<ServerProcess>(reactors.front(),
+                                                   *config_from(properties, NodeId(id), "zoo.cfg"));
+        });
+    }
+    world.start(NodeId(1));
+    call(connect("z1"), create("/old", ""));
+    world.crash(NodeId(1));
+    properties.insert({{"server.2", "z2:2888:3888"}, {"server.3", "z3:2888:3888"}});
+    world.start(NodeId(2));
+    world.start(NodeId(3));
+    ClientProcess& process = connect("z2");
+    for (int i = 0; i < 5; ++i)
+        call(process, create("/new", "", CreateMode::persistent_sequential));
+    ASSERT_EQ(process.client->last_zxid_seen().value() >> 32, 1);
+
+    world.restart(NodeId(1));
+    world.run_for(Duration::seconds(5));
+
+    EXPECT_THAT(static_cast<ServerProcess*>(world.program(NodeId(1)))->failure,
+                testing::HasSubstr("different ensembles"));
 }
 
 TEST_F(EnsembleTest, TheDataOfAStandaloneServerCannotJoinAnEnsemble) {

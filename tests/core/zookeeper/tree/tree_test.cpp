@@ -141,6 +141,15 @@ TEST_F(TreeTest, LimitsTheReplyToAMultiRead) {
     EXPECT_EQ(reply.error, Error::marshalling_error);
 }
 
+TEST_F(TreeTest, RejectsAnAclThatItsCallersIdentitiesMakeTooLarge) {
+    for (char user = 'a'; user <= 'z'; ++user)
+        next.identities.push_back({"digest", std::string(400, user) + ":x"});
+    Request request = create("/a", "");
+    request.acl = {{all_permissions, {"auth", ""}}};
+
+    EXPECT_EQ(write(request).error, Error::invalid_acl);
+}
+
 TEST_F(TreeTest, MatchesAddressesByTheirNetwork) {
     Request request = create("/a", "");
     request.acl = {{all_permissions, {"ip", "10.1.0.0/16"}}};
