@@ -1,5 +1,6 @@
 #include "core/zookeeper/kafka/config_watch.hpp"
 
+#include "core/base/text/json.hpp"
 #include "core/metadata/image/image_delta.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper/kafka/znodes.hpp"
@@ -12,6 +13,18 @@ namespace {
 
 // As in Kafka. A broker that is away for longer has lost its session, and reads everything again.
 constexpr Duration notification_lifetime = Duration::seconds(900);
+
+// Logs an error if it is.
+bool is_garbled(runtime::Trace& trace, const std::string& entity, const Buffer& data) {
+    if (!data || data->empty() || parse_json_object(*data)) return false;
+    trace::log(trace,
+               trace::LogLevel::error,
+               "broker",
+               fmt::format("the znode {} is ignored, because it is not valid JSON; correct it "
+                           "before a broker restarts",
+                           config_path(entity)));
+    return true;
+}
 
 }  // namespace
 
@@ -95,10 +108,13 @@ void ConfigWatch::read(Entities entities, runtime::Task done) {
             for (std::size_t at = 0; at < names.size(); ++at) {
                 const Reply& reply = replies[at];
                 if (reply.error == Error::no_node) replace(names[at], std::nullopt, records);
-                if (reply.error == Error::ok)
-                    replace(names[at],
-                            Stored{parse_config(reply.data), reply.stat.version},
-                            records);
+                if (reply.error != Error::ok) continue;
+                Stored now{parse_config(reply.data), reply.stat.version};
+                // The defaults could let retention delete the records of a compacted topic.
+                if (is_garbled(runtime_.trace, names[at], reply.data) &&
+                    stored_.contains(names[at]))
+                    now.values = stored_.at(names[at]).values;
+                replace(names[at], std::move(now), records);
             }
             apply(records);
             done();

@@ -29,6 +29,11 @@ void Election::run() {
 }
 
 void Election::decide(const Reply& registration, const Reply& controller, const Reply& epoch) {
+    if (registration.error == Error::no_auth || controller.error == Error::no_auth) {
+        return fail(fmt::format("cannot read the znode {} or {}; check their ACLs",
+                                paths::broker(self_.id),
+                                paths::controller));
+    }
     if (registration.error != Error::ok) {
         const std::string path = paths::broker(self_.id);
         // Two parts, as in Kafka, which takes the czxid from the reply to setData.

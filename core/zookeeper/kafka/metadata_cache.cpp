@@ -60,8 +60,8 @@ MetadataCache::Known* MetadataCache::find_or_add(const std::string& name, const 
     if (found != topics_.end() && found->second.topic.id == id) return &found->second;
     if (id.is_zero() || names_.contains(id) || metadata::topic_name_complaint(name)) return nullptr;
     if (topics_.size() >= cached_partitions_max) return nullptr;
-    if (found != topics_.end() && is_hosted(found->second)) return nullptr;
-    drop(name);
+    if (found != topics_.end()) drop_or_stop(found->second);
+    if (topics_.contains(name)) return nullptr;
     names_[id] = name;
     news_.added.push_back(id);
     changed_.insert(name);
@@ -224,7 +224,18 @@ void MetadataCache::configured(const Uuid& topic) {
 
 void MetadataCache::drop_unless_hosted(const Uuid& topic) {
     const std::string* const name = find_name(topic);
-    if (name != nullptr && !is_hosted(topics_.at(*name))) drop(*name);
+    if (name != nullptr) drop_or_stop(topics_.at(*name));
+}
+
+// For a topic that has ended while this broker was away. No controller has asked to delete its
+// logs, but they must not accept records that are meant for a new topic with this name.
+void MetadataCache::drop_or_stop(Known& known) {
+    if (!is_hosted(known)) return drop(known.topic.name);
+    for (std::size_t at = 0; at < known.topic.partitions.size(); ++at) {
+        Stop& stop = known.replicas[index_at(at)].stop;
+        stop = std::max(stop, Stop::stopped);
+    }
+    changed_.insert(known.topic.name);
 }
 
 void MetadataCache::drop(std::string name) {

@@ -33,7 +33,7 @@ public:
     // The configuration of a new topic was read.
     void configured(const Uuid& topic);
 
-    // The topic is not in ZooKeeper. It is kept if this broker has a replica of it.
+    // The topic is not in ZooKeeper. Replicas of it on this broker are stopped, but kept.
     void drop_unless_hosted(const Uuid& topic);
 
     TopicNews take_news();
@@ -69,6 +69,7 @@ private:
     void update_brokers(const std::vector<protocol::UpdateMetadataRequest::Broker>& live);
     void put(metadata::Broker broker);
     void drop(std::string name);
+    void drop_or_stop(Known& known);
     bool is_hosted(const Known& known) const;
     metadata::Topic shown(const Known& known) const;
 

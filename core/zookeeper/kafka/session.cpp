@@ -1,5 +1,7 @@
 #include "core/zookeeper/kafka/session.hpp"
 
+#include "core/trace/log.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,6 +15,23 @@ constexpr Duration resend_delay = Duration::milliseconds(50);
 bool is_unanswered(const Reply& reply) {
     return reply.error == Error::connection_loss || reply.error == Error::session_expired ||
            reply.error == Error::throttled;
+}
+
+// Logs an error if so. Taken for an empty list, it would mean that all brokers or topics are gone.
+bool is_list_denied(runtime::Trace& trace,
+                    const std::vector<Request>& requests,
+                    const Replies& replies) {
+    for (std::size_t at = 0; at < replies.size(); ++at) {
+        if (requests[at].op != OpCode::get_children2 || replies[at].error != Error::no_auth)
+            continue;
+        trace::log(trace,
+                   trace::LogLevel::error,
+                   "broker",
+                   fmt::format("cannot list the znode {}; waiting until its ACL allows this",
+                               requests[at].path));
+        return true;
+    }
+    return false;
 }
 
 }  // namespace
@@ -71,7 +90,9 @@ void BrokerSession::send(std::vector<Request> requests, Done done) {
 
 void BrokerSession::send_until_answered(std::vector<Request> requests, Done done) {
     auto answered = [this, requests, done = std::move(done)](Replies replies) mutable {
-        if (std::ranges::none_of(replies, is_unanswered)) return done(std::move(replies));
+        if (std::ranges::none_of(replies, is_unanswered) &&
+            !is_list_denied(runtime_.trace, requests, replies))
+            return done(std::move(replies));
         retries_.emplace_back(
             [this, requests = std::move(requests), done = std::move(done)]() mutable {
                 send_until_answered(std::move(requests), std::move(done));

@@ -42,7 +42,9 @@ WriteResult result_of(const Replies& replies,
         const bool has_check = rule == WriteRule::fenced && !reply.parts.empty();
         if (has_check && reply.parts.front().error != Error::ok) return {WriteOutcome::fenced, {}};
         const Error error = reply.first_error();
-        const bool is_done = error == Error::node_exists || error == Error::no_node;
+        // A znode that cannot be removed must not stop the controller, either.
+        const bool is_done = error == Error::node_exists || error == Error::no_node ||
+                             error == Error::not_empty || error == Error::no_auth;
         if (error == Error::ok || (are_optional[at] && is_done)) continue;
         if (result.outcome == WriteOutcome::written) result = {WriteOutcome::failed, name(error)};
     }

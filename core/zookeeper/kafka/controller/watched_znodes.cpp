@@ -198,7 +198,7 @@ void ActiveController::take_admin_request(const std::string& path, const Reply& 
         decider_->handle(admin_request(path, znode.data), {}, moment());
     Plan plan = new_plan();
     plan.add_decision(decision.records, AskedBy::other, context_.configs);
-    plan.add_write({{remove(path)}});
+    plan.add_write({{remove(path)}, true});
     execute(std::move(plan));
 }
 

@@ -142,6 +142,70 @@ TEST(ZookeeperModeTest, FollowsTheZnodesThatOldToolsWrite) {
 }
 
 // The paths alone exceed ZooKeeper's limit for one request. Broker 9 does not exist.
+TEST(ZookeeperModeTest, ABrokerThatWasPausedDoesNotLeadATopicThatWasDeletedMeanwhile) {
+    ClusterLab lab(2);
+    lab.create("t", {2});
+    ASSERT_EQ(lab.produce(2, "t"), 0);
+    lab.world.pause(b2);
+    lab.settle(ClusterLab::expiry);
+    for (const char* path : {"/partitions/0/state", "/partitions/0", "/partitions", ""})
+        lab.znode(zookeeper::remove(fmt::format("/brokers/topics/t{}", path)));
+    lab.settle();
+    ASSERT_EQ(lab.create("t", {1}), WireError::none);
+
+    lab.world.resume(b2);
+    lab.settle(ClusterLab::expiry);
+
+    EXPECT_EQ(lab.produce(2, "t"), -1);
+    EXPECT_EQ(lab.produce(1, "t"), 0);
+}
+
+TEST(ZookeeperModeTest, RequestsThatCannotBeRemovedDoNotStopTheController) {
+    ClusterLab lab(1);
+    for (const std::string path : {"/admin/delete_topics/x", "/admin/reassign_partitions"})
+        lab.znode(zookeeper::multi(
+            {zookeeper::create(path, ""), zookeeper::create(path + "/child", "")}));
+
+    EXPECT_EQ(lab.create("t", {1}), WireError::none);
+}
+
+TEST(ZookeeperModeTest, KeepsTheSettingsOfATopicWhoseZnodeIsGarbled) {
+    ClusterLab lab(1);
+    lab.create("t", {1});
+    for (const char* text :
+         {R"({"version":1,"config":{"max.message.bytes":"1"}})", R"({"config":{,}})"}) {
+        lab.znode(zookeeper::set_data("/config/topics/t", text));
+        lab.znode(zookeeper::create("/config/changes/config_change_",
+                                    R"({"version":2,"entity_path":"topics/t"})",
+                                    zookeeper::CreateMode::persistent_sequential));
+        lab.settle();
+
+        EXPECT_EQ(lab.produce(1, "t"), -1) << text;
+    }
+}
+
+TEST(ZookeeperModeTest, UnreadableZnodesCauseNoWrites) {
+    ClusterLab lab(1);
+    lab.create("t", {1});
+    const auto set_acl = [&](const char* path, std::int32_t permissions) {
+        return lab
+            .znode({.op = zookeeper::OpCode::set_acl,
+                    .path = path,
+                    .acl = {{{permissions, {"world", "anyone"}}}}})
+            .zxid;
+    };
+    set_acl("/brokers/ids", zookeeper::all_permissions - 1);
+    lab.znode(zookeeper::remove("/controller"));
+    lab.settle();
+    EXPECT_EQ(lab.state("t"), "leader 1, epoch 0, isr 1");
+
+    set_acl("/controller", zookeeper::all_permissions - 1);
+    const zookeeper::Zxid last = lab.znode(zookeeper::set_data("/controller", "")).zxid;
+    lab.settle();
+
+    EXPECT_EQ(lab.znode(get_data("/")).zxid, last);
+}
+
 TEST(ZookeeperModeTest, SplitsTheWritesOfALargeTopic) {
     ClusterLab lab(1);
     const std::string topic(249, 't');
