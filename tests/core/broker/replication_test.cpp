@@ -27,7 +27,8 @@ protected:
     explicit TwoBrokersTest(const std::string& settings = "reactors 4")
         : cluster_(*sim::parse_scenario("cluster brokers 2 controllers 1 " + settings, ""),
                    1,
-                   history_) {
+                   history_,
+                   sessions_) {
         cluster_.begin();
         world_.start(world_.add_node({.name = "client"}, [this](auto reactors) {
             runtime_.emplace(reactors.front());
@@ -118,6 +119,7 @@ protected:
     }
 
     sim::History history_;
+    sim::EnsembleHistory sessions_;
     sim::ScenarioCluster cluster_;
     sim::World& world_ = cluster_.world();
     std::optional<runtime::Runtime> runtime_;

@@ -30,7 +30,8 @@ public:
                                         "topic orders partitions 3 replicas 3",
                                         ""),
                    seed,
-                   history_) {
+                   history_,
+                   sessions_) {
         cluster_.begin();
         world.start(world.add_node({.name = "client"}, [this](auto reactors) {
             runtime_.emplace(reactors.front());
@@ -173,6 +174,7 @@ private:
     }
 
     sim::History history_;
+    sim::EnsembleHistory sessions_;
     sim::ScenarioCluster cluster_;
     std::optional<runtime::Runtime> runtime_;
 
