@@ -239,19 +239,19 @@ void Member::trace_outcome(const Command& command, const Outcome& outcome) {
     const std::int64_t zxid = tree_.state().zxid.value();
     const std::int64_t session = outcome.session.value();
     if (outcome.verdict == Verdict::attached || outcome.verdict == Verdict::closed) {
-        effects_.events.push_back(trace::kinds::SessionChanged{zxid,
-                                                               session,
-                                                               session_change_text(command.kind),
-                                                               command.timeout_ms,
-                                                               command.server.value()});
+        effects_.events.emplace_back(trace::kinds::SessionChanged{zxid,
+                                                                  session,
+                                                                  session_change_text(command.kind),
+                                                                  command.timeout_ms,
+                                                                  command.server.value()});
     }
     const Error error = outcome.reply.first_error();
     if (error != Error::ok && command.server == options_.id) {
-        effects_.events.push_back(trace::kinds::ZnodeWriteRejected{zxid,
-                                                                   session,
-                                                                   name(outcome.reply.op),
-                                                                   outcome.failed_path,
-                                                                   name(error)});
+        effects_.events.emplace_back(trace::kinds::ZnodeWriteRejected{zxid,
+                                                                      session,
+                                                                      name(outcome.reply.op),
+                                                                      outcome.failed_path,
+                                                                      name(error)});
     }
     for (const Change& change : outcome.changes) {
         if (change.type == EventType::children_changed) continue;
@@ -264,7 +264,7 @@ void Member::trace_outcome(const Command& command, const Outcome& outcome) {
             event.version = znode->version;
             event.owner = znode->owner.value();
         }
-        effects_.events.push_back(std::move(event));
+        effects_.events.emplace_back(std::move(event));
     }
 }
 

@@ -159,7 +159,7 @@ void Member::restart_timeout(Instant now, SessionId session) {
     const Duration timeout = Duration::milliseconds(tree_.state().sessions.at(session).timeout_ms);
     const Instant end = state_.expiry.restart(session, now, timeout);
     if (is_traced_ && state_.role == Role::leader)
-        effects_.events.push_back(
+        effects_.events.emplace_back(
             trace::kinds::SessionRenewed{session.value(), (end - now).milliseconds()});
 }
 

@@ -31,7 +31,7 @@ void Member::remove_watch(const WatchEntry& watch, SessionId session) {
 
 void Member::trace_watch(const WatchEntry& watch, SessionId session, bool is_set) {
     if (!is_traced_) return;
-    effects_.events.push_back(
+    effects_.events.emplace_back(
         trace::kinds::WatchChanged{session.value(), watch.path, name(watch.type), is_set});
 }
 
@@ -83,10 +83,10 @@ void Member::fire_watches(const Change& change) {
 
 void Member::notify(const Client& client, const WatchEvent& event, Bytes frame) {
     if (is_traced_) {
-        effects_.events.push_back(trace::kinds::WatchFired{event.zxid.value(),
-                                                           client.connection.session.value(),
-                                                           event.path,
-                                                           name(event.type)});
+        effects_.events.emplace_back(trace::kinds::WatchFired{event.zxid.value(),
+                                                              client.connection.session.value(),
+                                                              event.path,
+                                                              name(event.type)});
     }
     if (options_.rules.event == EventRule::after_next_reply)
         return client.connection.late_events.push_back(event);
