@@ -7,6 +7,12 @@ if(NOT GLASSLOG_WASM)
     return()
 endif()
 
+# The page may have 3 MB. Code that takes little of a lesson's time is optimized for size.
+foreach(library zookeeper zookeeper_client zookeeper_server zookeeper_kafka ensemble_checks scenario_ensemble scenario
+        metadata metadata_driver coordinator coordinator_driver)
+    target_compile_options(glasslog_${library} PRIVATE -Oz)
+endforeach()
+
 # A reactor is a module without main(). The stack is at the lowest addresses, so that an overflow is a trap.
 # -O0: without wasm-opt, which clang calls if it is installed. It takes a minute, and saves only 4 % after compression.
 set(reactor -mexec-model=reactor -O0 -Wl,--strip-all -Wl,--compress-relocations -Wl,--stack-first -Wl,--export=malloc)
