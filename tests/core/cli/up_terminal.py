@@ -86,7 +86,8 @@ def main():
     program, fake = (os.path.realpath(path) for path in sys.argv[1:3])
     with tempfile.TemporaryDirectory() as place:
         data = place + "/cluster"
-        port = str(random.randrange(20000, 40000))
+        # From 32768 on, Linux gives ports to the connections of other tests.
+        port = str(random.randrange(20000, 30000))
         arguments = [program, "up", "--nodes", "3", "--program", fake]
         pid, terminal = start(arguments + ["--data", data, "--port", port], columns=60)
         deadline = time.monotonic() + LIMIT_S
