@@ -14,16 +14,17 @@ namespace {
 // As in Kafka. A broker that is away for longer has lost its session, and reads everything again.
 constexpr Duration notification_lifetime = Duration::seconds(900);
 
-// Logs an error if it is.
-bool is_garbled(runtime::Trace& trace, const std::string& entity, const Buffer& data) {
-    if (!data || data->empty() || parse_json_object(*data)) return false;
-    trace::log(trace,
-               trace::LogLevel::error,
-               "broker",
-               fmt::format("the znode {} is ignored, because it is not valid JSON; correct it "
-                           "before a broker restarts",
-                           config_path(entity)));
-    return true;
+// The defaults could let retention delete records that such a setting was meant to keep.
+bool decides_on_deletion(std::string_view key) {
+    return key.find("retention") != key.npos || key.find("cleanup") != key.npos;
+}
+
+bool is_readable(const std::string& entity, const Reply& znode) {
+    if (znode.error != Error::ok) return false;
+    if (znode.data && !znode.data->empty() && !parse_json_object(*znode.data)) return false;
+    return std::ranges::none_of(parse_config(znode.data), [&](const auto& one) {
+        return decides_on_deletion(one.first) && !record_of({entity, one.first, one.second});
+    });
 }
 
 }  // namespace
@@ -105,25 +106,33 @@ void ConfigWatch::read(Entities entities, runtime::Task done) {
         read_children("/config", names),
         [this, names, done = std::move(done)](const Replies& replies) mutable {
             std::vector<metadata::Record> records;
-            for (std::size_t at = 0; at < names.size(); ++at) {
-                const Reply& reply = replies[at];
-                if (reply.error == Error::no_node) replace(names[at], std::nullopt, records);
-                if (reply.error != Error::ok) continue;
-                Stored now{parse_config(reply.data), reply.stat.version};
-                // The defaults could let retention delete the records of a compacted topic.
-                if (is_garbled(runtime_.trace, names[at], reply.data) &&
-                    stored_.contains(names[at]))
-                    now.values = stored_.at(names[at]).values;
-                replace(names[at], std::move(now), records);
-            }
+            for (std::size_t at = 0; at < names.size(); ++at)
+                take(names[at], replies[at], records);
             apply(records);
             done();
         });
 }
 
+void ConfigWatch::take(const std::string& entity,
+                       const Reply& znode,
+                       std::vector<metadata::Record>& records) {
+    unreadable_.erase(entity);
+    if (znode.error == Error::no_node) return replace(entity, std::nullopt, records);
+    if (is_readable(entity, znode))
+        return replace(entity, Stored{parse_config(znode.data), znode.stat.version}, records);
+    unreadable_.insert(entity);
+    if (znode.error == Error::ok) stored_[entity].version = znode.stat.version;
+    trace::log(runtime_.trace,
+               trace::LogLevel::error,
+               "broker",
+               fmt::format("the znode {} is ignored, because its settings are not valid or its ACL "
+                           "hides them; correct it before a broker restarts",
+                           config_path(entity)));
+}
+
 void ConfigWatch::drop_topic(const std::string& topic) {
     std::vector<metadata::Record> records;
-    replace(topic_entity(topic), std::nullopt, records);
+    take(topic_entity(topic), {.error = Error::no_node}, records);
     apply(records);
 }
 

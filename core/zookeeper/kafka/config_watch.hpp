@@ -41,12 +41,18 @@ public:
     // Null if the entity has no znode.
     const Stored* find(const std::string& entity) const;
 
+    // Entities whose znode could not be used when it was last read. They keep their earlier values.
+    const Entities& unreadable() const { return unreadable_; }
+
     // Has only configurations, quotas and credentials.
     const metadata::Image& image() const { return image_; }
 
 private:
     void list(std::vector<std::string> folders, Entities found, runtime::Task done);
     void take_notifications(const std::vector<std::string>& names, const Replies& replies);
+    void take(const std::string& entity,
+              const Reply& znode,
+              std::vector<metadata::Record>& records);
     void replace(const std::string& entity,
                  std::optional<Stored> now,
                  std::vector<metadata::Record>& records);
@@ -56,6 +62,7 @@ private:
     BrokerSession& session_;
     UniqueFunction<void(const std::vector<metadata::Record>&)> changed_;
     std::map<std::string, Stored> stored_;
+    Entities unreadable_;
     std::map<std::string, WallTime> notifications_;  // that were read, with their creation time
     metadata::Image image_;
 };

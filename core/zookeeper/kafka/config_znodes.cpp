@@ -136,6 +136,8 @@ metadata::ConfigValues parse_config(const Buffer& data) {
     auto members = parse_json_object(data.value_or(""));
     if (!members) return {};
     auto& values = members->objects["config"].strings;
+    for (const auto& [key, number] : members->objects["config"].integers)
+        values.emplace(key, std::to_string(number));
     // Responses cannot carry longer strings.
     std::erase_if(values, [](const auto& one) {
         return std::max(one.first.size(), one.second.size()) > INT16_MAX;

@@ -128,11 +128,21 @@ private:
             }
         }
         cache_.emplace(self_, std::move(topics));
-        configs_.load([this] {
-            // The topics of a broker that restarts are in the trace of its earlier incarnation.
-            publish(!on_disk_.empty());
-            std::exchange(loaded_, {})();
-        });
+        configs_.load([this] { take_configs(); });
+    }
+
+    // With the defaults instead of these settings, retention could delete records.
+    void take_configs() {
+        for (const std::string& entity : configs_.unreadable()) {
+            if (!entity.starts_with("topics/") && !entity.starts_with("brokers/")) continue;
+            return fail(
+                fmt::format("cannot read the settings in the znode {}; correct its data with "
+                            "glasslog zk set, or check its ACL",
+                            config_path(entity)));
+        }
+        // The topics of a broker that restarts are in the trace of its earlier incarnation.
+        publish(!on_disk_.empty());
+        std::exchange(loaded_, {})();
     }
 
     void publish(bool is_traced = false) {
