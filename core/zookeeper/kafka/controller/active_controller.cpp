@@ -30,12 +30,6 @@ void accept_repetitions(const metadata::Image& image, protocol::AlterPartitionRe
     }
 }
 
-bool is_oversized(const Write& write) {
-    return std::ranges::any_of(write.parts, [](const Request& part) {
-        return bytes_of(part) > multi_bytes_max;
-    });
-}
-
 // "" stands for a type of resource that has no znodes. ZooKeeper rejects "." and ".." in paths.
 bool has_no_znode(const std::string& entity) {
     return entity.empty() || entity.ends_with("/.") || entity.ends_with("/..");
@@ -208,7 +202,7 @@ void ActiveController::shut_down(const protocol::ControlledShutdownRequest& requ
 
 void ActiveController::execute(Plan plan) {
     std::vector<Write> writes = plan.take_writes();
-    if (current_ && std::ranges::any_of(writes, is_oversized)) {
+    if (current_ && is_oversized(writes)) {
         current_->refuse(WireError::policy_violation,
                          "a znode would exceed ZooKeeper's limit of 1 MB");
         return finish();

@@ -86,6 +86,7 @@ private:
     void take_admin_request(const std::string& path, const Reply& znode);
     void begin_deletion(const Uuid& topic, PartitionChanges& changes);
     bool complete_deletions();
+    bool is_deleted_everywhere(const metadata::Topic& topic) const;
     void reload();
 
     ControllerContext context_;

@@ -74,7 +74,31 @@ void take_assignments(const std::vector<std::string>& names,
     }
 }
 
+// Adds the children of paths[from…], and then theirs.
+void list_level(BrokerSession& session,
+                std::vector<std::string> paths,
+                std::size_t from,
+                PathsDone done) {
+    if (from == paths.size()) return done(std::move(paths));
+    std::vector<Request> requests;
+    for (std::size_t at = from; at < paths.size(); ++at)
+        requests.push_back(get_children(paths[at]));
+    auto listed = [&session, paths = std::move(paths), from, done = std::move(done)](
+                      const Replies& replies) mutable {
+        for (std::size_t at = 0; at < replies.size(); ++at) {
+            for (const std::string& child : replies[at].names)
+                paths.push_back(fmt::format("{}/{}", paths[from + at], child));
+        }
+        list_level(session, std::move(paths), from + replies.size(), std::move(done));
+    };
+    session.send_until_answered(std::move(requests), std::move(listed));
+}
+
 }  // namespace
+
+void list_subtrees(BrokerSession& session, std::vector<std::string> roots, PathsDone done) {
+    list_level(session, std::move(roots), 0, std::move(done));
+}
 
 void read_brokers(BrokerSession& session, UniqueFunction<void(LiveBrokers)> done) {
     auto listed = [&session, done = std::move(done)](const Replies& replies) mutable {

@@ -27,4 +27,9 @@ void read_brokers(BrokerSession& session, UniqueFunction<void(LiveBrokers)> done
 // Also sets the watches on /brokers/topics and on each topic. Takes five round trips.
 void read_cluster(BrokerSession& session, UniqueFunction<void(StoredCluster)> done);
 
+using PathsDone = UniqueFunction<void(std::vector<std::string>)>;
+
+// The roots and all znodes below them, level by level. Takes a round trip for each level.
+void list_subtrees(BrokerSession& session, std::vector<std::string> roots, PathsDone done);
+
 }  // namespace glasslog::zookeeper::kafka

@@ -36,6 +36,14 @@ std::size_t bytes_of(const Request& part) {
     return header_and_acl_bytes + part.path.size() + (part.data ? part.data->size() : 0);
 }
 
+bool is_oversized(const std::vector<Write>& writes) {
+    return std::ranges::any_of(writes, [](const Write& write) {
+        return std::ranges::any_of(write.parts, [](const Request& part) {
+            return bytes_of(part) > multi_bytes_max;
+        });
+    });
+}
+
 protocol::PartitionRecord partition_record(const PartitionRef& which, const PartitionState& state) {
     protocol::PartitionRecord record;
     record.topic_id = which.topic;
@@ -251,17 +259,8 @@ void Plan::take_out(const PartitionRef& which, NodeId broker) {
     if (next != current(which)) write_next_epoch(which, std::move(next));
 }
 
-// An earlier controller may have removed some of the znodes.
-void Plan::remove_topic(const metadata::Topic& topic) {
-    for (std::size_t at = 0; at < topic.partitions.size(); ++at) {
-        others_.push_back({{remove(paths::state(topic.name, index_at(at)))}, true});
-        others_.push_back({{remove(paths::partition(topic.name, index_at(at)))}, true});
-    }
-    others_.push_back({{remove(paths::partitions(topic.name))}, true});
-    others_.push_back({{remove(config_path(topic_entity(topic.name)))}, true});
-    others_.push_back({{remove(paths::topic(topic.name))}, true});
-    others_.push_back({{remove(paths::deletion(topic.name))}, true});
-    records_.emplace_back(protocol::RemoveTopicRecord{topic.id});
+void Plan::remove_topic(const Uuid& topic) {
+    records_.emplace_back(protocol::RemoveTopicRecord{topic});
 }
 
 // ---------------------------------------------------------------------------------------- writes

@@ -24,6 +24,9 @@ struct Write {
 // An upper bound for the size of a part of a multi.
 std::size_t bytes_of(const Request& part);
 
+// True if a part alone exceeds the limit.
+bool is_oversized(const std::vector<Write>& writes);
+
 // What brokers must receive about a partition after the writes.
 struct PartitionChange {
     bool is_new = false;
@@ -63,8 +66,8 @@ public:
     // if it stays the leader.
     bool hand_over(const metadata::Topic& topic, PartitionIndex index, NodeId broker);
 
-    // All replicas of the topic are deleted.
-    void remove_topic(const metadata::Topic& topic);
+    // All replicas of the topic are deleted. The caller adds the removals of its znodes.
+    void remove_topic(const Uuid& topic);
 
     void add_write(Write write) { others_.push_back(std::move(write)); }
 

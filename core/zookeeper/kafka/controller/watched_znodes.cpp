@@ -198,6 +198,14 @@ void ActiveController::take_admin_request(const std::string& path, const Reply& 
         decider_->handle(admin_request(path, znode.data), {}, moment());
     Plan plan = new_plan();
     plan.add_decision(decision.records, AskedBy::other, context_.configs);
+    if (is_oversized(Plan(plan).take_writes())) {
+        log(trace::LogLevel::error,
+            fmt::format(
+                "{} is ignored, because the znode of a topic would exceed ZooKeeper's limit "
+                "of 1 MB; move fewer partitions at a time",
+                path));
+        return finish();
+    }
     plan.add_write({{remove(path)}, true});
     execute(std::move(plan));
 }
@@ -227,20 +235,39 @@ void ActiveController::begin_deletion(const Uuid& topic, PartitionChanges& chang
 
 // Removes the znodes of the topics that all replicas have deleted. False if there is no such topic.
 bool ActiveController::complete_deletions() {
-    Plan plan = new_plan();
-    const std::size_t count = std::erase_if(deleting_, [&](const Uuid& id) {
+    std::vector<Uuid> deleted;
+    std::vector<std::string> roots;
+    for (const Uuid& id : deleting_) {
         const metadata::Topic& topic = *image()->find_topic(id);
-        for (const metadata::PartitionState& partition : topic.partitions) {
-            for (const NodeId replica : partition.replicas) {
-                if (!links_.has_deleted(replica, id)) return false;
-            }
+        if (!is_deleted_everywhere(topic)) continue;
+        deleted.push_back(id);
+        // They are removed in reverse order, so the next controller can complete the removal.
+        roots.push_back(paths::deletion(topic.name));
+        roots.push_back(paths::topic(topic.name));
+        roots.push_back(config_path(topic_entity(topic.name)));
+    }
+    if (deleted.empty()) return false;
+    auto listed = [this, deleted](std::vector<std::string> znodes) {
+        Plan plan = new_plan();
+        for (auto path = znodes.rbegin(); path != znodes.rend(); ++path)
+            plan.add_write({{remove(*path)}, true});
+        for (const Uuid& id : deleted) {
+            plan.remove_topic(id);
+            deleting_.erase(id);
+            links_.end_deletion(id);
         }
-        plan.remove_topic(topic);
-        links_.end_deletion(id);
-        return true;
+        execute(std::move(plan));
+    };
+    list_subtrees(context_.session, std::move(roots), gate_.wrap(std::move(listed)));
+    return true;
+}
+
+bool ActiveController::is_deleted_everywhere(const metadata::Topic& topic) const {
+    return std::ranges::all_of(topic.partitions, [&](const metadata::PartitionState& partition) {
+        return std::ranges::all_of(partition.replicas, [&](NodeId replica) {
+            return links_.has_deleted(replica, topic.id);
+        });
     });
-    if (count > 0) execute(std::move(plan));
-    return count > 0;
 }
 
 }  // namespace glasslog::zookeeper::kafka

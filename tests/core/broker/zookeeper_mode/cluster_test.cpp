@@ -141,7 +141,6 @@ TEST(ZookeeperModeTest, FollowsTheZnodesThatOldToolsWrite) {
     EXPECT_THAT(lab.znode(zookeeper::get_children("/admin")).names, testing::SizeIs(1));
 }
 
-// The paths alone exceed ZooKeeper's limit for one request. Broker 9 does not exist.
 TEST(ZookeeperModeTest, ABrokerThatWasPausedDoesNotLeadATopicThatWasDeletedMeanwhile) {
     ClusterLab lab(2);
     lab.create("t", {2});
@@ -184,6 +183,35 @@ TEST(ZookeeperModeTest, KeepsTheSettingsOfATopicWhoseZnodeIsGarbled) {
     }
 }
 
+// With the defaults, retention would delete the records of a compacted topic.
+TEST(ZookeeperModeTest, DoesNotStartWhileTheSettingsOfATopicAreUnreadable) {
+    ClusterLab lab(1);
+    lab.create("t", {1});
+    lab.stop(1);
+    const auto start_with = [&](const char* text) {
+        lab.world.crash(b1);
+        lab.znode(zookeeper::set_data("/config/topics/t", text));
+        return lab.start(1);
+    };
+
+    for (const char* text : {R"({"config":{,}})", R"({"config":{"cleanup.policy":"compcat"}})"})
+        EXPECT_THAT(start_with(text), HasSubstr("the znode /config/topics/t")) << text;
+    EXPECT_EQ(start_with(R"({"config":{"max.message.bytes":1}})"), "");
+    EXPECT_EQ(lab.produce(1, "t"), -1);
+}
+
+TEST(ZookeeperModeTest, ADeletedTopicTakesForeignZnodesWithIt) {
+    ClusterLab lab(1);
+    lab.create("t", {1});
+    lab.znode(zookeeper::create("/brokers/topics/t/partitions/0/note", ""));
+
+    lab.znode(zookeeper::create("/admin/delete_topics/t", ""));
+    lab.settle(ClusterLab::expiry);
+
+    EXPECT_THAT(lab.znode(zookeeper::get_children("/brokers/topics")).names, testing::IsEmpty());
+    EXPECT_EQ(lab.replica_count(1), 0U);
+}
+
 TEST(ZookeeperModeTest, UnreadableZnodesCauseNoWrites) {
     ClusterLab lab(1);
     lab.create("t", {1});
@@ -206,6 +234,7 @@ TEST(ZookeeperModeTest, UnreadableZnodesCauseNoWrites) {
     EXPECT_EQ(lab.znode(get_data("/")).zxid, last);
 }
 
+// The paths alone exceed ZooKeeper's limit for one request. Broker 9 does not exist.
 TEST(ZookeeperModeTest, SplitsTheWritesOfALargeTopic) {
     ClusterLab lab(1);
     const std::string topic(249, 't');
@@ -221,6 +250,27 @@ TEST(ZookeeperModeTest, SplitsTheWritesOfALargeTopic) {
     const metadata::ImagePtr image = lab.broker(1).image();
     ASSERT_NE(image->find_topic(topic), nullptr);
     EXPECT_EQ(image->find_topic(topic)->partitions.at(3'999).leader_epoch, LeaderEpoch(0));
+}
+
+// The old replicas would be listed a second time, as those that are being removed.
+TEST(ZookeeperModeTest, AReassignmentThatDoesNotFitItsZnodeDoesNotStopTheController) {
+    ClusterLab lab(1);
+    metadata::PartitionState partition;
+    for (int i = 0; i < 1'000; ++i)
+        partition.replicas.emplace_back(100'000'000 + i);
+    const metadata::Topic large{"t", {1, 1}, std::vector(95, partition)};
+    lab.znode(zookeeper::create("/brokers/topics/t", zookeeper::kafka::topic_text(large)));
+    lab.settle();
+    std::string moves;
+    for (int i = 0; i < 20; ++i)
+        moves +=
+            fmt::format(R"({}{{"topic":"t","partition":{},"replicas":[1]}})", i > 0 ? "," : "", i);
+
+    lab.znode(zookeeper::create("/admin/reassign_partitions", R"({"partitions":[)" + moves + "]}"));
+    lab.settle();
+
+    EXPECT_EQ(lab.create("u", {1}), WireError::none);
+    EXPECT_EQ(lab.znode(get_data("/admin/reassign_partitions")).error, zookeeper::Error::ok);
 }
 
 TEST(ZookeeperModeTest, AdvertisesControlRequestsAndNoQuorum) {
