@@ -33,6 +33,12 @@ std::string random_password(runtime::Random& random) {
     return std::string(as_text(bytes));
 }
 
+// A few bytes that can cost as much as a snapshot.
+bool walks_a_subtree(const Bytes& frame) {
+    const auto header = peek_request(frame.view());
+    return header && header->op == OpCode::get_all_children_number;
+}
+
 }  // namespace
 
 ClientLinks::ClientLinks(const runtime::Runtime& runtime,
@@ -158,8 +164,11 @@ void ClientLinks::advance(ConnectionId id) {
     Link* const link = find(id);
     if (link == nullptr) return;
     int count = 0;
-    while (link->phase != Phase::closing && count < frames_per_turn_max && pass_frame(*link))
-        ++count;
+    while (link->phase != Phase::closing && count < frames_per_turn_max) {
+        const auto frame = pass_frame(*link);
+        if (!frame) break;
+        count = walks_a_subtree(*frame) ? frames_per_turn_max : count + 1;
+    }
     if (count == frames_per_turn_max) {
         settle_soon(id);
     } else if (!link->waiting || link->phase == Phase::closing) {
@@ -169,7 +178,8 @@ void ClientLinks::advance(ConnectionId id) {
     limit_memory();
 }
 
-bool ClientLinks::pass_frame(Link& link) {
+// Returns the frame, if one was passed.
+std::optional<Bytes> ClientLinks::pass_frame(Link& link) {
     if (!link.waiting) {
         auto next = link.frames.next();
         if (const auto* bad = std::get_if<rpc::BadFrameLength>(&next)) {
@@ -179,15 +189,16 @@ bool ClientLinks::pass_frame(Link& link) {
                               bad->announced_bytes,
                               config_.frame_bytes_max));
         }
-        if (!std::holds_alternative<Bytes>(next)) return false;
+        if (!std::holds_alternative<Bytes>(next)) return std::nullopt;
         link.waiting = std::get<Bytes>(std::move(next));
     }
-    if (link.unsent.size() + link.connection->write_queue_bytes() > unsent_bytes_max) return false;
+    if (link.unsent.size() + link.connection->write_queue_bytes() > unsent_bytes_max)
+        return std::nullopt;
     if (!member_.is_ready_for(link.id, link.waiting->view())) {
         if (member_.state().connections.at(link.id).unanswered.empty()) blocked_.insert(link.id);
-        return false;
+        return std::nullopt;
     }
-    const Bytes frame = *std::exchange(link.waiting, std::nullopt);
+    Bytes frame = *std::exchange(link.waiting, std::nullopt);
     const Instant now = runtime_.clock.now();
     member_.set_traced(runtime_.trace.wants(runtime::TraceLevel::state));
     if (std::exchange(link.phase, Phase::requests) == Phase::requests) {
@@ -195,7 +206,7 @@ bool ClientLinks::pass_frame(Link& link) {
     } else {
         owner_.execute(member_.greet(now, link.id, frame.view(), random_password(runtime_.random)));
     }
-    return true;
+    return frame;
 }
 
 // -------------------------------------------------------------------------------------- writing

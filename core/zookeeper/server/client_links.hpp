@@ -72,7 +72,7 @@ private:
     void received(ConnectionId id, Expected<Bytes, IoError> chunk);
     void begin(Link& link, const Bytes& chunk);
     void advance(ConnectionId id);
-    bool pass_frame(Link& link);
+    std::optional<Bytes> pass_frame(Link& link);
     void flush(Link& link);
     void settle_soon(ConnectionId id);
     void settle();

@@ -322,11 +322,9 @@ private:
         enter(Role::looking);
         links_.stop();
         fail({.subject = directory_.path(),
-              .detail =
-                  "this server and the leader have the data of different ensembles, probably "
-                  "because "
-                  "a majority of the servers began with an empty dataDir; stop all servers, and "
-                  "restore one ensemble from a backup, or empty this dataDir"});
+              .detail = "this server and the leader have the data of different ensembles, probably "
+                        "because a majority of the servers began with an empty dataDir; stop all "
+                        "servers, and restore one ensemble from a backup, or empty this dataDir"});
         return false;
     }
 
