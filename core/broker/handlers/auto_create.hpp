@@ -2,6 +2,7 @@
 
 // Topics that a broker creates when a client first asks for them.
 
+#include <cstdint>
 #include <string>
 
 namespace glasslog::broker {
@@ -12,5 +13,9 @@ class Reactor;
 // the settings offsets.topic.*, __transaction_state transaction.state.log.*, all others the
 // defaults of the cluster.
 void auto_create_topic(Reactor& reactor, const std::string& name);
+
+// offsets.topic.replication.factor. In ZooKeeper mode without this setting, at most the number of
+// live brokers, as in Kafka before 0.11, whose server.properties does not have it.
+std::int64_t offsets_replication_factor(const Reactor& reactor);
 
 }  // namespace glasslog::broker

@@ -33,16 +33,16 @@ struct CoordinatorTopic {
     std::int64_t replication_factor = 0;
 };
 
-std::optional<CoordinatorTopic> coordinator_topic(const Config& config, KeyType type) {
+std::optional<CoordinatorTopic> coordinator_topic(const Reactor& reactor, KeyType type) {
     if (type == KeyType::group) {
         return CoordinatorTopic{coordinator::offsets_topic,
                                 "offsets.topic.replication.factor",
-                                config.groups.offsets.replication_factor};
+                                offsets_replication_factor(reactor)};
     }
     if (type != KeyType::transaction) return std::nullopt;
     return CoordinatorTopic{coordinator::transaction_topic,
                             "transaction.state.log.replication.factor",
-                            config.transactions.topic.replication_factor};
+                            reactor.config().transactions.topic.replication_factor};
 }
 
 // Starts to create the topic if it can. Returns the message for the client.
@@ -78,7 +78,7 @@ FoundCoordinator unsupported_coordinator(const FindCall& call, const std::string
 std::vector<FoundCoordinator> find_coordinators(Reactor& reactor, const FindCall& call) {
     const metadata::Image& image = reactor.image();
     const auto type = static_cast<KeyType>(call.body.key_type);
-    const std::optional<CoordinatorTopic> wanted = coordinator_topic(reactor.config(), type);
+    const std::optional<CoordinatorTopic> wanted = coordinator_topic(reactor, type);
     const metadata::Topic* topic = wanted ? image.find_topic(wanted->name) : nullptr;
     std::string missing = type == KeyType::group
                               ? "the group's partition of __consumer_offsets has no leader"

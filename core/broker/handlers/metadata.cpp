@@ -13,6 +13,7 @@
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
 #include "core/protocol/messages/topics/create_topics.hpp"
 #include "core/protocol/messages/topics/describe_topic_partitions.hpp"
+#include "core/trace/log.hpp"
 
 #include <algorithm>
 #include <set>
@@ -372,8 +373,9 @@ protocol::CreateTopicsRequest::Topic transaction_topic_to_create(
                         {"unclean.leader.election.enable", "false"}}};
 }
 
-protocol::CreateTopicsRequest::Topic topic_to_create(const Config& config,
+protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
                                                      const std::string& name) {
+    const Config& config = reactor.config();
     if (name == coordinator::transaction_topic)
         return transaction_topic_to_create(config.transactions.topic);
     if (name != coordinator::offsets_topic)
@@ -381,27 +383,61 @@ protocol::CreateTopicsRequest::Topic topic_to_create(const Config& config,
     const coordinator::OffsetOptions& options = config.groups.offsets;
     return {.name = name,
             .num_partitions = static_cast<std::int32_t>(options.partition_count),
-            .replication_factor = static_cast<std::int16_t>(options.replication_factor),
+            .replication_factor = static_cast<std::int16_t>(offsets_replication_factor(reactor)),
             .configs = {{"cleanup.policy", "compact"},
                         {"compression.type", "producer"},
                         {"segment.bytes", std::to_string(options.segment_bytes)}}};
 }
 
+// Brokers that start later get no replica of the topic by themselves.
+void warn_of_few_replicas(const Reactor& reactor, const protocol::CreateTopicsResponse& response) {
+    const std::int64_t wanted = reactor.config().groups.offsets.replication_factor;
+    for (const auto& topic : response.topics) {
+        if (topic.name != coordinator::offsets_topic || topic.error_code != WireError::none ||
+            topic.replication_factor >= wanted)
+            continue;
+        trace::log(reactor.runtime().trace,
+                   trace::LogLevel::warning,
+                   "coordinator",
+                   fmt::format("created {0} with replication factor {1} instead of {2}, because no "
+                               "other broker is running; when {2} brokers run, protect the offsets "
+                               "of groups with: glasslog reassign {0} --replication-factor {2}; in "
+                               "a new cluster, set offsets.topic.replication.factor",
+                               topic.name,
+                               topic.replication_factor,
+                               wanted));
+    }
+}
+
 }  // namespace
+
+std::int64_t offsets_replication_factor(const Reactor& reactor) {
+    const Config& config = reactor.config();
+    const std::int64_t wanted = config.groups.offsets.replication_factor;
+    if (!config.zookeeper || config.properties.contains("offsets.topic.replication.factor"))
+        return wanted;
+    std::int64_t live_count = 0;
+    reactor.image().brokers.for_each([&](NodeId, const auto& broker) {
+        if (!broker->is_fenced) ++live_count;
+    });
+    // The image has no live broker until the controller has sent the metadata.
+    return live_count == 0 ? wanted : std::min(wanted, live_count);
+}
 
 void auto_create_topic(Reactor& reactor, const std::string& name) {
     if (reactor.ask_count() >= asks_while_creating_max) return;
     protocol::CreateTopicsRequest request;
-    request.topics.push_back(topic_to_create(reactor.config(), name));
+    request.topics.push_back(topic_to_create(reactor, name));
     const bool is_asked = reactor.ask<bool>(
         ReactorId(0),
         [request = std::move(request)](Reactor& there, AnswerDone<bool> reply) mutable {
-            there.control().forward(
-                std::move(request),
-                protocol::Version(protocol::CreateTopicsRequest::versions.last),
-                [reply = std::move(reply)](const protocol::CreateTopicsResponse&) mutable {
-                    reply(true);
-                });
+            there.control().forward(std::move(request),
+                                    protocol::Version(protocol::CreateTopicsRequest::versions.last),
+                                    [&there, reply = std::move(reply)](
+                                        const protocol::CreateTopicsResponse& response) mutable {
+                                        warn_of_few_replicas(there, response);
+                                        reply(true);
+                                    });
         },
         [](bool) {});
     ignore(is_asked, "the client retries");
