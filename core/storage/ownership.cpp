@@ -18,6 +18,13 @@ std::optional<std::string> ownership_complaint(const MetaProperties& meta,
                "directory";
     }
     if (how.owner.node_id != no_node && how.owner.node_id != meta.node_id) {
+        if (wants_zookeeper) {
+            return fmt::format(
+                "the directory belongs to broker {0}, but broker.id is {1}; give each broker its "
+                "own log.dirs, or set broker.id={0}",
+                meta.node_id,
+                how.owner.node_id);
+        }
         return fmt::format(
             "the directory belongs to node {0}, but node.id is {1}; use another directory, or set "
             "node.id={0}",

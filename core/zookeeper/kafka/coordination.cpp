@@ -274,11 +274,13 @@ private:
     void wait_for_id() {
         if (id_timer_.is_armed()) return;
         const std::string path = paths::broker(self_.id);
-        log(trace::LogLevel::warning,
-            fmt::format("{} belongs to another session, probably the one before a crash; waiting "
-                        "for it to expire",
-                        path));
         const Duration patience = options_.registration_timeout;
+        log(trace::LogLevel::warning,
+            fmt::format(
+                "{} belongs to another session: this broker has crashed, or another one has "
+                "the same broker.id; waiting up to {} for that session to expire",
+                path,
+                patience));
         id_timer_ = runtime_.executor.at(runtime_.clock.now() + patience, gate_.wrap([this, path] {
             fail(
                 fmt::format("{} still exists, so another broker with broker.id {} is running; stop "

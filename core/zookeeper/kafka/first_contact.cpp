@@ -28,6 +28,11 @@ FirstContact::FirstContact(const runtime::Runtime& runtime,
     }));
     session_.send_until_answered({exists("/")}, gate_.wrap([this](const Replies& root) {
         timer_.cancel();
+        if (root.front().error == Error::sasl_required) {
+            return fail(
+                "the server requires SASL, which brokers do not support; remove that "
+                "requirement, and admit only brokers to ZooKeeper with a firewall");
+        }
         if (root.front().error == Error::no_node) return create_chroot();
         create_first_znodes();
     }));
