@@ -71,8 +71,8 @@ void translate_old_address(Config& config) {
 
 bool is_zookeeper_setting(std::string_view key) {
     return key == "zookeeper.connect" || key == "zookeeper.session.timeout.ms" ||
-           key == "zookeeper.connection.timeout.ms" ||
-           std::ranges::count(old_address_keys, key) > 0;
+           key == "zookeeper.connection.timeout.ms" || key == "broker.id.generation.enable" ||
+           key == "reserved.broker.max.id" || std::ranges::count(old_address_keys, key) > 0;
 }
 
 Expected<void, InputError> read_zookeeper(const std::string& where, Config& config) {

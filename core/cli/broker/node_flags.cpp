@@ -1,5 +1,6 @@
 #include "core/cli/broker/node_flags.hpp"
 
+#include "core/base/text/parse.hpp"
 #include "core/cli/doctor/settings_table.hpp"
 #include "core/cli/session.hpp"
 #include "core/metadata/configs/configs.hpp"
@@ -17,6 +18,7 @@ namespace {
 
 // The defaults of these settings are no substitute for a misspelled line.
 constexpr std::string_view identity_keys[] = {"node.id",
+                                              "broker.id",
                                               "process.roles",
                                               "log.dirs",
                                               "listeners",
@@ -85,12 +87,37 @@ Expected<void, InputError> check_misspelled_protections(const broker::Properties
     return {};
 }
 
+// In ZooKeeper mode, an id of -1 is the same as none. Returns true if no id is left.
+bool drop_unset_broker_id(broker::Properties& properties) {
+    const auto ensemble = properties.find("zookeeper.connect");
+    if (ensemble == properties.end() || trim(ensemble->second).empty()) return false;
+    for (const char* key : {"broker.id", "node.id"}) {
+        if (properties.contains(key) && trim(properties.at(key)) == "-1") properties.erase(key);
+    }
+    return !properties.contains("broker.id") && !properties.contains("node.id");
+}
+
+Expected<void, InputError> check_has_directory(const broker::Properties& properties,
+                                               const std::string& where) {
+    if (properties.contains("log.dirs") || properties.contains("log.dir")) return {};
+    if (properties.contains("dataDir")) {
+        return Unexpected{InputError{where,
+                                     "these are the settings of a ZooKeeper server",
+                                     "server.properties",
+                                     "start that server with: glasslog zookeeper " + where}};
+    }
+    return Unexpected{
+        InputError{"--data", "no data directory", "--data DIR, or log.dirs in --config FILE", {}}};
+}
+
 }  // namespace
 
 void add_node_flags(options::App& verb, NodeFlags& flags) {
+    auto* file = verb.add_option("file", flags.config_file, "The same as --config FILE");
     verb.add_option("--config FILE",
                     flags.config_file,
-                    "Configuration file, in the format of Kafka's server.properties");
+                    "Configuration file, in the format of Kafka's server.properties")
+        ->excludes(file);
     verb.add_option("--data DIR", flags.data, "Data directory (log.dirs); the node creates it");
     verb.add_option("--listen [NAME://]HOST:PORT",
                     flags.listen,
@@ -106,7 +133,7 @@ void add_node_flags(options::App& verb, NodeFlags& flags) {
     verb.add_option("--metrics HOST:PORT",
                     flags.metrics,
                     "Address for /metrics and /health over HTTP (glasslog.metrics.listener)");
-    verb.add_option("--set KEY=VALUE",
+    verb.add_option("--set,--override KEY=VALUE",
                     flags.properties,
                     "Setting, as in server.properties; can be repeated");
 }
@@ -137,17 +164,14 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
     if (flags.coordination == "kraft") properties.erase("zookeeper.connect");
     if (!flags.metrics.empty()) properties["glasslog.metrics.listener"] = flags.metrics;
     if (flags.reactors > 0) properties["glasslog.reactors"] = fmt::format("{}", flags.reactors);
-    const std::string where = flags.config_file.empty() ? "command line" : flags.config_file;
+    const std::string where = flags.where();
+    const bool lacks_id = drop_unset_broker_id(properties);
     TRY(check_identity(properties, where));
     TRY(check_misspelled_protections(properties, where));
-    const bool has_directory = properties.contains("log.dirs") || properties.contains("log.dir");
-    if (!has_directory) {
-        return Unexpected{InputError{"--data",
-                                     "no data directory",
-                                     "--data DIR, or log.dirs in --config FILE",
-                                     {}}};
-    }
-    return broker::config_from(std::move(properties), where, os::host_name());
+    TRY(check_has_directory(properties, where));
+    broker::Config config = TRY(broker::config_from(std::move(properties), where, os::host_name()));
+    if (lacks_id) config.node_id = no_node;
+    return config;
 }
 
 Expected<void, InputError> check_identity(const broker::Properties& properties,
@@ -160,7 +184,8 @@ Expected<void, InputError> check_identity(const broker::Properties& properties,
     };
     for (const std::string& key : broker::unknown_keys({.properties = properties})) {
         const std::string nearest = nearest_setting(key);
-        const bool is_set = has(nearest) || (nearest == "log.dirs" && has("log.dir"));
+        const bool is_set = has(nearest) || (nearest == "log.dirs" && has("log.dir")) ||
+                            (nearest == "broker.id" && has("node.id"));
         if (is_set || std::ranges::count(identity_keys, std::string_view(nearest)) == 0) continue;
         return reject(fmt::format("unknown broker setting '{}'", key),
                       fmt::format("did you mean '{}'?", nearest));

@@ -19,11 +19,15 @@ struct NodeFlags {
     std::string coordination;             // empty: zookeeper.connect decides
     std::int64_t reactors = 0;            // 0: from the configuration file
     std::vector<std::string> properties;  // key=value
+
+    // Where the settings are, for errors.
+    std::string where() const { return config_file.empty() ? "command line" : config_file; }
 };
 
 void add_node_flags(options::App& verb, NodeFlags& flags);
 
-// Options override the configuration file, which overrides the defaults.
+// Options override the configuration file, which overrides the defaults. In ZooKeeper mode without
+// an id, node_id is no_node: see checks/broker_id.hpp.
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags);
 
 // Rejects settings that would let a node run as another node or cluster than the intended one: a

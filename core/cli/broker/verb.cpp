@@ -1,6 +1,7 @@
 // glasslog broker: runs one node, broker or controller or both, until SIGTERM or SIGHUP.
 
 #include "core/broker/broker.hpp"
+#include "core/cli/broker/checks/broker_id.hpp"
 #include "core/cli/broker/checks/cluster_check.hpp"
 #include "core/cli/broker/checks/setting_warnings.hpp"
 #include "core/cli/broker/checks/start_checks.hpp"
@@ -43,6 +44,7 @@ constexpr const char* broker_examples =
     "Examples:\n"
     "  glasslog broker --data /tmp/glasslog --listen 127.0.0.1:9092\n"
     "  glasslog broker --config server.properties --reactors 2\n"
+    "  glasslog broker config/server.properties --override broker.id=1\n"
     "  glasslog broker --data /tmp/glasslog --listen 127.0.0.1:0 --trace broker.trace\n"
     "  glasslog broker --data /tmp/glasslog --listen :9092 --set num.partitions=3\n"
     "  glasslog broker --temporary\n"
@@ -241,6 +243,22 @@ Expected<void, IoError> check_lock_and_ports(const broker::Config& config) {
     return {};
 }
 
+// For a broker without a configured id. reserved_max: from plan_broker_id().
+Expected<void, IoError> complete_id(broker::Config& config,
+                                    NodeId stored,
+                                    std::optional<NodeId> reserved_max) {
+    if (config.node_id != no_node) return {};
+    config.node_id = stored;
+    if (reserved_max) {
+        config.node_id = TRY(generate_broker_id(config, *reserved_max));
+        print_line(config,
+                   trace::LogLevel::info,
+                   fmt::format("broker.id is not set; generated the id {}", config.node_id));
+    }
+    config.properties["broker.id"] = fmt::format("{}", config.node_id);
+    return {};
+}
+
 ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     // `glasslog broker … 2>&1 | head` closes its output.
     os::survive_closed_output();
@@ -248,9 +266,13 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     if (!config) return complain("broker", config.error());
     const auto directory = check_node_directory(*config);
     if (!directory) return complain("broker", directory.error());
+    const auto reserved_max = plan_broker_id(*config, directory->node_id, flags.node.where());
+    if (!reserved_max) return complain("broker", reserved_max.error());
     if (flags.logs_json) config->logs_json = true;
-    if (const auto unused = check_lock_and_ports(*config); !unused) {
-        print_line(*config, trace::LogLevel::error, unused.error().text());
+    auto ready = check_lock_and_ports(*config);
+    if (ready) ready = complete_id(*config, directory->node_id, *reserved_max);
+    if (!ready) {
+        print_line(*config, trace::LogLevel::error, ready.error().text());
         return ExitCode::failed;
     }
     limit_connections(*config);

@@ -1,5 +1,6 @@
 // glasslog doctor: checks whether this machine can run a node with a given configuration.
 
+#include "core/cli/broker/checks/broker_id.hpp"
 #include "core/cli/broker/checks/start_checks.hpp"
 #include "core/cli/broker/node_flags.hpp"
 #include "core/cli/doctor/checks.hpp"
@@ -38,8 +39,11 @@ void examine_ports(const broker::Config& config, Diagnoses& out) {
 }
 
 void examine_disk(const broker::Config& config, Diagnoses& out) {
-    if (const auto usable = check_node_directory(config); !usable)
+    if (const auto usable = check_node_directory(config); !usable) {
         out.push_back({Severity::failure, "disk", usable.error().text()});
+    } else if (const auto id = plan_broker_id(config, usable->node_id, config.log_directory); !id) {
+        out.push_back({Severity::failure, "disk", id.error().text()});
+    }
     if (const auto unlocked = check_lock(config); !unlocked)
         out.push_back({Severity::failure, "disk", unlocked.error().text()});
     const auto facts = os::measure_disk(config.log_directory);

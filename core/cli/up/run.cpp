@@ -26,8 +26,12 @@ std::string addresses_text(const ClusterPlan& plan) {
     const std::string brokers = broker_list(plan);
     std::string text;
     if (!brokers.empty()) text += fmt::format("  clients: --bootstrap-server {}\n", brokers);
-    if (plan.has_zookeeper())
-        text += fmt::format("  znodes:  glasslog zk ls -R / --server {}\n", zookeeper_list(plan));
+    if (plan.has_zookeeper()) {
+        text += fmt::format(
+            "  znodes:  glasslog zk ls -R / --server {0}\n"
+            "  window:  glasslog-gui --attach {0} --zookeeper\n",
+            zookeeper_list(plan));
+    }
     return text;
 }
 

@@ -15,6 +15,7 @@
 #include "core/zookeeper/server/server.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 
@@ -26,6 +27,9 @@ struct ZooKeeperFlags {
     std::vector<std::string> properties;
     std::string trace;
     bool logs_json = false;
+
+    // Where the settings are, for errors.
+    std::string where() const { return file.empty() ? "-D" : file; }
 };
 
 constexpr const char* zookeeper_examples =
@@ -40,7 +44,7 @@ constexpr std::size_t zoo_cfg_bytes_max = 1U << 20;
 
 Expected<zookeeper::Properties, InputError> read_zoo_cfg(const std::string& path) {
     const auto text = os::read_file(path, zoo_cfg_bytes_max);
-    if (!text) return Unexpected{InputError{"", text.error().text(), "", ""}};
+    if (!text) return Unexpected{unreadable(text.error(), "a file such as zoo.cfg")};
     const auto properties = TRY(broker::parse_properties(as_text(text->view()), path));
     return zookeeper::Properties(properties.begin(), properties.end());
 }
@@ -69,7 +73,7 @@ Expected<std::optional<NodeId>, InputError> read_my_id(const std::string& direct
     const std::string path = directory + "/myid";
     const auto text = os::read_file(path, 1024);
     if (!text && text.error().code == IoCode::not_found) return std::optional<NodeId>();
-    if (!text) return Unexpected{InputError{"", text.error().text(), "", ""}};
+    if (!text) return Unexpected{unreadable(text.error(), "a readable file")};
     const auto id = parse_digits<std::int32_t>(trim(as_text(text->view())));
     if (id) return std::optional(NodeId(*id));
     return Unexpected{InputError{path, "no server id", "the N of a line server.N", ""}};
@@ -90,12 +94,24 @@ Expected<void, InputError> check_no_apache_data(const std::string& directory) {
 
 Expected<zookeeper::Config, InputError> config_of(const ZooKeeperFlags& flags) {
     zookeeper::Properties properties = TRY(properties_of(flags));
+    if (properties.empty() && flags.file.empty()) {
+        return Unexpected{InputError{"FILE",
+                                     "missing",
+                                     "zoo.cfg or zookeeper.properties",
+                                     "without a file: -DdataDir=/tmp/zookeeper -DclientPort=2181"}};
+    }
+    if (properties.contains("log.dirs") && !properties.contains("dataDir")) {
+        return Unexpected{InputError{flags.where(),
+                                     "these are the settings of a broker",
+                                     "zoo.cfg or zookeeper.properties",
+                                     "start that broker with: glasslog broker " + flags.file}};
+    }
     std::optional<NodeId> my_id;
     if (const auto directory = properties.find("dataDir"); directory != properties.end()) {
         my_id = TRY(read_my_id(std::string(trim(directory->second))));
     }
     zookeeper::Config config =
-        TRY(zookeeper::config_from(std::move(properties), my_id, flags.file));
+        TRY(zookeeper::config_from(std::move(properties), my_id, flags.where()));
     TRY(check_no_apache_data(config.directory));
     const auto most = static_cast<std::size_t>(connections_within(os::descriptors_max()));
     config.connection_count_max = std::min(config.connection_count_max, most);
@@ -119,6 +135,33 @@ void announce(const zookeeper::Listening& listening, runtime::Trace& trace, os::
     ignore(feed.open(ports), "the server runs without it, too");
 }
 
+// The scripts of Kafka and ZooKeeper pass these variables to Java, and guides enable SASL in them.
+void warn_of_java_options(runtime::Trace& trace) {
+    for (const char* variable : {"KAFKA_OPTS", "EXTRA_ARGS", "SERVER_JVMFLAGS", "JVMFLAGS"}) {
+        if (os::environment(variable).find("-D") == std::string::npos) continue;
+        trace::log(
+            trace,
+            trace::LogLevel::warning,
+            "zookeeper",
+            fmt::format("{} is ignored; pass its options -Dkey=value as arguments", variable));
+    }
+}
+
+// Otherwise the first server of an ensemble would log nothing while it rejects all clients.
+void announce_ensemble(const zookeeper::Config& config, runtime::Trace& trace) {
+    std::vector<std::string> participants;
+    for (const auto& [id, server] : config.servers) {
+        if (!server.is_observer)
+            participants.push_back(runtime::Endpoint{server.host, server.quorum_port}.text());
+    }
+    if (participants.size() < 2) return;
+    trace::log(
+        trace,
+        trace::LogLevel::info,
+        "zookeeper",
+        fmt::format("waiting for a majority of the servers {}", fmt::join(participants, ", ")));
+}
+
 // Returns why the server has failed, if it has.
 std::optional<IoError> serve(const zookeeper::Config& config,
                              const ZooKeeperSecurity& security,
@@ -138,6 +181,7 @@ std::optional<IoError> serve(const zookeeper::Config& config,
     trace::emit(*trace, trace::kinds::NodeStarted{fmt::format("zookeeper {}", id), "zookeeper", 1});
     for (const std::string& warning : zookeeper::config_warnings(config))
         trace::log(*trace, trace::LogLevel::warning, "zookeeper", warning);
+    warn_of_java_options(*trace);
     std::optional<IoError> failure;
     {
         const runtime::Runtime runtime = node.runtimes().front();
@@ -154,6 +198,7 @@ std::optional<IoError> serve(const zookeeper::Config& config,
         server.start([&](const Expected<zookeeper::Listening, IoError>& listening) {
             if (!listening) return abandon(listening.error());
             announce(*listening, *trace, output.feed());
+            announce_ensemble(config, *trace);
         });
         node.run();
     }
@@ -166,7 +211,7 @@ ExitCode run(const ZooKeeperFlags& flags) {
     os::survive_closed_output();
     auto config = config_of(flags);
     if (!config) return complain("zookeeper", config.error());
-    const auto security = load_security(*config, flags.file.empty() ? "-D" : flags.file);
+    const auto security = load_security(*config, flags.where());
     if (!security) return complain("zookeeper", security.error());
     // The trace has no settings, because some are passwords.
     auto output = TraceOutput::open(flags.trace, {}, os::OsClock().origin());
@@ -185,10 +230,13 @@ void add_zookeeper_verb(CLI::App& app, Action& action) {
     CLI::App* verb =
         app.add_subcommand("zookeeper", "Run a ZooKeeper server, alone or in an ensemble");
     auto flags = std::make_shared<ZooKeeperFlags>();
-    verb->add_option("file", flags->file, "The settings: zoo.cfg or zookeeper.properties");
+    auto* file =
+        verb->add_option("file", flags->file, "The settings: zoo.cfg or zookeeper.properties");
+    verb->add_option("--config FILE", flags->file, "The same as the argument FILE")->excludes(file);
     verb->add_option("--set,-D KEY=VALUE",
                      flags->properties,
-                     "A setting, or a Java system property; overrides the file");
+                     "A setting, or a Java system property; overrides the file")
+        ->one_value_each();
     verb->add_flag("--log-json", flags->logs_json, "Print each log line as a JSON object");
     verb->add_option("--trace FILE|ring:SIZE",
                      flags->trace,

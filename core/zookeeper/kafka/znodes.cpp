@@ -120,7 +120,7 @@ std::vector<Request> first_znodes(const Uuid& cluster_id) {
                              paths::config_changes,
                              "/admin",
                              paths::deletions,
-                             "/brokers/seqid",
+                             paths::broker_id_sequence,
                              "/isr_change_notification",
                              paths::producer_ids,
                              "/log_dir_event_notification",

@@ -16,6 +16,7 @@ inline constexpr const char* cluster_id = "/cluster/id";
 inline constexpr const char* controller = "/controller";
 inline constexpr const char* controller_epoch = "/controller_epoch";
 inline constexpr const char* brokers = "/brokers/ids";
+inline constexpr const char* broker_id_sequence = "/brokers/seqid";
 inline constexpr const char* topics = "/brokers/topics";
 inline constexpr const char* config_changes = "/config/changes";
 inline constexpr const char* deletions = "/admin/delete_topics";

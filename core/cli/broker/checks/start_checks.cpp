@@ -187,7 +187,10 @@ Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& c
     const storage::MetaProperties meta = TRY(read_own_meta(config));
     if (!broker::is_part_of_cluster(config) && !config.zookeeper)
         TRY(check_single_node(config, entries));
-    return NodeDirectory{meta.cluster_id, meta.directory_id, has_new_metadata_log(config)};
+    return NodeDirectory{meta.cluster_id,
+                         meta.directory_id,
+                         has_new_metadata_log(config),
+                         meta.node_id};
 }
 
 Expected<void, IoError> check_lock(const broker::Config& config) {

@@ -14,7 +14,8 @@ namespace glasslog::cli {
 struct NodeDirectory {
     std::string cluster_id;  // empty: a single node will format the directory
     Uuid id;
-    bool is_new = false;  // its metadata log has only what `storage format` has written
+    bool is_new = false;       // its metadata log has only what `storage format` has written
+    NodeId node_id = no_node;  // in meta.properties
 };
 
 // For a directory without meta.properties: fails if it has files that no node has written. Hidden

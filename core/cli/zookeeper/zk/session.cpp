@@ -66,6 +66,10 @@ Failure unusable_input(const InputError& error) {
 
 Failure explain(const zookeeper::Request& request, Error error) {
     auto [what, advice] = words_for(request.op, error);
+    if (error == Error::no_node && request.path == "/") {
+        what = "the path in --server does not exist";
+        advice = "omit it to see the whole tree";
+    }
     // The server closes the connection without a reply.
     if (error == Error::connection_loss &&
         zookeeper::encode(request).size() > zookeeper::frame_bytes_usual)
@@ -120,10 +124,12 @@ Result<void> Session::connect(zookeeper::ClientListener listener) {
                             flags_.servers,
                             flags_.timeout_ms,
                             cause.empty() ? "" : ": " + cause),
-        .advice = tls_ ? "is it a secureClientPort, and do --trust-store and --key-store match its "
-                         "stores? does a majority of the servers run?"
-                       : "does a majority of the servers run? name them with --server, or start an "
-                         "ensemble with: glasslog up --zookeeper 3"}};
+        .advice =
+            tls_ ? "is it a secureClientPort, and do --trust-store and --key-store match its "
+                   "stores? does a majority of the servers run?"
+                 : "is it a clientPort without TLS, and does a majority of the servers run? name "
+                   "all of them with --server, or start an ensemble with: glasslog up --zookeeper "
+                   "3"}};
 }
 
 Result<zookeeper::Reply> Session::call(const zookeeper::Request& request) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""session.py GLASSLOG: `glasslog zk`, TLS and SASL, and `glasslog up --zookeeper`, with real processes."""
+"""session.py GLASSLOG: `glasslog zk`, TLS and SASL, old files of Kafka, and `glasslog up --zookeeper`, with real processes."""
 import base64
 import hashlib
 import json
@@ -16,6 +16,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 PROGRAM = sys.argv.pop(1)
 STORES = Path(__file__).resolve().parents[3] / "golden" / "security"
@@ -207,6 +208,109 @@ class SecurityTest(ServerCase):
             self.assertNotIn("hunter2", message)
         kerberos = f"-Djava.security.auth.login.config={self.place}/kerberos"
         self.assertIn("Krb5LoginModule", self.run_glasslog(*self.configure(""), kerberos, code=2))
+
+
+class CourseTest(ServerCase):
+    """Brokers with the server.properties of Kafka 0.10, and the mistakes of a first day."""
+
+    def broker_file(self, folder, *settings):
+        port = free_ports([0])
+        lines = [f"port={port}", f"log.dirs={self.place / folder}", "num.partitions=1",
+                 f"zookeeper.connect={self.servers}/kafka", "zookeeper.connection.timeout.ms=60000",
+                 "offsets.topic.num.partitions=1", "group.initial.rebalance.delay.ms=0", *settings]
+        self.client = ["-b", f"127.0.0.1:{port}", "--request-timeout", 60_000]
+        (self.place / f"{folder}.properties").write_text("\n".join(lines))
+        return self.place / f"{folder}.properties"
+
+    def start_broker(self, folder, *settings):
+        broker = self.spawn("broker", "--config", self.broker_file(folder, *settings))
+        self.read_until(broker.stderr, "listening on")
+        return broker
+
+    def consume_in_a_group(self):
+        self.run_glasslog("topic", "create", "test", *self.client)
+        self.run_glasslog("produce", "test", *self.client, data=b"hello\n")
+        return self.spawn("consume", "test", "--group", "g", "--from-beginning", *self.client)
+
+    def offsets_replicas(self):
+        return json.loads(self.zk("get", "/kafka/brokers/topics/__consumer_offsets"))["partitions"]["0"]
+
+    def test_a_single_broker_serves_groups_and_names_the_fix(self):
+        self.start()
+        broker = self.start_broker("a", "broker.id=0")
+        consumer = self.consume_in_a_group()
+        warning = self.read_until(broker.stderr, "WARN  coordinator")
+        self.assertIn("replication factor 1 instead of 3", warning)
+        self.assertEqual(consumer.stdout.readline(), "hello\n")
+        self.start_broker("b", "broker.id=1")
+        self.start_broker("c", "broker.id=2")
+        self.run_glasslog(*re.search("glasslog (reassign .*?);", warning)[1].split(), "--wait", *self.client)
+        self.assertCountEqual(self.offsets_replicas(), [0, 1, 2])
+
+    def test_the_offsets_get_a_replica_on_each_live_broker_up_to_three(self):
+        for count in (2, 4):
+            self.start()
+            self.servers += f"/{count}"
+            for number in range(count):
+                self.start_broker(f"{count}-{number}", f"broker.id={number}")
+            self.assertEqual(self.consume_in_a_group().stdout.readline(), "hello\n")
+            self.assertEqual(len(self.offsets_replicas()), min(count, 3))
+            self.server.kill()
+            self.server.wait()
+
+    def test_a_configured_replication_factor_is_never_lowered(self):
+        self.start()
+        broker = self.start_broker("a", "broker.id=0", "offsets.topic.replication.factor=3")
+        self.consume_in_a_group()
+        self.assertIn("cannot create", self.read_until(broker.stderr, "WARN  coordinator"))
+
+    def test_a_broker_without_an_id_generates_one_and_keeps_it(self):
+        self.start()
+        first = self.start_broker("a")
+        self.assertEqual(self.zk("ls", "/kafka/brokers/ids"), "1001\n")
+        self.start_broker("b", "broker.id=-1")
+        self.start_broker("c", "reserved.broker.max.id=50")
+        first.terminate()
+        self.assertEqual(first.wait(60), 0)
+        self.start_broker("a")
+        self.assertCountEqual(self.zk("ls", "/kafka/brokers/ids").split(), ["1001", "1002", "53"])
+        self.assertIn("dataVersion = 3\n", self.zk("stat", "/kafka/brokers/seqid"))
+
+    def test_a_wrong_id_is_explained(self):
+        self.start()
+        self.start_broker("a", "broker.id=0")
+        for folder, settings, code, cause in (
+                ("a", "broker.id=1", 2, "give each broker its own log.dirs"),
+                ("b", "broker.id=1001", 2, "at most 1000 (reserved.broker.max.id)"),
+                ("b", "broker.id.generation.enable=false", 2, "broker.id is missing"),
+                ("b", "brokerid=1", 2, "did you mean 'broker.id'"),
+                ("b", "reserved.broker.max.id=2147483647", 1, "no id is left")):
+            self.assertIn(cause, self.run_glasslog("broker", self.broker_file(folder, settings), code=code))
+        twin = self.spawn("broker", self.broker_file("b"), "--override", "broker.id=0")
+        self.assertIn("the same broker.id", self.read_until(twin.stderr, "another session"))
+
+    def test_a_broker_stops_if_the_server_requires_sasl(self):
+        (self.place / "jaas.conf").write_text(JAAS)
+        self.start("requireClientAuthScheme=sasl", f"-Djava.security.auth.login.config={self.place}/jaas.conf")
+        for settings in ("broker.id=0", "broker.id=-1"):
+            self.assertIn("requires SASL", self.run_glasslog("broker", "--config", self.broker_file("a", settings), code=1))
+
+    def test_the_first_server_logs_what_it_ignores_and_waits_for(self):
+        (self.place / "data").mkdir()
+        (self.place / "data" / "myid").write_text("1")
+        first = free_ports([0, 1])
+        command, file = self.configure(f"server.1=127.0.0.1:{first}:1\nserver.2=127.0.0.1:{first + 1}:2")
+        with mock.patch.dict(os.environ, KAFKA_OPTS="-Djava.security.auth.login.config=jaas.conf"):
+            server = self.spawn(command, "-DtickTime=2000", file)
+        self.read_until(server.stderr, "KAFKA_OPTS is ignored")
+        self.read_until(server.stderr, f"waiting for a majority of the servers 127.0.0.1:{first}, ")
+
+    def test_swapped_files_and_a_missing_root_are_explained(self):
+        self.start()
+        self.assertIn("glasslog zookeeper", self.run_glasslog("broker", "--config", self.place / "zoo.cfg", code=2))
+        self.assertIn("glasslog broker", self.run_glasslog("zookeeper", "--config", self.broker_file("a"), code=2))
+        self.servers += "/kafka"
+        self.assertIn("the path in --server does not exist", self.zk("ls", code=1))
 
 
 class UpTest(Case):
