@@ -195,8 +195,7 @@ void Member::apply_command(Instant now, const Command& command, const Stamp& sta
     const Outcome outcome = tree_.apply(command, stamp);
     if (outcome.verdict == Verdict::skipped) return;
     if (is_traced_) trace_outcome(command, outcome);
-    for (const Change& change : outcome.changes)
-        fire_watches(change);
+    fire_watches(outcome.changes);
     if (options_.rules.watch == WatchRule::after_next_write) {
         for (auto& [id, connection] : state_.connections) {
             for (const WatchEntry& watch : std::exchange(connection.late_watches, {}))

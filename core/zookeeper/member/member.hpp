@@ -121,7 +121,8 @@ private:
     void trace_watch(const WatchEntry& watch, SessionId session, bool is_set);
     Error remove_watches(const Client& client, const Request& request);
     void restore_watches(const Client& client, const Request& request);
-    void fire_watches(const Change& change);
+    void fire_watches(const std::vector<Change>& changes);
+    void fire_watches(const Change& change, const std::vector<Acl>* deleted_acl);
     void notify(const Client& client, const WatchEvent& event, Bytes frame);
     void limit_watches();
 

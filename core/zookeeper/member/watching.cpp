@@ -5,6 +5,7 @@
 #include "core/zookeeper/wire/watch_rules.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace glasslog::zookeeper {
 namespace {
@@ -62,14 +63,27 @@ void Member::restore_watches(const Client& client, const Request& request) {
     }
 }
 
+// If a later part of a multi deletes the znode, the tree no longer has the ACL that counts.
+void Member::fire_watches(const std::vector<Change>& changes) {
+    std::multimap<std::string_view, const std::vector<Acl>*> deletions;  // in order for each path
+    for (const Change& change : changes) {
+        if (change.type == EventType::deleted) deletions.emplace(change.path, &change.acl);
+    }
+    for (const Change& change : changes) {
+        const auto next = deletions.lower_bound(change.path);
+        const bool is_deleted = next != deletions.end() && next->first == change.path;
+        fire_watches(change, is_deleted ? next->second : nullptr);
+        if (change.type == EventType::deleted) deletions.erase(next);
+    }
+}
+
 // A connection gets one event, however many of its watches fire.
-void Member::fire_watches(const Change& change) {
+void Member::fire_watches(const Change& change, const std::vector<Acl>* deleted_acl) {
     const std::vector<WatchEntry> fired = state_.watches.fired_by(change.type, change.path);
     if (fired.empty()) return;
     const WatchEvent event{change.type, change.path, tree_.state().zxid};
     const Bytes frame = encode(notification(event));
-    const Znode* const znode = tree_.state().znodes.find(change.path);
-    const auto& acl = znode && change.type != EventType::deleted ? znode->acl : change.acl;
+    const auto& acl = deleted_acl ? *deleted_acl : tree_.state().znodes.find(change.path)->acl;
     std::optional<ConnectionId> notified;
     for (const WatchEntry& watch : fired) {
         const Client client = *find(watch.connection);

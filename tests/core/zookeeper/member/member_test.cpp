@@ -97,6 +97,21 @@ TEST_F(MemberTest, ReportsNoChangeOfAZnodeThatTheClientMayNotRead) {
     EXPECT_THAT(seen, testing::ElementsAre("1 create", "1 delete"));
 }
 
+TEST_F(MemberTest, ChecksTheAclThatAZnodeHadAtThatPartOfAMulti) {
+    connect(1);
+    send(1, add_watch("/", WatchType::recursive));
+    Request secret = create("/a", "");
+    secret.acl = {{all_permissions, {"digest", "ana:x"}}};
+    seen.clear();
+
+    send(1, multi({secret, remove("/a")}));
+    send(1, multi({create("/a", ""), remove("/a"), secret}));
+    commit();
+
+    EXPECT_THAT(seen,
+                testing::ElementsAre("1 multi", "1 notification", "1 notification", "1 multi"));
+}
+
 TEST_F(MemberTest, ExpiresASilentSessionAtTheTickAfterItsTimeout) {
     connect(1);
 
