@@ -24,6 +24,9 @@ constexpr std::string_view known_keys =
     "sslQuorum portUnification client.portUnification quorum.auth. enforce.auth. fips-mode "
     "audit.enable superUser syncLimit tickTime znode.container.checkIntervalMs";
 
+// A request is one record of the log, and must reach the followers within their timeout.
+constexpr std::size_t frame_bytes_most = 32 << 20;
+
 bool is_known_key(std::string_view key) {
     return std::ranges::any_of(split_list(known_keys, ' '), [&](std::string_view known) {
         return known.ends_with('.') ? key.starts_with(known) : key == known;
@@ -120,7 +123,8 @@ void read_member(Settings& settings, MemberOptions& member) {
 void read_limits(Settings& settings, Config& config) {
     settings.read("initLimit", config.init_limit, {1, 1'000'000});
     settings.read("syncLimit", config.sync_limit, {1, 10'000});
-    settings.read("jute.maxbuffer", config.frame_bytes_max, {1024, 32 << 20});
+    settings.read("jute.maxbuffer", config.frame_bytes_max, {1024, INT32_MAX});
+    config.frame_bytes_max = std::min(config.frame_bytes_max, frame_bytes_most);
     settings.read("maxClientCnxns", config.host_connection_count_max, {0, INT32_MAX});
     std::size_t count = 0;
     settings.read("maxCnxns", count, {0, INT32_MAX});
@@ -212,6 +216,11 @@ std::vector<std::string> config_warnings(const Config& config) {
             warnings.push_back("dataLogDir is ignored: the log is in dataDir, with the snapshots");
         } else if (key == "forceSync" && trim(value) == "no") {
             warnings.push_back("forceSync=no is ignored: every write is synced before its reply");
+        } else if (key == "jute.maxbuffer") {
+            std::size_t wanted = 0;
+            Settings(config.properties, "").read(key, wanted, {0, INT32_MAX});
+            if (wanted > frame_bytes_most)
+                warnings.push_back("jute.maxbuffer is lowered to 32 MiB, the limit for a request");
         } else if (!is_known_key(key)) {
             warnings.push_back(fmt::format("unknown setting '{}' is ignored", key));
         }

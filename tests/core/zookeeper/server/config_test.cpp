@@ -21,6 +21,15 @@ TEST(ZooKeeperConfigTest, AcceptsTheFileThatComesWithKafka) {
     EXPECT_TRUE(config_warnings(*config).empty());
 }
 
+TEST(ZooKeeperConfigTest, StartsWithAnyLargeBufferAndWarnsOfItsLimit) {
+    const auto config = config_with({{"jute.maxbuffer", "0x7fffffff"}});
+
+    ASSERT_TRUE(config);
+    EXPECT_EQ(config->frame_bytes_max, 32U << 20);
+    EXPECT_THAT(config_warnings(*config), testing::ElementsAre(testing::HasSubstr("32 MiB")));
+    EXPECT_TRUE(config_warnings(*config_with({{"jute.maxbuffer", "0x2000000"}})).empty());
+}
+
 TEST(ZooKeeperConfigTest, NamesTheCauseAndTheFix) {
     const Properties two{{"server.1", "a:1:2"}, {"server.2", "b:1:2"}};
     const auto error = [](const auto& config) { return config ? "" : config.error().text(); };
