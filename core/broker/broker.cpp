@@ -323,9 +323,11 @@ private:
         metadata::Broker self{.id = config_.node_id, .rack = advertised.rack};
         for (const auto& one : advertised.listeners)
             self.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});
-        std::set<std::string> on_disk;
-        for (const storage::FoundPartition& found : opened_->partitions)
-            on_disk.insert(found.name.topic);
+        zookeeper::kafka::TopicIds on_disk;
+        for (const storage::FoundPartition& found : opened_->partitions) {
+            Uuid& id = on_disk[found.name.topic];
+            id = found.topic_id.value_or(id);
+        }
         zookeeper_->load(std::move(self), std::move(on_disk), [this] { open_logs(); });
     }
 

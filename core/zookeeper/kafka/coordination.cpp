@@ -40,7 +40,7 @@ public:
     }
 
     // The sync is necessary: logs that an outdated server does not list would be set aside.
-    void load(metadata::Broker self, std::set<std::string> on_disk, runtime::Task done) {
+    void load(metadata::Broker self, TopicIds on_disk, runtime::Task done) {
         self_ = std::move(self);
         on_disk_ = std::move(on_disk);
         loaded_ = std::move(done);
@@ -119,7 +119,7 @@ private:
     void take_topics(const std::vector<std::string>& names, const Replies& znodes) {
         std::vector<metadata::Topic> topics;
         for (std::size_t at = 0; at < names.size(); ++at) {
-            if (auto topic = parse_topic(names[at], znodes[at])) {
+            if (auto topic = parse_topic(names[at], znodes[at], on_disk_)) {
                 topics.push_back(std::move(*topic));
             } else if (znodes[at].error != Error::no_node && on_disk_.contains(names[at])) {
                 return fail(fmt::format(
@@ -302,6 +302,7 @@ private:
         controller_ = std::make_unique<ActiveController>(
             ControllerContext{runtime_, session_, configs_, options_},
             *mandate,
+            topic_ids_of(cache_->image()),
             [this] {
                 resign();
                 election_->run();
@@ -329,7 +330,7 @@ private:
     std::optional<FirstContact> first_contact_;
 
     metadata::Broker self_;
-    std::set<std::string> on_disk_;
+    TopicIds on_disk_;
     runtime::Task loaded_;
     std::optional<MetadataCache> cache_;
     std::int32_t newest_controller_epoch_ = 0;
@@ -355,7 +356,7 @@ void Coordination::connect(UniqueFunction<void(std::string)> done) {
     core_->connect(std::move(done));
 }
 
-void Coordination::load(metadata::Broker self, std::set<std::string> on_disk, runtime::Task done) {
+void Coordination::load(metadata::Broker self, TopicIds on_disk, runtime::Task done) {
     core_->load(std::move(self), std::move(on_disk), std::move(done));
 }
 

@@ -9,8 +9,7 @@
 #include "core/metadata/service.hpp"
 #include "core/protocol/messages/control/control.hpp"
 #include "core/zookeeper/kafka/options.hpp"
-
-#include <set>
+#include "core/zookeeper/kafka/znodes.hpp"
 
 namespace glasslog::zookeeper::kafka {
 
@@ -36,7 +35,7 @@ public:
 
     // Reads all configurations and the replicas of all topics, and publishes the first image.
     // on_disk: the topics of which this broker has logs; it does not start if one is unreadable.
-    void load(metadata::Broker self, std::set<std::string> on_disk, runtime::Task done);
+    void load(metadata::Broker self, TopicIds on_disk, runtime::Task done);
 
     // Registers the broker, and takes part in the elections of the controller.
     void join(JoinListener listener);

@@ -80,6 +80,18 @@ bool is_assignment_valid(const metadata::PartitionState& state) {
            metadata::contains_all(target, state.adding_replicas);
 }
 
+Uuid derived_id(const std::string& topic, const Reply& znode) {
+    const auto created = static_cast<std::uint64_t>(znode.stat.czxid.value());
+    return Uuid::version_4(StableHash().add(topic).value(), created);
+}
+
+Uuid omitted_id(const std::string& topic, const Reply& znode, const TopicIds& earlier) {
+    const auto found = earlier.find(topic);
+    const bool is_kept =
+        znode.stat.version != 0 && found != earlier.end() && !found->second.is_zero();
+    return is_kept ? found->second : derived_id(topic, znode);
+}
+
 }  // namespace
 
 namespace paths {
@@ -206,12 +218,19 @@ std::string topic_text(const metadata::Topic& topic) {
                        lists_text(topic, &PartitionState::removing_replicas));
 }
 
-std::optional<metadata::Topic> parse_topic(const std::string& name, const Reply& znode) {
+TopicIds topic_ids_of(const metadata::Image& image) {
+    TopicIds ids;
+    image.topics.for_each(
+        [&](const std::string& name, const metadata::TopicPtr& topic) { ids[name] = topic->id; });
+    return ids;
+}
+
+std::optional<metadata::Topic> parse_topic(const std::string& name,
+                                           const Reply& znode,
+                                           const TopicIds& earlier) {
     JsonMembers members = members_of(znode.data);
-    const auto created = static_cast<std::uint64_t>(znode.stat.czxid.value());
-    const auto id = members.strings.contains("topic_id")
-                        ? Uuid::parse(members.strings["topic_id"])
-                        : Uuid::version_4(StableHash().add(name).value(), created);
+    const auto id = members.strings.contains("topic_id") ? Uuid::parse(members.strings["topic_id"])
+                                                         : omitted_id(name, znode, earlier);
     const std::size_t count = members.objects["partitions"].arrays_of_integers.size();
     if (!id || id->is_zero() || metadata::topic_name_complaint(name)) return std::nullopt;
     if (count == 0 || std::cmp_greater(count, partitions_per_topic_max)) return std::nullopt;
@@ -226,6 +245,11 @@ std::optional<metadata::Topic> parse_topic(const std::string& name, const Reply&
         if (!is_assignment_valid(state)) return std::nullopt;
     }
     return topic;
+}
+
+bool needs_topic_id(const metadata::Topic& topic, const Reply& znode) {
+    if (znode.data->find(R"("topic_id")") != std::string::npos) return false;
+    return znode.stat.version == 0 || topic.id != derived_id(topic.name, znode);
 }
 
 std::string state_text(const metadata::PartitionState& state, std::int32_t controller_epoch) {

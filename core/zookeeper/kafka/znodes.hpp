@@ -7,6 +7,7 @@
 #include "core/zookeeper/wire/messages.hpp"
 
 #include <array>
+#include <map>
 
 namespace glasslog::zookeeper::kafka {
 
@@ -55,9 +56,21 @@ std::optional<metadata::Broker> parse_broker(NodeId id, const Reply& znode);
 // The id of the topic, and the replicas of each partition, with those being added and removed.
 std::string topic_text(const metadata::Topic& topic);
 
-// The partitions have no leader, and the leader epoch -1. Tools before Kafka 2.8 write no topic id;
-// it is then derived from the name and the czxid, so that all brokers get the same one.
-std::optional<metadata::Topic> parse_topic(const std::string& name, const Reply& znode);
+// By name; zero if the id is not known.
+using TopicIds = std::map<std::string, Uuid>;
+
+TopicIds topic_ids_of(const metadata::Image& image);
+
+// The partitions have no leader, and the leader epoch -1. Tools before Kafka 2.8 write no topic id.
+// If one has overwritten the znode, the topic keeps its `earlier` id (KAFKA-14190). Otherwise the
+// id is derived from the name and the czxid, so that all brokers get the same one.
+std::optional<metadata::Topic> parse_topic(const std::string& name,
+                                           const Reply& znode,
+                                           const TopicIds& earlier = {});
+
+// Whether the znode lacks the id of the parsed topic, and should get it. An id that was derived for
+// an overwritten znode is only a guess: the logs of another broker may have the real one.
+bool needs_topic_id(const metadata::Topic& topic, const Reply& znode);
 
 // The data of a partition's `state`. Its znode version is the partition epoch.
 struct StateZnode {

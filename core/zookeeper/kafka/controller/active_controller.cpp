@@ -42,9 +42,13 @@ void ActiveController::Asked::refuse(WireError error, std::string_view message) 
     done(metadata::refuse_all(std::get<metadata::Request>(request), error, message));
 }
 
-ActiveController::ActiveController(ControllerContext context, Mandate mandate, runtime::Task fenced)
+ActiveController::ActiveController(ControllerContext context,
+                                   Mandate mandate,
+                                   TopicIds topic_ids,
+                                   runtime::Task fenced)
     : context_(context),
       mandate_(mandate),
+      topic_ids_(std::move(topic_ids)),
       fenced_(std::move(fenced)),
       links_(context.runtime, context.options, mandate.epoch, [this] {
           may_complete_deletions_ = !deleting_.empty();
@@ -254,7 +258,7 @@ void ActiveController::write_failed(const WriteResult& result) {
         fmt::format("a write to ZooKeeper has failed with {}; reading all znodes again",
                     result.problem));
     if (current_) std::exchange(current_, std::nullopt)->refuse(WireError::not_controller);
-    decider_.reset();
+    drop_image();
     const runtime::Runtime& runtime = context_.runtime;
     reload_timer_ =
         runtime.executor.at(runtime.clock.now() + reload_delay, gate_.wrap([this] { finish(); }));

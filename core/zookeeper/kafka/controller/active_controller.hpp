@@ -24,8 +24,12 @@ struct ControllerContext {
 
 class ActiveController {
 public:
+    // topic_ids: as the broker has them, for znodes that have lost theirs.
     // fenced: ZooKeeper has rejected a write, because there was another election.
-    ActiveController(ControllerContext context, Mandate mandate, runtime::Task fenced);
+    ActiveController(ControllerContext context,
+                     Mandate mandate,
+                     TopicIds topic_ids,
+                     runtime::Task fenced);
 
     // Sends nothing afterwards. Requests that wait get NOT_CONTROLLER.
     void stop();
@@ -76,7 +80,7 @@ private:
     void load();
     void take_cluster(StoredCluster cluster, const std::vector<std::string>& deletions);
     void settle_all(
-        const std::function<bool(const metadata::PartitionRef&, NodeId)>& has_restarted);
+        Plan plan, const std::function<bool(const metadata::PartitionRef&, NodeId)>& has_restarted);
     void read(const std::string& path);
     void take_brokers(const LiveBrokers& live);
     std::set<NodeId> replay_brokers(const LiveBrokers& live);
@@ -87,10 +91,12 @@ private:
     void begin_deletion(const Uuid& topic, PartitionChanges& changes);
     bool complete_deletions();
     bool is_deleted_everywhere(const metadata::Topic& topic) const;
+    void drop_image();
     void reload();
 
     ControllerContext context_;
     Mandate mandate_;
+    TopicIds topic_ids_;  // for the next load()
     runtime::Task fenced_;
     BrokerLinks links_;
 

@@ -61,12 +61,16 @@ void read_states(BrokerSession& session, StoredCluster cluster, ClusterDone done
 
 void take_assignments(const std::vector<std::string>& names,
                       const Replies& znodes,
+                      const TopicIds& earlier,
                       StoredCluster& cluster) {
     std::set<Uuid> ids;
     for (std::size_t at = 0; at < names.size(); ++at) {
         if (znodes[at].error == Error::no_node) continue;
-        std::optional<metadata::Topic> topic = parse_topic(names[at], znodes[at]);
+        std::optional<metadata::Topic> topic = parse_topic(names[at], znodes[at], earlier);
         if (topic && ids.insert(topic->id).second) {
+            if (needs_topic_id(*topic, znodes[at]))
+                cluster.id_repairs.push_back(
+                    set_data(paths::topic(names[at]), topic_text(*topic), znodes[at].stat.version));
             cluster.topics.push_back(std::move(*topic));
         } else {
             cluster.unreadable_topics.insert(names[at]);
@@ -118,15 +122,19 @@ void read_brokers(BrokerSession& session, UniqueFunction<void(LiveBrokers)> done
 }
 
 // After the sync, the server has applied every earlier write, also one whose reply was lost.
-void read_cluster(BrokerSession& session, ClusterDone done) {
-    auto listed = [&session, done = std::move(done)](const Replies& replies) mutable {
+void read_cluster(BrokerSession& session, TopicIds earlier, ClusterDone done) {
+    auto listed = [&session, earlier = std::move(earlier), done = std::move(done)](
+                      const Replies& replies) mutable {
         StoredCluster cluster;
         if (replies[1].error == Error::ok)
             cluster.next_producer_id = parse_producer_ids(replies[1].data);
         const std::vector<std::string>& names = replies[2].names;
-        auto read = [&session, names, cluster = std::move(cluster), done = std::move(done)](
-                        const Replies& znodes) mutable {
-            take_assignments(names, znodes, cluster);
+        auto read = [&session,
+                     names,
+                     earlier = std::move(earlier),
+                     cluster = std::move(cluster),
+                     done = std::move(done)](const Replies& znodes) mutable {
+            take_assignments(names, znodes, earlier, cluster);
             read_states(session, std::move(cluster), std::move(done));
         };
         session.send_until_answered(read_children(paths::topics, names, Watch::yes),

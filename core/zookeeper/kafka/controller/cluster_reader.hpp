@@ -5,6 +5,7 @@
 
 #include "core/metadata/controller/partitions/partition_change.hpp"
 #include "core/zookeeper/kafka/session.hpp"
+#include "core/zookeeper/kafka/znodes.hpp"
 
 #include <map>
 #include <set>
@@ -17,6 +18,7 @@ struct StoredCluster {
     LiveBrokers brokers;
     std::vector<metadata::Topic> topics;  // a partition without a state has the leader epoch -1
     std::map<metadata::PartitionRef, Zxid> written_at;  // of each state
+    std::vector<Request> id_repairs;                    // put omitted ids into the znodes of topics
     std::set<std::string> unreadable_topics;
     std::optional<ProducerId> next_producer_id;  // nullopt: unreadable
 };
@@ -25,7 +27,10 @@ struct StoredCluster {
 void read_brokers(BrokerSession& session, UniqueFunction<void(LiveBrokers)> done);
 
 // Also sets the watches on /brokers/topics and on each topic. Takes five round trips.
-void read_cluster(BrokerSession& session, UniqueFunction<void(StoredCluster)> done);
+// earlier: for parse_topic.
+void read_cluster(BrokerSession& session,
+                  TopicIds earlier,
+                  UniqueFunction<void(StoredCluster)> done);
 
 using PathsDone = UniqueFunction<void(std::vector<std::string>)>;
 

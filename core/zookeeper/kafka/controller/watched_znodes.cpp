@@ -52,18 +52,26 @@ metadata::Request admin_request(const std::string& path, const Buffer& data) {
 
 void ActiveController::load() {
     fired_ = {paths::deletions, paths::reassignments, paths::elections};
-    read_cluster(context_.session, gate_.wrap([this](StoredCluster cluster) {
-        // Topics that are being deleted must not get new leaders.
-        auto listed = [this, cluster = std::move(cluster)](const Replies& replies) mutable {
-            take_cluster(std::move(cluster), replies.front().names);
-        };
-        context_.session.send_until_answered({get_children(paths::deletions)},
-                                             gate_.wrap(std::move(listed)));
-    }));
+    read_cluster(context_.session,
+                 std::exchange(topic_ids_, {}),
+                 gate_.wrap([this](StoredCluster cluster) {
+                     // Topics that are being deleted must not get new leaders.
+                     auto listed = [this,
+                                    cluster = std::move(cluster)](const Replies& replies) mutable {
+                         take_cluster(std::move(cluster), replies.front().names);
+                     };
+                     context_.session.send_until_answered({get_children(paths::deletions)},
+                                                          gate_.wrap(std::move(listed)));
+                 }));
+}
+
+void ActiveController::drop_image() {
+    topic_ids_ = topic_ids_of(*image());
+    decider_.reset();
 }
 
 void ActiveController::reload() {
-    decider_.reset();
+    drop_image();
     finish();
 }
 
@@ -99,16 +107,19 @@ void ActiveController::take_cluster(StoredCluster cluster,
         const metadata::Topic* const topic = image()->find_topic(name);
         if (topic != nullptr && context_.options.deletes_topics) deleting_.insert(topic->id);
     }
+    Plan plan = new_plan();
+    for (Request& repair : cluster.id_repairs) {
+        if (bytes_of(repair) <= multi_bytes_max) plan.add_write({{std::move(repair)}, true});
+    }
     // A broker that has registered after the state was written has restarted without a controller
     // noticing, and may have lost records.
-    settle_all([&](const metadata::PartitionRef& which, NodeId id) {
+    settle_all(std::move(plan), [&](const metadata::PartitionRef& which, NodeId id) {
         return image()->find_broker(id)->epoch.value() > cluster.written_at.at(which).value();
     });
 }
 
 void ActiveController::settle_all(
-    const std::function<bool(const metadata::PartitionRef&, NodeId)>& has_restarted) {
-    Plan plan = new_plan();
+    Plan plan, const std::function<bool(const metadata::PartitionRef&, NodeId)>& has_restarted) {
     image()->topics_by_id.for_each([&](const Uuid& id, const metadata::TopicPtr& topic) {
         if (deleting_.contains(id)) return;
         for (std::size_t at = 0; at < topic->partitions.size(); ++at) {
@@ -147,7 +158,8 @@ void ActiveController::read(const std::string& path) {
 void ActiveController::take_brokers(const LiveBrokers& live) {
     const std::set<NodeId> restarted = replay_brokers(live);
     if (!have_brokers_changed_) return finish();
-    settle_all([&](const metadata::PartitionRef&, NodeId id) { return restarted.contains(id); });
+    settle_all(new_plan(),
+               [&](const metadata::PartitionRef&, NodeId id) { return restarted.contains(id); });
 }
 
 // Returns the brokers that were live before with another epoch.
@@ -191,7 +203,8 @@ void ActiveController::take_topic(const std::string& name, const Reply& znode) {
     is_same ? finish() : reload();
 }
 
-// Unlike Kafka, this removes the znode of a reassignment when it begins.
+// Unlike Kafka, this removes the znode of a reassignment when it begins. If a tool has written it
+// again, the removal fails, and the controller reads the new content.
 void ActiveController::take_admin_request(const std::string& path, const Reply& znode) {
     if (znode.error != Error::ok) return finish();
     const metadata::Decision decision =
@@ -206,7 +219,7 @@ void ActiveController::take_admin_request(const std::string& path, const Reply& 
                 path));
         return finish();
     }
-    plan.add_write({{remove(path)}, true});
+    plan.add_write({{remove(path, znode.stat.version)}, true});
     execute(std::move(plan));
 }
 
