@@ -7,8 +7,8 @@ import struct
 from typing import NamedTuple
 
 CREATE, DELETE, GET_DATA, SET_DATA, GET_CHILDREN, SYNC, CHECK, MULTI = 1, 2, 4, 5, 12, 9, 13, 14
-SET_WATCHES, CLOSE_SESSION = 101, -11
-EPHEMERAL, SEQUENTIAL = 1, 2
+REMOVE_WATCHES, CREATE_TTL, AUTH, SET_WATCHES, ADD_WATCH, CLOSE_SESSION = 18, 21, 100, 101, 106, -11
+EPHEMERAL, SEQUENTIAL, WITH_TTL = 1, 2, 5
 NO_NODE, BAD_VERSION, NODE_EXISTS = -101, -103, -110
 # A server may answer so when a session ends or moves; the outcome of the request is then unknown.
 SESSION_ERRORS = (-4, -112, -118)
@@ -41,9 +41,14 @@ def text(value):
     return ints(len(value.encode())) + value.encode()
 
 
-def create(path, data="", flags=0):
-    open_acl = ints(1, 31) + text("world") + text("anyone")
-    return CREATE, text(path) + text(data) + open_acl + ints(flags)
+def create(path, data="", flags=0, owner=("world", "anyone")):
+    """owner: the scheme and the id that have all permissions."""
+    acl = ints(1, 31) + b"".join(map(text, owner))
+    return CREATE, text(path) + text(data) + acl + ints(flags)
+
+
+def create_ttl(path, ttl_ms):
+    return CREATE_TTL, create(path, flags=WITH_TTL)[1] + struct.pack(">q", ttl_ms)
 
 
 def delete(path):
@@ -78,6 +83,18 @@ def multi(*requests):
 def set_watches(zxid, data, children):
     vectors = [ints(len(paths)) + b"".join(map(text, paths)) for paths in (data, [], children)]
     return SET_WATCHES, struct.pack(">q", zxid) + b"".join(vectors)
+
+
+def add_watch(path, is_recursive):
+    return ADD_WATCH, text(path) + ints(is_recursive)
+
+
+def remove_child_watches(path):
+    return REMOVE_WATCHES, text(path) + ints(1)
+
+
+def add_digest(user):
+    return AUTH, ints(0) + text("digest") + text(f"{user}:password")
 
 
 def close_session():

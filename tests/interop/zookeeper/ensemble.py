@@ -60,7 +60,7 @@ class Server(Process):
         self.process = None
         self.is_paused = False
         self.host = ensemble.network.address(number) if ensemble.network else "127.0.0.1"
-        self.port = ensemble.first_port + number - 1
+        self.port = ensemble.first_port + number - ensemble.first_id
         self.address = f"{self.host}:{self.port}"
 
     def member(self):
@@ -112,6 +112,9 @@ class Ensemble(ProcessGroup):
     """`count` servers on consecutive client ports. Entered, it serves. `config` goes into zoo.cfg,
     `properties` are system properties. With a suite.network.Network, `strike` can cut links."""
 
+    first_id = 1
+    wait_seconds = WAIT_SECONDS
+
     def __init__(self, options, count=3, config=None, *, properties=None, network=None,
                  is_apache=None):
         self.is_apache = options.apache if is_apache is None else is_apache
@@ -121,7 +124,7 @@ class Ensemble(ProcessGroup):
         self.network = network
         self.first_port = free_ports(3 * SERVERS_MAX)
         self.scratch = place.scratch("ensemble")
-        self.nodes = [Server(self, number + 1, "participant") for number in range(count)]
+        self.nodes = [Server(self, self.first_id + at, "participant") for at in range(count)]
 
     def __enter__(self):
         try:
@@ -142,7 +145,7 @@ class Ensemble(ProcessGroup):
 
     def add(self, kind="participant"):
         """Launches one more server, which waits for a reconfig to make it a member."""
-        node = Server(self, len(self.nodes) + 1, kind)
+        node = Server(self, self.first_id + len(self.nodes), kind)
         node.configure([*self.running(), node])
         self.nodes.append(node)
         node.launch()
@@ -156,8 +159,9 @@ class Ensemble(ProcessGroup):
         leaders = [node for node in self.nodes if node.mode() in ("leader", "standalone")]
         return leaders[0] if len(leaders) == 1 else None
 
-    def wait(self, what, probe, seconds=WAIT_SECONDS):
+    def wait(self, what, probe, seconds=None):
         """The first true result of `probe`. Fails at once if a server exits by itself."""
+        seconds = seconds or self.wait_seconds
         deadline = time.monotonic() + seconds
         while not (found := probe()):
             for node in self.nodes:

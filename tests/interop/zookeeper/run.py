@@ -29,6 +29,7 @@ TESTS = {
     "bench": "case_bench.run",
     "kills": "kafka.kills.run",
     "tree": "kafka.tree.run",
+    "reports": "reports.runner.run",
     "failover": "kafka.failover.run",
 }
 

@@ -37,6 +37,9 @@ class Site:
         self.prefix = name
         self.cluster = new_cluster
 
+    def check_alive(self):
+        self.node.check_alive()
+
     def name(self, *words):
         """A name for a topic, a group or a transactional id."""
         return "-".join([self.prefix, *words, self.session.suffix])

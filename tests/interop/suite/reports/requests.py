@@ -66,6 +66,8 @@ def settled(attempt):
 class Peer:
     """Requests to one node, each on a new connection."""
 
+    produce_version = 12
+
     def __init__(self, node):
         self.address = node.address
 
@@ -117,8 +119,8 @@ class Peer:
         """The response for the partition."""
         rows = [{"name": topic, "partition_data": [{"index": partition, "records": data}]}]
         return settled(lambda: self.ask(
-            "Produce", 12, transactional_id=transactional_id, acks=-1, timeout_ms=20_000,
-            topic_data=rows).responses[0].partition_responses[0])
+            "Produce", self.produce_version, transactional_id=transactional_id, acks=-1,
+            timeout_ms=20_000, topic_data=rows).responses[0].partition_responses[0])
 
     def produce(self, topic, data, partition=0, transactional_id=None):
         """The offset of the batch."""

@@ -20,9 +20,9 @@ CONFIG = {
     "transaction.abort.timed.out.transaction.cleanup.interval.ms": 300}
 
 
-def chosen(names):
-    for module in MODULES:
-        importlib.import_module(f"suite.reports.{module}")
+def chosen(names, package=__package__, modules=MODULES):
+    for module in modules:
+        importlib.import_module(f"{package}.{module}")
     known = [report.name for report in REPORTS]
     unknown = sorted(set(names or ()) - set(known))
     check(not unknown, f"unknown reports {unknown}; choose from {', '.join(known)}")
@@ -33,7 +33,7 @@ def outcome(report, site):
     """(whether there is a fault, text for the table)."""
     try:
         seen = report.probe(site)
-        site.node.check_alive()
+        site.check_alive()
         return False, seen
     except Skip as reason:
         return False, f"skipped: {reason}"
@@ -43,17 +43,23 @@ def outcome(report, site):
         return True, f"**fault**: {type(problem).__name__}: {problem}"
 
 
+def say_heading(subject):
+    say(f"| report | what is tried | {subject} |\n|---|---|---|")
+
+
+def has_fault(report, site):
+    """Tries the report, and prints its row."""
+    is_fault, text = outcome(report, site)
+    say(f"| [{report.label}]({report.address}) | {report.tried} | {' '.join(text.split())} |")
+    return is_fault
+
+
 def run(session):
     reports, faults = chosen(session.options.only), []
     with clusters.factory(session, CONFIG) as new_cluster, new_cluster() as cluster, \
             session.admin(cluster.bootstrap()) as admin:
-        say(f"| report | what is tried | {'Apache Kafka' if cluster.is_kafka else 'Glasslog'} |")
-        say("|---|---|---|")
+        say_heading("Apache Kafka" if cluster.is_kafka else "Glasslog")
         for report in reports:
-            site = Site(session, cluster.node(1), admin, report.name, new_cluster)
-            is_fault, text = outcome(report, site)
-            text = " ".join(text.split())
-            say(f"| [{report.label}]({report.address}) | {report.tried} | {text} |")
-            if is_fault:
+            if has_fault(report, Site(session, cluster.node(1), admin, report.name, new_cluster)):
                 faults.append(report.name)
         check(cluster.is_kafka or not faults, f"faults at --only {','.join(faults)}")

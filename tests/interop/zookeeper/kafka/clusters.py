@@ -25,6 +25,8 @@ log4j.appender.out.layout.ConversionPattern=[%d] %p %m (%c)%n
 class Brokers(Cluster):
     """What both modes share. Apache's brokers run on the jars of 3.9, the last with both."""
 
+    wait_seconds = WAIT_SECONDS
+
     def __init__(self, options, config, heap):
         super().__init__(types.SimpleNamespace(name="kafka", options=options), [], config,
                          is_static=True)
@@ -61,7 +63,7 @@ class Brokers(Cluster):
 
     def wait(self, what, probe, pause=0.05):
         """The first true result of `probe`, which may also fail to reach a broker."""
-        deadline = time.monotonic() + WAIT_SECONDS
+        deadline = time.monotonic() + self.wait_seconds
         while True:
             with contextlib.suppress(OSError):
                 if found := probe():
@@ -69,7 +71,7 @@ class Brokers(Cluster):
             for node in self.nodes:
                 if node.process and node.process.poll() not in ENDED_BY_TEST:
                     node.check_alive()
-            check(time.monotonic() < deadline, f"waited {WAIT_SECONDS} s for {what}")
+            check(time.monotonic() < deadline, f"waited {self.wait_seconds} s for {what}")
             time.sleep(pause)
 
     def create_topic(self, name, replicas):
