@@ -3,12 +3,14 @@
 #include "core/trace/kinds/compaction.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/markers.hpp"
+#include "core/trace/snapshot/snapshot.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 namespace glasslog::sim {
 namespace {
@@ -61,6 +63,9 @@ bool compare(std::int64_t left, Relation relation, std::int64_t right) {
             return left > right;
         case Relation::at_least:
             return left >= right;
+        case Relation::in:
+        case Relation::not_in:
+            break;
     }
     return false;
 }
@@ -389,10 +394,31 @@ std::optional<std::int64_t> ConditionEvaluator::value(
 bool ConditionEvaluator::holds(const Condition& condition,
                                const std::map<std::string, std::int64_t>& bound) const {
     return std::ranges::all_of(condition, [&](const Comparison& comparison) {
+        if (!comparison.set.empty()) return holds_for_set(comparison, bound);
         const auto left = value(comparison.left, bound);
         const auto right = value(comparison.right, bound);
         return left && right && compare(*left, comparison.relation, *right);
     });
+}
+
+bool ConditionEvaluator::holds_for_set(const Comparison& comparison,
+                                       const std::map<std::string, std::int64_t>& bound) const {
+    std::set<std::int64_t> right;
+    for (const Term& term : comparison.set) {
+        const auto element = value(term, bound);
+        if (!element) return false;
+        right.insert(*element);
+    }
+    if (comparison.relation == Relation::in || comparison.relation == Relation::not_in) {
+        const auto left = value(comparison.left, bound);
+        return left && right.contains(*left) == (comparison.relation == Relation::in);
+    }
+    std::set<std::int64_t> isr;
+    const auto partition = partitions_.find(std::get<Call>(comparison.left).argument);
+    if (partition == partitions_.end()) return false;
+    for (const NodeId member : trace::parse_node_ids(partition->second.isr))
+        isr.insert(member.value());
+    return (isr == right) == (comparison.relation == Relation::equal);
 }
 
 std::string ConditionEvaluator::why_not(const Condition& condition,
@@ -404,6 +430,8 @@ std::string ConditionEvaluator::why_not(const Condition& condition,
         const auto say = [](std::optional<std::int64_t> number) {
             return number ? std::to_string(*number) : std::string("unknown");
         };
+        if (!comparison.set.empty())
+            return fmt::format("{}, but the left side was {}", print({comparison}), say(left));
         return fmt::format("{}, but the left side was {} and the right side {}",
                            print({comparison}),
                            say(left),

@@ -98,6 +98,8 @@ public:
 private:
     bool see_server(NodeId node, const trace::AnyKind& kind);
     bool see_transactions(NodeId node, const trace::AnyKind& kind);
+    bool holds_for_set(const Comparison& comparison,
+                       const std::map<std::string, std::int64_t>& bound) const;
     std::int64_t of_group(const std::string& function, const GroupRecord& group) const;
     std::int64_t call(const Call& call, const std::map<std::string, std::int64_t>& bound) const;
     std::int64_t of_member(const Call& call,

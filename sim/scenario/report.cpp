@@ -35,6 +35,8 @@ std::string report_text(const RunReport& report) {
         if (!violation.is_expected) continue;
         out += fmt::format("  violated, as expected: {}: {}\n", violation.promise, violation.text);
     }
+    for (const Mark& mark : report.marks)
+        out += fmt::format("  sometimes {}: {}reached\n", mark.text, mark.is_reached ? "" : "not ");
     for (std::size_t i = 0; i < report.faults.size(); ++i) {
         out += fmt::format("  {} {}: had an effect {} time{}\n",
                            report.faults[i].injected_at,
@@ -74,6 +76,13 @@ std::string report_json(const RunReport& report) {
                            json_string(violation.promise),
                            json_string(violation.text),
                            violation.at.nanoseconds());
+    }
+    out += "],\"sometimes\":[";
+    for (std::size_t i = 0; i < report.marks.size(); ++i) {
+        out += fmt::format("{}{{\"mark\":{},\"is_reached\":{}}}",
+                           i > 0 ? "," : "",
+                           json_string(report.marks[i].text),
+                           report.marks[i].is_reached);
     }
     out += "],\"faults\":[";
     for (std::size_t i = 0; i < report.faults.size(); ++i) {

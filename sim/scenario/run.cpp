@@ -9,6 +9,7 @@
 #include "sim/scenario/checks/replica_checks.hpp"
 #include "sim/scenario/condition_evaluator.hpp"
 #include "sim/scenario/groups/group_checks.hpp"
+#include "sim/scenario/marks/marks.hpp"
 #include "sim/scenario/step_runner.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
 #include "sim/scenario/transactions/transaction_checks.hpp"
@@ -47,10 +48,16 @@ struct Run::Parts {
                                      history,
                                      conditions.ensemble_history(),
                                      expectations);
-        const bool has_replica_promise =
-            is_named("replication-sound") || std::ranges::any_of(replica_promises(), is_named);
+        const bool has_replica_promise = is_named("replication-sound") ||
+                                         !scenario.eventually.empty() ||
+                                         std::ranges::any_of(replica_promises(), is_named);
         if (!scenario.controllers.empty() || (scenario.is_zookeeper_mode && has_replica_promise))
             replica_checks.emplace(cluster, broken);
+        if (has_marks(scenario)) {
+            const ReplicaChecks* const replicas = replica_checks ? &*replica_checks : nullptr;
+            marks.emplace(
+                Marks::Context{scenario, cluster, conditions, steps, expectations, replicas});
+        }
         if (scenario.controllers.empty()) return;
         quorum_checks.emplace(cluster, history, broken);
         if (std::ranges::any_of(liveness_promises(), is_named))
@@ -74,16 +81,24 @@ struct Run::Parts {
     std::optional<StorageChecks> storage_checks;          // the same
     std::optional<GroupChecks> group_checks;              // only with groups
     std::optional<TransactionChecks> transaction_checks;  // only with transactions
+    std::optional<Marks> marks;                           // only if the scenario has some
+
+    void poke() {
+        steps.poke();
+        if (marks) marks->poke();
+    }
 
     void see(const trace::Event& event) {
         if (writer) writer->add(event);
         if (options.observe) options.observe(event);
         if (event.id == options.last_event) is_aborted = true;
+        steps.see(event);
+        if (marks) marks->see(event);
         const trace::AnyKind kind = decode_if_relevant(event);
         if (kind.empty()) return;
         if (zookeeper_checks) zookeeper_checks->see(event.node, kind);
         if (!cluster.ensemble().has_server(event.node)) see_kafka(event, kind);
-        if (conditions.see(event.node, kind)) steps.poke();
+        if (conditions.see(event.node, kind)) poke();
     }
 
     void see_kafka(const trace::Event& event, const trace::AnyKind& kind) {
@@ -155,7 +170,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     parts.history.on_change([&parts] {
         parts.expectations.see_consumers();
         if (parts.transaction_checks) parts.transaction_checks->see_history();
-        parts.steps.poke();
+        parts.poke();
     });
     parts.expectations.on_violation([&parts](const Violation& violation) {
         World& world = parts.cluster.world();
@@ -167,6 +182,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     parts.steps.on_say([&parts](const std::string& en, const std::string& pt) {
         if (parts.options.say) parts.options.say(parts.cluster.world().now(), en, pt);
     });
+    parts.steps.on_random_fault(std::move(parts.options.on_random_fault));
     parts.cluster.begin();
     parts.steps.begin();
 }
@@ -369,6 +385,7 @@ void Run::Parts::check_final_state() {
     has_ended = true;
     steps.end();
     wait_for_quiet();
+    if (marks) run_until([this] { return marks->time_left() == Duration(); }, marks->time_left());
     wait_for_transactions();
     wait_for_consumers();
     if (group_checks) wait_for_groups();
@@ -409,6 +426,7 @@ void Run::Parts::end_of_run(RunReport& report) {
         world.emit(no_node, trace::kinds::Expectation{expectation.text, expectation.is_met});
     report.problems = expectations.problems();
     report.violations = expectations.violations();
+    if (marks) report.marks = marks->marks();
     report.faults = world.faults();
     std::vector<std::string> names;
     for (std::int32_t i = 1; i <= world.node_count(); ++i)

@@ -31,6 +31,12 @@ struct Violation {
     bool is_expected = false;
 };
 
+// A `sometimes` line.
+struct Mark {
+    std::string text;
+    bool is_reached = false;
+};
+
 // The result of a run.
 struct RunReport {
     std::string title;
@@ -39,6 +45,7 @@ struct RunReport {
     std::string verdict;                // one sentence
     std::vector<std::string> problems;  // why it is not `holds`
     std::vector<Violation> violations;  // expected ones too
+    std::vector<Mark> marks;
     std::vector<FaultReport> faults;
     std::vector<std::string> fault_texts;  // of `faults`, in the scenario language
     std::vector<bool> are_random;          // of `faults`: injected by a chaos line
@@ -63,6 +70,9 @@ struct RunOptions {
 
     // Called with each event; for comparing two runs.
     Observer observe;
+
+    // Called before each fault that a chaos line injects.
+    UniqueFunction<void(const TimedFault&)> on_random_fault;
 
     // The run ends early, when the event with this id is emitted. Its verdict then has no meaning.
     std::optional<trace::EventId> last_event;

@@ -6,7 +6,9 @@
 #include "core/base/time.hpp"
 #include "sim/config.hpp"
 #include "sim/disk/crash_model.hpp"
+#include "sim/scenario/chaos/lines.hpp"
 #include "sim/scenario/ecosystem/loads.hpp"
+#include "sim/scenario/marks/properties.hpp"
 #include "sim/scenario/steps.hpp"
 
 #include <cstdint>
@@ -163,44 +165,7 @@ struct LoadSpec {
     TracedValues values = TracedValues::none;
 };
 
-// --- random faults
-
-// One kind of random fault: `crash 0.2/s ..2s`.
-struct ChaosKind {
-    std::string verb;  // of those that chaos_words() names
-    std::int64_t per_thousand_seconds = 0;
-    Duration lasting_max;
-};
-
-// Faults at keyed-random times from `from` to `to`. is_swarm: each seed omits some of the kinds.
-struct Chaos {
-    Duration from;
-    Duration to;
-    bool is_swarm = false;
-    std::vector<ChaosKind> kinds;
-    std::string targets;       // "controllers", "brokers", "servers", "clients", "members", …
-    std::int64_t at_most = 1;  // targets that may be faulty at a time: the fault budget
-};
-
-// A check of the whole run: "acked-records-kept", …; see sim/invariants.
-struct Always {
-    std::string name;
-    TextPlace place;
-};
-
-// Inverts a check: the scenario passes only if this check fails.
-struct ExpectViolation {
-    std::string name;
-    TextPlace place;
-};
-
-// Checked at the end, after all faults are healed and the logs are read.
-struct ExpectCondition {
-    Condition condition;
-    TextPlace place;
-};
-
-using Expect = std::variant<ExpectViolation, ExpectCondition>;
+// --- the whole scenario
 
 // The place of a lesson in the course. Both count from 1; 0: not in the course.
 struct CoursePosition {
@@ -249,6 +214,7 @@ struct Scenario {
     std::vector<TopicSpec> topics;
     std::vector<LoadSpec> loads;
     std::vector<Chaos> chaos;
+    std::vector<TimedFault> timed_faults;
 
     // The members above include the changes. `unchanged_setup` is print_setup() without them, so
     // that a change can be removed from the printed scenario; it is empty if there are no changes.
@@ -258,6 +224,8 @@ struct Scenario {
     std::vector<Block> blocks;
     std::vector<Branch> branches;  // by time, then in the order of the text
     std::vector<Always> always;
+    std::vector<Sometimes> sometimes;
+    std::vector<Eventually> eventually;
     std::vector<Expect> expects;
     Duration end = Duration::seconds(10);
 };

@@ -59,28 +59,6 @@ std::string missing_node(const std::string& name) {
     return "no such node at this time";
 }
 
-// A random fault as a step, with moderate values for the arguments of its verb.
-FaultStep chaos_step(const ChaosPlay::Happening& what) {
-    static const std::map<std::string, std::int64_t> numbers{{"slow-disk", 20},
-                                                             {"throttle", 200'000},
-                                                             {"full-disk", 20'000},
-                                                             {"clock-drift", 50'000},
-                                                             {"clock-jump", 20'000'000'000}};
-    static const std::map<std::string, Duration> times{{"slow-link", Duration::milliseconds(20)},
-                                                       {"clock-skew", Duration::seconds(30)},
-                                                       {"clock-jump", Duration::seconds(3)}};
-    FaultStep step;
-    step.verb = what.kind.verb;
-    step.first = what.target;
-    step.second = what.second;
-    step.path = "data/";
-    step.lasting = what.lasting;
-    if (const auto number = numbers.find(step.verb); number != numbers.end())
-        step.number = number->second;
-    if (const auto time = times.find(step.verb); time != times.end()) step.time = time->second;
-    return step;
-}
-
 }  // namespace
 
 StepRunner::StepRunner(const Scenario& scenario,
@@ -91,28 +69,12 @@ StepRunner::StepRunner(const Scenario& scenario,
       cluster_(cluster),
       conditions_(conditions),
       expectations_(expectations),
-      chaos_(cluster.world(), [this](const ChaosPlay::Happening& what) { happen(what); }),
+      chaos_(cluster.world(), [this](FaultStep step) { happen(std::move(step)); }),
       narrator_(cluster.world(), [this](const std::string& name) { return nodes_of(name); }) {}
 
 void StepRunner::begin() {
     arm(0);
-    std::size_t number = 0;
-    for (const Chaos& chaos : scenario_.chaos) {
-        chaos_.begin(chaos, ++number, targets_of(chaos));
-    }
-}
-
-std::vector<std::string> StepRunner::targets_of(const Chaos& chaos) const {
-    if (chaos.targets == "brokers") return scenario_.brokers;
-    if (chaos.targets == "controllers") return scenario_.controllers;
-    if (chaos.targets == "ensemble") return scenario_.ensemble;
-    if (chaos.targets == "members") return vocabulary_of(scenario_).members;
-    std::vector<std::string> names;
-    if (chaos.targets != "clients") names = all_server_names(scenario_);
-    if (chaos.targets == "servers") return names;
-    for (const LoadSpec& load : scenario_.loads)
-        names.push_back(load.client);
-    return names;
+    chaos_.begin(scenario_);
 }
 
 // --- blocks -------------------------------------------------------------------------------------
@@ -184,6 +146,7 @@ void StepRunner::end() {
 
 const std::map<std::string, std::int64_t>& StepRunner::bound() {
     World& world = cluster_.world();
+    bound_["none"] = no_node.value();
     for (const std::string& name : cluster_.names()) {
         const NodeId node = *world.find_node(name);
         bound_[name] = node.value();
@@ -469,9 +432,8 @@ void StepRunner::start_again(FaultId after, NodeId node) {
 }
 
 // Injects a random fault, unless the node is down or paused.
-void StepRunner::happen(const ChaosPlay::Happening& what) {
+void StepRunner::happen(FaultStep step) {
     World& world = cluster_.world();
-    FaultStep step = chaos_step(what);
     // Members, transactional producers and ZooKeeper clients have no connections to each other.
     const Vocabulary words = vocabulary_of(scenario_);
     const auto is_client = [&words](const std::string& name) {
@@ -480,11 +442,13 @@ void StepRunner::happen(const ChaosPlay::Happening& what) {
                0;
     };
     if (is_client(step.first) && is_client(step.second)) step.second = "others";
-    const NodeId node = *world.find_node(what.target);
-    if (!world.is_running(node) || world.is_paused(node)) return;
+    const NodeId node = node_of(step.first).value_or(no_node);
+    if (node == no_node || !world.is_running(node) || world.is_paused(node)) return;
+    if (!step.second.empty() && !node_of(step.second)) return;
     if (step.verb == "wrong-host" && step.second == "others") return;
-    if (is_replicated_broker(what.target) && !spend_budget(step.verb)) return;
+    if (is_replicated_broker(world.name_of(node)) && !spend_budget(step.verb)) return;
     if (step.verb == "upgrade" && cluster_.metadata(node) == nullptr) return;
+    if (on_random_fault_) on_random_fault_({world.now() - Instant(), step});
     if (is_of_cluster(step.verb)) {
         change_cluster(step, node);
         return lasts({FaultId(0), step.verb, node}, step);

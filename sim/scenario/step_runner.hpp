@@ -2,7 +2,7 @@
 
 // StepRunner: executes the blocks of a scenario, each at its time or when its condition is true.
 
-#include "sim/scenario/chaos.hpp"
+#include "sim/scenario/chaos/chaos.hpp"
 #include "sim/scenario/checks/expectations.hpp"
 #include "sim/scenario/cluster/scenario_cluster.hpp"
 #include "sim/scenario/condition_evaluator.hpp"
@@ -51,6 +51,16 @@ public:
 
     void on_say(Narrator::Listener listener) { narrator_.on_line(std::move(listener)); }
 
+    void on_random_fault(UniqueFunction<void(const TimedFault&)> listener) {
+        on_random_fault_ = std::move(listener);
+    }
+
+    // Called with every event of the trace.
+    void see(const trace::Event& event) { chaos_.see(event); }
+
+    // The node that a name in a step refers to now; no_node for "others".
+    std::optional<NodeId> node_of(const std::string& name);
+
     // Values of lets ("L", "{L}") and of nodes ("b1"; "controller", while there is an active one),
     // "running b1", and "metadata-version 1" with the number of a node.
     const std::map<std::string, std::int64_t>& bound();
@@ -76,14 +86,12 @@ private:
     void lasts(const Injected& injected, const FaultStep& step);
     void end_fault(const Injected& fault);
     void start_again(FaultId after, NodeId node);
-    std::vector<std::string> targets_of(const Chaos& chaos) const;
     void change_cluster(const FaultStep& step, NodeId node);
-    void happen(const ChaosPlay::Happening& what);
+    void happen(FaultStep step);
     bool spend_budget(const std::string& verb);
     bool is_replicated_broker(const std::string& name) const;
     void resume(NodeId node);
     std::optional<std::string> refusal_of(const FaultStep& step);
-    std::optional<NodeId> node_of(const std::string& name);
     std::vector<NodeId> nodes_of(const std::string& name);
     std::optional<Fault> fault_of(const FaultStep& step);
 
@@ -99,6 +107,7 @@ private:
     std::map<std::string, std::int64_t> bound_;
     std::map<std::string, std::vector<Injected>> labels_;
     std::set<FaultId> by_chance_;
+    UniqueFunction<void(const TimedFault&)> on_random_fault_;
     ChaosPlay chaos_;
     Narrator narrator_;
 };

@@ -45,12 +45,14 @@ struct Call {
 
 using Term = std::variant<Number, Name, Call>;
 
-enum class Relation : std::uint8_t { equal, unequal, less, at_most, more, at_least };
+enum class Relation : std::uint8_t { equal, unequal, less, at_most, more, at_least, in, not_in };
 
+// The right side is a set after `in` and `not in`, and if an ISR is compared with nodes.
 struct Comparison {
     Term left;
     Relation relation = Relation::equal;
     Term right;
+    std::vector<Term> set;  // in place of `right`
 };
 
 // All comparisons must hold.

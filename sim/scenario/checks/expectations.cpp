@@ -61,8 +61,17 @@ bool Expectations::is_named(const std::string& promise) const {
            std::ranges::find(scenario_.always, promise, &Always::name) != scenario_.always.end();
 }
 
+// The text of a violation begins with its partition, if it has one.
+bool Expectations::is_demanded(const std::string& promise, const std::string& text) const {
+    return std::ranges::any_of(scenario_.always, [&](const Always& always) {
+        return always.name == promise && !excuses_.contains(always.unless) &&
+               (always.partition.empty() || text.starts_with(always.partition + ":"));
+    });
+}
+
 void Expectations::violate(const std::string& promise, const std::string& text) {
-    if (find(promise) != nullptr || !is_named(promise)) return;
+    if (find(promise) != nullptr) return;
+    if (!is_expected_broken(promise) && !is_demanded(promise, text)) return;
     violations_.push_back({promise, text, now_(), is_expected_broken(promise)});
     on_violation_(violations_.back());
 }

@@ -12,6 +12,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,9 @@ public:
     // expect this.
     void see_broken_rule(const std::string& invariants, const std::string& text);
 
+    // An event has happened that `always … unless` can name.
+    void see_excuse(std::string_view event) { excuses_.emplace(event); }
+
     void problem(std::string text) { problems_.push_back(std::move(text)); }
 
     void on_violation(UniqueFunction<void(const Violation&)> callback) {
@@ -71,12 +75,14 @@ public:
 private:
     void note_result(const std::string& text, bool is_met, const std::string& why);
     bool is_expected_broken(const std::string& promise) const;
+    bool is_demanded(const std::string& promise, const std::string& text) const;
     const Violation* find(const std::string& promise) const;
 
     const Scenario& scenario_;
     const History& history_;
     LogContiguous log_contiguous_;
     HighWatermarkSound high_watermark_sound_;
+    std::set<std::string> excuses_;
     std::vector<Violation> violations_;  // the first of each promise
     std::vector<std::string> problems_;
     std::vector<Checked> checked_;

@@ -21,6 +21,7 @@ const std::string committed_same = "committed-records-same";
 const std::string consumed_committed = "consumed-is-committed";
 const std::string candidates_complete = "leader-candidate-complete";
 const std::string recovered = "committed-records-recovered";
+const std::string one_leader = "one-leader-per-epoch";
 const std::string all_equal = "replicas-equal";
 
 // A write that has failed can leave complete batches in the files, which the trace does not show.
@@ -58,6 +59,7 @@ const std::vector<std::string>& replica_promises() {
                                                 consumed_committed,
                                                 candidates_complete,
                                                 recovered,
+                                                one_leader,
                                                 all_equal};
     return names;
 }
@@ -114,7 +116,11 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
             ReplicaLog& changed = log(node, e);
             changed.leader = e.leader;
             changed.leader_epoch = e.leader_epoch;
+            Partition& where = partition(e.topic, e.partition);
+            if (e.leader == node) note(one_leader, where, where.leaders.see(node, e.leader_epoch));
         },
+        // A new topic with this name begins at epoch 0.
+        [&](const kinds::PartitionDeleted& e) { partition(e.topic, e.partition).leaders = {}; },
         [&](const kinds::HighWatermarkMoved& e) { see_high_watermark(node, e); },
         [&](const kinds::RecordConsumed& e) {
             const Partition& where = partition(e.topic, e.partition);
@@ -173,6 +179,23 @@ void ReplicaChecks::check_candidates(Partition& partition, Offset from) {
                                        partition.committed,
                                        std::max(from, partition.compacted_end)));
     }
+}
+
+bool ReplicaChecks::are_equal(const std::string& name) const {
+    const auto found = partitions_.find(name);
+    const metadata::ImagePtr now = cluster_.latest_image();
+    if (found == partitions_.end() || now == nullptr) return false;
+    const Partition& partition = found->second;
+    const metadata::Topic* const topic = now->find_topic(partition.topic);
+    const auto* const state = topic == nullptr ? nullptr : topic->find(partition.index);
+    const ReplicaLog* first = nullptr;
+    return state != nullptr && std::ranges::all_of(state->replicas, [&](NodeId node) {
+               const auto log = partition.logs.find(node);
+               if (log == partition.logs.end() || !log->second.is_open) return false;
+               if (first == nullptr) first = &log->second;
+               return first == &log->second ||
+                      !replicas_equal(*first, log->second, partition.compacted_end);
+           });
 }
 
 void ReplicaChecks::conclude() {

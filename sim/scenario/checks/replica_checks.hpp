@@ -4,6 +4,7 @@
 // of all brokers. Which brokers could be elected is read from the active controller.
 
 #include "sim/invariants/replication/committed_records.hpp"
+#include "sim/invariants/replication/one_leader_per_epoch.hpp"
 #include "sim/scenario/cluster/scenario_cluster.hpp"
 
 #include <map>
@@ -28,12 +29,16 @@ public:
     // Called at the end, when all nodes are idle.
     void conclude();
 
+    // True if all replicas of the partition, "orders-0", are open and have the same batches.
+    bool are_equal(const std::string& partition) const;
+
 private:
     struct Partition {
         std::string topic;
         PartitionIndex index;
         std::map<NodeId, ReplicaLog> logs;
         CommittedRecords committed;
+        OneLeaderPerEpoch leaders;
         Offset compacted_end{0};  // below it, a replica can have copied cleaned batches
     };
 

@@ -80,16 +80,20 @@ Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabula
     if (line.peek().kind == TokenKind::text && line.peek().text.starts_with('/') &&
         line.peek().text.find(' ') == std::string::npos)
         return Highlight{HighlightKind::znode, TRY(line.take_text())};
-    const bool is_watermark = line.skip("high-watermark");
-    if (is_watermark || line.skip("last-stable")) {
+    for (const auto& [function, kind] : {std::pair{"high-watermark", HighlightKind::high_watermark},
+                                         std::pair{"last-stable", HighlightKind::last_stable},
+                                         std::pair{"offsets", HighlightKind::log}}) {
+        if (!line.is_at_call() || !line.skip(function)) continue;
         TRY(line.take_sign("("));
         std::string partition = TRY(line.take_name("a partition", words.partitions));
         TRY(line.take_sign(")"));
-        return Highlight{is_watermark ? HighlightKind::high_watermark : HighlightKind::last_stable,
-                         std::move(partition)};
+        if (kind == HighlightKind::log) line.skip("from");  // a mark follows
+        return Highlight{kind, std::move(partition)};
     }
     const std::string word = line.peek().text;
-    if (word == "{" || line.is_at_call() || std::ranges::count(words.nodes, word) > 0)
+    const bool is_name =
+        std::ranges::count(words.nodes, word) + std::ranges::count(words.lets, word) > 0;
+    if (word == "{" || line.is_at_call() || is_name)
         return Highlight{HighlightKind::node, TRY(take_node(line, words))};
     std::vector<std::string> names = words.nodes;
     names.insert(names.end(), words.partitions.begin(), words.partitions.end());

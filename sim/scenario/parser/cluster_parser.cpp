@@ -20,8 +20,11 @@ class ClusterParser {
 public:
     using Taken = Expected<void, InputError>;
 
-    ClusterParser(TokenReader& line, std::set<std::string>& names, Scenario& into)
-        : line_(line), names_(names), scenario_(into) {}
+    ClusterParser(TokenReader& line,
+                  const std::set<std::string>& loads,
+                  std::set<std::string>& names,
+                  Scenario& into)
+        : line_(line), loads_(loads), names_(names), scenario_(into) {}
 
     Taken parse() {
         names_.insert({"controller",
@@ -97,7 +100,11 @@ private:
 
     // "controllers c1 c2 c3", "controllers 3", "controllers combined": the brokers.
     Taken take_controllers() {
-        if (!line_.skip("combined")) return take_members("c", scenario_.controllers);
+        const bool is_c_taken = std::ranges::any_of(loads_, [](const std::string& name) {
+            return name.starts_with('c') && parse_number<int>(name.substr(1));
+        });
+        if (!line_.skip("combined"))
+            return take_members(is_c_taken ? "k" : "c", scenario_.controllers);
         scenario_.is_combined = true;
         scenario_.controllers = scenario_.brokers;
         return {};
@@ -179,6 +186,7 @@ private:
     }
 
     TokenReader& line_;
+    const std::set<std::string>& loads_;
     std::set<std::string>& names_;
     Scenario& scenario_;
     TextPlace place_;
@@ -187,9 +195,10 @@ private:
 }  // namespace
 
 Expected<void, InputError> take_cluster(TokenReader& line,
+                                        const std::set<std::string>& loads,
                                         std::set<std::string>& names,
                                         Scenario& into) {
-    return ClusterParser(line, names, into).parse();
+    return ClusterParser(line, loads, names, into).parse();
 }
 
 Expected<std::string, InputError> take_new_name(TokenReader& line, std::set<std::string>& names) {

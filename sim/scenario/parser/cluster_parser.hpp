@@ -10,8 +10,9 @@
 namespace glasslog::sim {
 
 // Reads the rest of the line. names: all that the scenario has defined; it gets those of the
-// servers.
+// servers. loads: the names of all loads, which are defined later.
 Expected<void, InputError> take_cluster(TokenReader& line,
+                                        const std::set<std::string>& loads,
                                         std::set<std::string>& names,
                                         Scenario& into);
 

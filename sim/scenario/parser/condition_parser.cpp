@@ -69,8 +69,10 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
     return line.take_name(choice.kind, *choice.names);
 }
 
-constexpr std::array<std::pair<std::string_view, Relation>, 6> relations{
-    {{"==", Relation::equal},
+constexpr std::array<std::pair<std::string_view, Relation>, 8> relations{
+    {{"in", Relation::in},
+     {"not in", Relation::not_in},
+     {"==", Relation::equal},
      {"!=", Relation::unequal},
      {"<=", Relation::at_most},
      {">=", Relation::at_least},
@@ -78,10 +80,40 @@ constexpr std::array<std::pair<std::string_view, Relation>, 6> relations{
      {">", Relation::more}}};
 
 Expected<Relation, InputError> take_relation(TokenReader& line) {
+    if (line.skip("not")) {
+        TRY(line.take_one_of({"in"}));
+        return Relation::not_in;
+    }
     for (const auto& [sign, relation] : relations) {
         if (line.skip(sign)) return relation;
     }
-    return Unexpected{line.error("==, !=, <, <=, > or >=")};
+    return Unexpected{line.error("==, !=, <, <=, >, >=, in or not in")};
+}
+
+bool takes_set(const Comparison& comparison, const TokenReader& line) {
+    const Relation relation = comparison.relation;
+    if (relation == Relation::in || relation == Relation::not_in) return true;
+    const auto* const call = std::get_if<::glasslog::sim::Call>(&comparison.left);
+    return call != nullptr && call->function == "isr" && line.peek().text == "{" &&
+           (relation == Relation::equal || relation == Relation::unequal);
+}
+
+Expected<std::vector<Term>, InputError> take_set(TokenReader& line, const Vocabulary& words) {
+    std::vector<Term> set;
+    TRY(line.take_sign("{"));
+    do {
+        set.emplace_back(TRY(take_term(line, words)));
+    } while (line.skip(","));
+    TRY(line.take_sign("}"));
+    return set;
+}
+
+std::string print_right(const Comparison& comparison) {
+    if (comparison.set.empty()) return print(comparison.right);
+    std::string out;
+    for (const Term& term : comparison.set)
+        out += (out.empty() ? "{" : ", ") + print(term);
+    return out + "}";
 }
 
 }  // namespace
@@ -98,6 +130,7 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
     for (const ConditionFunction& function : condition_functions())
         names.emplace_back(function.name);
     std::vector<std::string> all = names;
+    all.emplace_back("none");
     all.insert(all.end(), words.lets.begin(), words.lets.end());
     all.insert(all.end(), words.nodes.begin(), words.nodes.end());
     if (line.skip("{")) {
@@ -125,7 +158,11 @@ Expected<Condition, InputError> take_condition(TokenReader& line, const Vocabula
         Comparison comparison;
         comparison.left = TRY(take_term(line, words));
         comparison.relation = TRY(take_relation(line));
-        comparison.right = TRY(take_term(line, words));
+        if (takes_set(comparison, line)) {
+            comparison.set = TRY(take_set(line, words));
+        } else {
+            comparison.right = TRY(take_term(line, words));
+        }
         condition.push_back(std::move(comparison));
         if (!line.skip("and")) return condition;
     }
@@ -148,7 +185,7 @@ std::string print(const Condition& condition) {
             return r.second == comparison.relation;
         });
         out +=
-            fmt::format("{} {} {}", print(comparison.left), sign->first, print(comparison.right));
+            fmt::format("{} {} {}", print(comparison.left), sign->first, print_right(comparison));
     }
     return out;
 }

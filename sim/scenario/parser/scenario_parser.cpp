@@ -2,12 +2,13 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
-#include "sim/scenario/chaos.hpp"
+#include "sim/scenario/chaos/chaos_parser.hpp"
 #include "sim/scenario/ecosystem/ecosystem_parser.hpp"
 #include "sim/scenario/groups/member_parser.hpp"
 #include "sim/scenario/lessons/changes.hpp"
 #include "sim/scenario/lessons/lesson_parser.hpp"
 #include "sim/scenario/lessons/values.hpp"
+#include "sim/scenario/marks/property_parser.hpp"
 #include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/parser/cluster_parser.hpp"
 #include "sim/scenario/parser/setting_parser.hpp"
@@ -64,10 +65,9 @@ const std::vector<std::string>& openers() {
                                  "branch",
                                  "change",
                                  "offer",
-                                 "always",
-                                 "expect",
                                  "end"})
             all.emplace_back(word);
+        all.insert(all.end() - 1, property_words().begin(), property_words().end());
         return all;
     }();
     return words;
@@ -92,6 +92,9 @@ public:
     explicit Parser(std::string where) : where_(std::move(where)) {}
 
     Read<Scenario> parse(std::vector<TokenReader> lines, std::int32_t line_count) {
+        for (TokenReader line : lines) {
+            if (line.skip("load")) load_names_.insert(line.peek().text);
+        }
         for (TokenReader& line : lines)
             TRY(read_line(line));
         if (all_server_names(scenario_).empty()) {
@@ -112,7 +115,8 @@ private:
             branch_lines_.push_back(line);
             return {};
         }
-        if (line.is_indented() && !scenario_.blocks.empty()) return read_step(line);
+        const bool is_try = line.peek().text == "try" || line.peek().text == "try.pt";
+        if ((line.is_indented() || is_try) && !scenario_.blocks.empty()) return read_step(line);
         const TextPlace place = line.place();
         if (std::ranges::find(step_words(), line.peek().text) != step_words().end()) {
             return Unexpected{step_without_block(line)};
@@ -125,14 +129,14 @@ private:
         }
         const std::string word = TRY(line.take_one_of(openers()));
         if (word == "at" || word == "when" || word == "after") return read_block(line, word, place);
-        if (word == "cluster") return take_cluster(line, names_, scenario_);
+        if (word == "cluster") return take_cluster(line, load_names_, names_, scenario_);
         if (word == "net") return read_net(line);
         if (word == "disk") return read_disk(line);
         if (word == "topic") return read_topic(line);
         if (word == "load") return read_load(line);
-        if (word == "chaos") return read_chaos(line);
-        if (word == "always") return read_always(line);
-        if (word == "expect") return read_expect(line);
+        if (word == "chaos") return take_chaos(line, scenario_);
+        if (std::ranges::count(property_words(), word) > 0)
+            return take_property(line, word, vocabulary(), scenario_);
         if (word == "end") return read_end(line);
         return read_header(line, word);
     }
@@ -323,24 +327,6 @@ private:
                              "for example cluster brokers b1 ensemble 3");
     }
 
-    Read<void> read_chaos(TokenReader& line) {
-        const TextPlace place = line.place();
-        Chaos chaos = TRY(take_chaos(line));
-        if (chaos.targets == "controllers" && scenario_.is_zookeeper_mode)
-            chaos.targets = "ensemble";
-        if ((chaos.targets == "ensemble" && scenario_.ensemble.empty()) ||
-            (chaos.targets == "brokers" && scenario_.brokers.empty()))
-            return Unexpected{lacks(line, place, "chaos on " + chaos.targets, chaos.targets)};
-        if (chaos.targets == "controllers" && scenario_.controllers.empty()) {
-            return Unexpected{line.error_at(place,
-                                            "chaos on controllers, but the cluster has none",
-                                            "controllers in the cluster line",
-                                            "for example cluster brokers b1 controllers 3")};
-        }
-        scenario_.chaos.push_back(std::move(chaos));
-        return line.take_end();
-    }
-
     // --- what happens
 
     Read<void> read_block(TokenReader& line, const std::string& word, TextPlace place) {
@@ -415,28 +401,6 @@ private:
         return words;
     }
 
-    // --- what must hold
-
-    Read<void> read_always(TokenReader& line) {
-        Always always;
-        always.place = line.place();
-        always.name = TRY(line.take_one_of(promise_names()));
-        scenario_.always.push_back(always);
-        return line.take_end();
-    }
-
-    Read<void> read_expect(TokenReader& line) {
-        const TextPlace place = line.place();
-        if (line.skip("violation")) {
-            const std::string name = TRY(line.take_one_of(promise_names()));
-            scenario_.expects.push_back(ExpectViolation{name, place});
-        } else {
-            scenario_.expects.push_back(
-                ExpectCondition{TRY(take_condition(line, vocabulary())), place});
-        }
-        return line.take_end();
-    }
-
     Read<void> read_end(TokenReader& line) {
         line.skip("at");
         scenario_.end = TRY(line.take_duration());
@@ -447,6 +411,7 @@ private:
     TextPlace focus_place_;
     Scenario scenario_;
     std::set<std::string> names_;
+    std::set<std::string> load_names_;
     std::vector<std::string> lets_;
     std::vector<std::string> labels_;
     std::vector<TokenReader> branch_lines_;

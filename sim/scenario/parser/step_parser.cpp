@@ -86,7 +86,9 @@ Read<std::string> take_argument_of(const std::string& role,
 }
 
 Read<std::string> take_server(TokenReader& line, const Vocabulary& words) {
-    if (line.peek().text == "{" || line.is_at_call()) return take_node(line, words);
+    const std::string& word = line.peek().text;
+    if (word == "{" || line.is_at_call() || std::ranges::count(words.lets, word) > 0)
+        return take_node(line, words);
     return line.take_name("a broker or controller", words.servers);
 }
 
@@ -227,6 +229,10 @@ Read<void> take_object(TokenReader& line, const Vocabulary& words, Object object
         case Object::arrow:
             step.first = TRY(take_node(line, words));
             TRY(line.take_sign("->"));
+            if (step.verb == "half-open" && line.skip("others")) {
+                step.second = "others";
+                return {};
+            }
             return take_second(line, words, step);
         case Object::server:
             step.first = TRY(take_server(line, words));
@@ -330,6 +336,8 @@ Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary&
         TRY(line.take_sign(")"));
         return role + "(" + of + ")";
     }
+    if (std::ranges::count(words.lets, line.peek().text) > 0)
+        return "{" + TRY(line.take_word("a node")) + "}";
     return line.take_name("a node", words.nodes);
 }
 

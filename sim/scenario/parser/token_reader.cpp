@@ -35,6 +35,13 @@ constexpr std::array units{Unit{"ns", 1},
                            Unit{"min", 60'000'000'000},
                            Unit{"s", 1'000'000'000}};
 
+// Other spellings of some words. Only the usual ones are printed.
+std::string_view usual_spelling(std::string_view word) {
+    if (word == "hw") return "high-watermark";
+    if (word == "fsync-stall") return "stall-disk";
+    return word == "isolation=read_committed" ? "read-committed" : word;
+}
+
 // The sign that begins here, or nothing.
 std::string_view sign_at(std::string_view rest) {
     for (const std::string_view sign : long_signs) {
@@ -105,7 +112,7 @@ TokenReader::Read<TokenReader> TokenReader::split(std::string_view line,
             while (at < line.size() && !ends_word(line[at]))
                 ++at;
             token.kind = TokenKind::word;
-            token.text = line.substr(begin, at - begin);
+            token.text = usual_spelling(line.substr(begin, at - begin));
         }
         out.tokens_.push_back(std::move(token));
     }

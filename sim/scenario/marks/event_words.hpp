@@ -1,0 +1,28 @@
+#pragma once
+
+// The events that a scenario can name: after `chaos on event`, `sometimes` and `unless`.
+
+#include "core/trace/event.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace glasslog::sim {
+
+// A word for the events of one kind, or for some of them.
+struct EventWord {
+    std::string_view word;
+    bool (*matches)(const trace::Event& event);
+};
+
+const std::vector<std::string>& event_words();
+
+// Null if the word is not one of event_words().
+const EventWord* find_event_word(std::string_view word);
+
+// The trace has no such event, but `sometimes` and `unless` can name it: Marks finds it in the
+// metadata.
+inline constexpr std::string_view unclean_election = "unclean-election";
+
+}  // namespace glasslog::sim
