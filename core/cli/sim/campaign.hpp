@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,11 @@ struct SeedRange {
 
 // Parses "A..B". Empty unless A <= B.
 std::optional<SeedRange> parse_seeds(std::string_view text);
+
+using Counts = std::map<std::string, std::uint64_t>;
+
+// A line for each fault without an effect, and each `sometimes` mark that no seed has reached.
+std::string inconclusive_text(const Counts& bites, const Counts& marks);
 
 enum class Output : std::uint8_t { text, json };
 

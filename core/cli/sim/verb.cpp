@@ -3,6 +3,7 @@
 #include "core/cli/session.hpp"
 #include "core/cli/sim/campaign.hpp"
 #include "core/cli/sim/course/course.hpp"
+#include "core/cli/sim/explore/verbs.hpp"
 #include "core/cli/sim/scenario_file.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/os/process.hpp"
@@ -24,6 +25,7 @@ struct SimFlags {
     std::string file;
     std::optional<std::uint64_t> seed;
     std::string seeds;  // "A..B"
+    std::string strategy;
     int jobs = 2;
     std::string trace;
     bool is_json = false;
@@ -84,7 +86,7 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
             narrate(flags, at, en, pt);
         };
     }
-    const std::uint64_t seed = flags.seed.value_or(scenario.seed);
+    const std::uint64_t seed = scenario.seed;
     const sim::RunReport report = flags.is_checked
                                       ? sim::check_determinism(scenario, seed)
                                       : sim::run_scenario(scenario, seed, std::move(options));
@@ -97,7 +99,7 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
 }
 
 ExitCode run(const SimFlags& flags) {
-    const auto scenario = read_scenario(flags.file);
+    const auto scenario = read_run(flags.file, flags.strategy, flags.seed);
     if (!scenario) return complain("sim", scenario.error());
     if (flags.seeds.empty()) return run_one(*scenario, flags);
     const auto seeds = parse_seeds(flags.seeds);
@@ -153,6 +155,8 @@ void add_run(CLI::App& sim, const Flags& flags, Action& action) {
                          flags->seeds,
                          "Run all seeds from A to B, and list the findings: the seeds that fail")
             ->excludes(seed);
+    add_strategy_option(*verb, flags->strategy, "Repeat a run of glasslog sim explore")
+        ->excludes(seeds);
     verb->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")
         ->check(CLI::Range(1, 256));
     auto* trace = verb->add_option("--trace FILE", flags->trace, "Write all events to FILE");
@@ -189,6 +193,9 @@ void add_sim_verb(CLI::App& app, Action& action) {
     verb->require_subcommand(1);
     auto flags = std::make_shared<SimFlags>();
     add_run(*verb, flags, action);
+    add_explore_verb(*verb, action);
+    add_report_verb(*verb, action);
+    add_shrink_verb(*verb, action);
     add_serve(*verb, flags, action);
     add_lessons_verb(*verb, action);
     add_page_verb(*verb, action);
@@ -204,6 +211,7 @@ void add_sim_verb(CLI::App& app, Action& action) {
     verb->footer(
         "Examples:\n"
         "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
+        "  glasslog sim explore scenarios/regressions --minutes 5\n"
         "  glasslog sim direct --seeds 1..1000");
 }
 

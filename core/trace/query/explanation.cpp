@@ -103,16 +103,6 @@ Subject subject_of(std::span<const Event> events, const Snapshot& last) {
 
 // --- what has happened to it --------------------------------------------------------------------
 
-struct Incident {
-    // loss: a change that has removed the record at Subject::offset.
-    enum class Sort : std::uint8_t { fault, change, loss };
-
-    Instant time;
-    EventId id;
-    std::string sentence;
-    Sort sort = Sort::change;
-};
-
 // Receives the events in order, and describes those that concern the subject.
 class Chronicle {
 public:
@@ -153,7 +143,9 @@ private:
     const Snapshot& names_;
     Incident incident_;  // of the present event
     NodeId node_ = no_node;
+    bool is_acknowledged_ = false;
     std::set<NodeId> started_;
+    std::set<NodeId> admins_;  // they stop when they are done
     std::map<ReplicaKey, Offset> log_ends_;
     std::map<PartitionName, NodeId> leaders_;
     std::map<PartitionName, std::string> isrs_;
@@ -181,10 +173,13 @@ void Chronicle::see_node(const AnyKind& kind) {
         [&](const kinds::NodeCrashed& k) {
             note(k.how == "power" ? "lost power" : "crashed", Incident::Sort::fault);
         },
-        [&](const kinds::NodeStarted&) {
+        [&](const kinds::NodeStarted& k) {
+            if (k.role == "admin") admins_.insert(node_);
             if (!started_.insert(node_).second) note("started again");
         },
-        [&](const kinds::NodeStopped&) { note("was shut down", Incident::Sort::fault); },
+        [&](const kinds::NodeStopped&) {
+            if (!admins_.contains(node_)) note("was shut down", Incident::Sort::fault);
+        },
         [&](const kinds::DiskCrashed& k) { see_disk(k); },
         [&](const kinds::DiskFailed& k) {
             note(fmt::format("could not {} {}: {}", k.operation, k.path, k.error));
@@ -252,6 +247,15 @@ void Chronicle::see_log(const PartitionName& partition, const AnyKind& kind) {
     Offset& end = log_ends_[{partition, node_}];
     kind.match(
         [&](const kinds::BatchAppended& k) { end = k.last + 1; },
+        [&](const kinds::ProduceAcked& k) {
+            const std::optional<Offset> offset = subject_.offset;
+            if (!offset || *offset < k.base || *offset >= k.base + k.count) return;
+            if (std::exchange(is_acknowledged_, true)) return;  // another record has this offset
+            note(fmt::format("received an acknowledgement for offset {} of {}",
+                             *offset,
+                             partition.text()),
+                 Incident::Sort::acknowledgement);
+        },
         [&](const kinds::RecoveryCut& k) {
             see_log_end(partition, k.offset, "recovery found a damaged batch");
         },
@@ -301,6 +305,7 @@ std::vector<Incident> most_relevant(const std::vector<Incident>& all) {
     std::vector<Incident> chosen;
     std::size_t faults = 0;
     for (; at != all.rend() && faults < shown_faults_max; ++at) {
+        if (at->sort == Incident::Sort::acknowledgement) continue;
         const bool is_fault = at->sort == Incident::Sort::fault;
         if (is_fault || chosen.size() - faults < shown_changes_max) chosen.push_back(*at);
         if (is_fault) ++faults;
@@ -398,24 +403,46 @@ struct Explanation {
     bool are_recorded = true;
 };
 
+// Of all events; the last one always has a sentence.
+std::vector<Incident> chronicle_of(std::span<const Event> events,
+                                   const Subject& subject,
+                                   const Snapshot& names) {
+    Chronicle chronicle(subject, names);
+    std::vector<Incident> incidents;
+    for (const Event& event : events) {
+        Incident incident = chronicle.describe(event);
+        if (incident.sentence.empty() && &event == &events.back())
+            incident = as_recorded(event, names);
+        if (!incident.sentence.empty()) incidents.push_back(std::move(incident));
+    }
+    return incidents;
+}
+
 Explanation explain(const Timeline& timeline, EventId id) {
     const auto events = std::span(timeline.events()).first(timeline.find(id).value() + 1);
     const Snapshot names = timeline.after(events.size());
-    const Subject subject = subject_of(events, names);
-    Chronicle chronicle(subject, names);
-    std::vector<Incident> earlier;
-    for (const Event& event : events.first(events.size() - 1)) {
-        Incident incident = chronicle.describe(event);
-        if (!incident.sentence.empty()) earlier.push_back(std::move(incident));
-    }
-    Incident asked = chronicle.describe(events.back());
-    if (asked.sentence.empty()) asked = as_recorded(events.back(), names);
+    std::vector<Incident> earlier = chronicle_of(events, subject_of(events, names), names);
+    const Incident asked = earlier.back();
+    earlier.pop_back();
     if (is_symptom(decode(events.back())) && !earlier.empty())
         return {asked, most_relevant(earlier), false};
     return {asked, recorded_causes(timeline, id, names)};
 }
 
 }  // namespace
+
+std::vector<Incident> incidents_up_to(const Timeline& timeline, EventId id) {
+    const auto events = std::span(timeline.events()).first(timeline.find(id).value() + 1);
+    const Snapshot names = timeline.after(events.size());
+    Subject subject = subject_of(events, names);
+    for (const Event& event : events)
+        subject.nodes.insert(event.node);
+    std::vector<Incident> all = chronicle_of(events, subject, names);
+    const auto loss =
+        std::ranges::find(all.rbegin() + 1, all.rend(), Incident::Sort::loss, &Incident::sort);
+    if (loss != all.rend()) all.erase(loss.base(), all.end() - 1);
+    return all;
+}
 
 std::string explanation_text(const Timeline& timeline, EventId id) {
     const auto [event, causes, are_recorded] = explain(timeline, id);

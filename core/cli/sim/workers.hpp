@@ -1,0 +1,42 @@
+#pragma once
+
+// Runs numbered jobs in forked processes. If a job ends its process, another process continues with
+// the remaining jobs.
+
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+namespace glasslog::cli {
+
+struct JobResult {
+    std::uint64_t job = 0;
+    std::optional<std::string> line;  // empty: the job has ended its process
+    std::string status;               // then: "killed by signal 6 (Aborted)"
+    std::string errors;               // the first MiB of what it has written to standard error
+};
+
+struct Jobs {
+    std::uint64_t first = 1;  // both inclusive
+    std::uint64_t last = 1;
+    int worker_count = 1;
+
+    // Called in a worker. Returns one line, without the newline.
+    std::function<std::string(std::uint64_t job)> run;
+
+    // Called in this process, in the order in which jobs end.
+    std::function<void(JobResult)> take;
+
+    // Optional; called at least four times a second. After false, the running jobs are killed.
+    std::function<bool()> may_continue;
+};
+
+// A worker that exits with 0 in the middle of a job gives no result for its remaining jobs. Fails
+// if no worker reports anything for an hour.
+Expected<void, IoError> run_jobs(const Jobs& jobs);
+
+}  // namespace glasslog::cli
