@@ -3,6 +3,7 @@
 #include "core/base/text/json.hpp"
 #include "core/cli/sim/scenario_file.hpp"
 #include "core/cli/verbs.hpp"
+#include "core/cli/zookeeper/frame_json.hpp"
 #include "core/protocol/frame.hpp"
 #include "sim/scenario/sent_message.hpp"
 
@@ -26,17 +27,22 @@ struct MessageFlags {
 constexpr std::size_t shown_bytes_max = 4096;
 constexpr std::size_t line_bytes = 16;
 
-// Both as JSON.
-struct DecodedMessage {
-    std::string header;
-    std::string body;
-};
+// Empty for the messages of Kafka.
+std::optional<zookeeper::OpCode> opcode_of(const sim::SentMessage& message) {
+    const zookeeper::OpCode op{message.event.api_key - zookeeper::api_key_base};
+    return op >= zookeeper::OpCode::close_session ? std::optional(op) : std::nullopt;
+}
 
 Expected<DecodedMessage, DecodeError> decode_message(const sim::SentMessage& message) {
     const protocol::ApiKey key{message.event.api_key};
     const protocol::Version version{message.event.api_version};
     const std::size_t start = std::min(protocol::length_prefix_size, message.bytes.size());
     const Bytes frame = message.bytes.slice(start, message.bytes.size() - start);
+    if (const auto op = opcode_of(message)) {
+        const auto sender =
+            message.event.is_response ? zookeeper::Sender::server : zookeeper::Sender::client;
+        return describe_zookeeper_frame(frame.view(), *op, sender);
+    }
     if (message.event.is_response) {
         const auto response = TRY(protocol::decode_response_frame(key, version, frame));
         return DecodedMessage{
@@ -57,7 +63,9 @@ Expected<DecodedMessage, DecodeError> decode_message(const sim::SentMessage& mes
 void print_message(const sim::SentMessage& message,
                    const DecodedMessage& decoded,
                    const MessageFlags& flags) {
-    const auto api = protocol::api_name(protocol::ApiKey{message.event.api_key});
+    const auto op = opcode_of(message);
+    const std::string api =
+        op ? name(*op) : std::string(protocol::api_name(protocol::ApiKey{message.event.api_key}));
     const std::size_t size = message.bytes.size();
     const ByteView shown = message.bytes.view().first(std::min(size, shown_bytes_max));
     if (flags.is_json) {

@@ -6,6 +6,7 @@ import io
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -223,6 +224,26 @@ class GradeTest(Case):
 
     def test_rejects_a_missing_directory(self):
         self.assertIn("not a directory", self.sim("grade", "missing", code=2).stderr)
+
+
+class MessageTest(Case):
+    def test_decodes_the_race_for_the_controller(self):
+        lesson = str(LESSONS / "twins/znode-election.scenario")
+        self.sim("run", lesson, "--trace", "t", code=1)
+        sent = self.sim("trace", "show", "t", "--kind", "message_sent").stdout
+
+        def first(api_key, is_response):
+            found = re.search(rf"api_key={api_key} .*is_response={is_response} [^#]*#(\d+)", sent)
+            return json.loads(self.sim("message", lesson, found[1], "--json").stdout)
+
+        def body(*which):
+            return first(*which)["message"]["body"]
+
+        self.assertEqual(body(990, "false"), {"sessionId": "0x0", "timeOut": 4000})
+        self.assertEqual(first(1014, "false")["api"], "multi")
+        self.assertRegex(body(1014, "false")["parts"][0]["path"], "^/brokers/ids/|^/controller")
+        self.assertEqual(body(1014, "true")["parts"][0]["error"], "NodeExists")
+        self.assertEqual(body(1000, "true")["type"], "NodeCreated")
 
 
 if __name__ == "__main__":
