@@ -18,6 +18,8 @@ LessonState lesson_at(const Run& run, Instant time) {
     if (reveal != stops.end() && reveal->time < state.stop->time) return state;
     state.question = &*asked->question;
     if (reveal != stops.end()) state.reveal = reveal->time;
+    state.has_stop_before_reveal =
+        state.reveal && reveal > stops.begin() + std::ptrdiff_t(state.number);
     state.is_revealed = state.reveal == state.stop->time;
     return state;
 }

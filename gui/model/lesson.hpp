@@ -27,6 +27,7 @@ struct LessonState {
     std::size_t count = 0;
     const Question* question = nullptr;
     bool is_revealed = false;
+    bool has_stop_before_reveal = false;
     std::optional<Instant> reveal;  // of the question; empty if this run does not get there
 };
 

@@ -151,6 +151,7 @@ void LessonLayout::draw_buttons() {
             buttons = {{"save", tr("Save (Ctrl+S)")}, {"next-lesson", tr("Next (N)")}};
     } else if (state.question != nullptr && !state.is_revealed) {
         buttons = {{"votes", tr("Votes (V)")}, {"reveal", tr("Reveal (R)")}};
+        if (state.has_stop_before_reveal) buttons.back() = {"play", tr("Continue (Space)")};
     } else {
         buttons = {{"play", state.stop == nullptr ? tr("Start (Space)") : tr("Continue (Space)")}};
     }

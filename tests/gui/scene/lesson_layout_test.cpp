@@ -55,6 +55,24 @@ TEST_F(LessonLayoutTest, HidesAnswerAndVotesUntilTheRunHasAnswered) {
     EXPECT_EQ(words_at(400), "Stop 3 of 3 | That is all. | Continue (Space)");
 }
 
+TEST_F(LessonLayoutTest, TheButtonSkipsNoStopBetweenAQuestionAndItsAnswer) {
+    trace::EventScript script;
+    script.add(100, no_node, trace::kinds::Asked{"Lost?", "", "Yes\nNo", "", 1});
+    script.add(200, no_node, trace::kinds::Said{"b1 is down.", ""});
+    script.add(300, no_node, trace::kinds::Revealed{});
+    gui::Run run;
+    ASSERT_TRUE(run.append(script.events()));
+
+    const auto words = [&](std::int64_t ms) {
+        return layout_lesson(
+                   {.head = run.head(), .state = lesson_at(run, at_ms(ms)), .size = {320, 500}})
+            .words();
+    };
+
+    EXPECT_THAT(words(100), ::testing::EndsWith("Votes (V)\nContinue (Space)"));
+    EXPECT_THAT(words(200), ::testing::EndsWith("Votes (V)\nReveal (R)"));
+}
+
 TEST_F(LessonLayoutTest, ShowsTheQuestionInPortuguese) {
     EXPECT_THAT(words_at(100, Language::portuguese),
                 ::testing::StartsWith("Parada 1 de 3 | b1 vai cair. | Perdido? | Sim | A"));
