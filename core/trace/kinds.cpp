@@ -137,7 +137,8 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::WatchFired,
                           kinds::SessionSeen,
                           kinds::RoleClaimed,
-                          kinds::TokenChecked>;
+                          kinds::TokenChecked,
+                          kinds::ZnodeRead>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {

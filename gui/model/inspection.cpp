@@ -152,7 +152,7 @@ void Inspector::describe_session(std::int64_t id) {
     add(tr_("state"), session_state_text(*session, tr_), session->event);
     if (session->server >= 0) add(tr_("server"), server_name(now_, session->server));
     if (session->timeout > Duration()) add(tr_("timeout"), seconds_text(session->timeout));
-    if (const auto left = time_left(*session, now_.time))
+    if (const auto left = time_left(*session, now_.time); left && !lacks_leader(now_))
         add(tr_("time left"), seconds_text(*left));
     if (const auto role = role_of(now_, session->client, tr_))
         add(tr_("role"), role->text, role->event);

@@ -5,7 +5,6 @@
 #include "core/trace/query/event_index.hpp"
 #include "gui/model/flights.hpp"
 #include "gui/model/text/sentences.hpp"
-#include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/session/session.hpp"
 
 #include <algorithm>
@@ -84,11 +83,6 @@ std::vector<trace::MessagePicture> Session::moving() const {
     if (is_real) return flights(run().timeline(), now_, time_, length);
     auto slowed = slowed_flights(run().timeline(), now_, time_, std::min(length, slowed_max));
     const std::string& focus = run().head().focus;
-    // A lesson is about the clients of ZooKeeper, not about how its servers replicate.
-    std::erase_if(slowed, [this](const trace::MessagePicture& message) {
-        return run().head().has_narration && is_zookeeper_server(now_, message.from) &&
-               is_zookeeper_server(now_, message.to);
-    });
     if (focus.empty() || focus == "quorum") return slowed;
     // The messages of the controllers would draw attention away from the partition.
     std::erase_if(slowed, [this](const trace::MessagePicture& message) {

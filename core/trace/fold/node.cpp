@@ -55,6 +55,7 @@ void node_crashed(const Step& step, const kinds::NodeCrashed& k) {
     close_logs(step, is_power ? LogState::uncertain : LogState::closed);
     close_external_connections(step);
     clear_tables(step);
+    note_for_zookeeper(step);
     end_zookeeper_process(step);
 }
 
@@ -67,10 +68,12 @@ void node_stopped(const Step& step, const kinds::NodeStopped& /*k*/) {
 
 void node_paused(const Step& step, const kinds::NodePaused& /*k*/) {
     step.enter(NodeState::paused);
+    note_for_zookeeper(step);
 }
 
 void node_resumed(const Step& step, const kinds::NodeResumed& /*k*/) {
     step.enter(NodeState::up);
+    note_for_zookeeper(step);
 }
 
 void disk_state(const Step& step, const kinds::DiskState& k) {

@@ -20,6 +20,7 @@ void role_changed(const Step& step, const kinds::QuorumRoleChanged& k) {
     quorum.voted = k.voted;
     quorum.event = step.event.id;
     if (k.role != "observer") node.is_voter = true;
+    if (k.role == "leader" && node.role == "zookeeper") note_for_zookeeper(step);
     ReplicaPicture& log = metadata_log(step);
     log.leader = k.leader;
     log.leader_epoch = k.epoch;

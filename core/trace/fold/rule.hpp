@@ -44,6 +44,9 @@ std::span<const Rule> scenario_rules();
 std::span<const Rule> transaction_rules();
 std::span<const Rule> zookeeper_rules();
 
+// Adds the event to the history of ZooKeeper, if it is that of a server or of a client.
+void note_for_zookeeper(const Step& step);
+
 // Removes what the process of the event had in memory: a server's watches, a client's roles.
 void end_zookeeper_process(const Step& step);
 

@@ -89,6 +89,15 @@ bool is_first_report(const Step& step, std::int64_t zxid) {
     return true;
 }
 
+// Of several changes in a row only the last one is kept: a controller writes one for each
+// partition.
+void add_change_to_history(const Step& step) {
+    std::deque<Event>& history = step.snapshot.zookeeper.edit().history.edit();
+    const auto last = history.empty() ? std::nullopt : decode<kinds::ZnodeChanged>(history.back());
+    if (last && last->change == "changed") history.pop_back();
+    add_to_history(step);
+}
+
 void znode_changed(const Step& step, const kinds::ZnodeChanged& k) {
     if (!is_first_report(step, k.zxid)) return;
     ZookeeperPicture& picture = step.snapshot.zookeeper.edit();
@@ -98,6 +107,7 @@ void znode_changed(const Step& step, const kinds::ZnodeChanged& k) {
     if (k.change != "deleted") {
         if (before == nullptr && picture.root->descendant_count >= pictured_znodes_max) return;
         std::erase_if(picture.deleted.edit(), [&](const auto& old) { return old.path == k.path; });
+        if (k.change == "changed" && k.owner == 0) add_change_to_history(step);
         return put_znode(step, k, picture.root.edit(), names);
     }
     if (before == nullptr) return;
@@ -218,11 +228,31 @@ void role_claimed(const Step& step, const kinds::RoleClaimed& k) {
     if (k.state != "trying" && k.state != "found") add_to_history(step);
 }
 
+// Null if the node is new and there is no room.
+SeenPicture* edit_seen(const Step& step) {
+    auto& seen = step.snapshot.zookeeper.edit().seen.edit();
+    const bool is_full = seen.size() >= pictured_seen_max;
+    return is_full && !seen.contains(step.event.node) ? nullptr : &seen[step.event.node];
+}
+
+void znode_read(const Step& step, const kinds::ZnodeRead& k) {
+    SeenPicture* const seen = edit_seen(step);
+    if (seen == nullptr) return;
+    if (seen->values.size() == pictured_values_max) seen->values.erase(seen->values.begin());
+    seen->values.push_back(k.value.substr(0, znode_data_bytes_max));
+}
+
 void token_checked(const Step& step, const kinds::TokenChecked& k) {
+    if (SeenPicture* const seen = edit_seen(step)) seen->token = std::max(k.token, k.newest_token);
     if (!k.is_accepted || k.token < k.newest_token) add_to_history(step);
 }
 
 }  // namespace
+
+void note_for_zookeeper(const Step& step) {
+    const bool is_client = step.snapshot.zookeeper->session_of->contains(step.event.node);
+    if (is_client || step.node().role == "zookeeper") add_to_history(step);
+}
 
 void end_zookeeper_process(const Step& step) {
     const NodeId node = step.event.node;
@@ -230,6 +260,7 @@ void end_zookeeper_process(const Step& step) {
         return;
     ZookeeperPicture& picture = step.snapshot.zookeeper.edit();
     picture.applied.erase(node);
+    picture.seen.edit().erase(node);
     std::erase_if(picture.watches.edit(),
                   [&](const auto& one) { return one.first.server == node; });
     std::erase_if(picture.claims.edit(), [&](const auto& one) { return one.first.first == node; });
@@ -249,6 +280,7 @@ std::span<const Rule> zookeeper_rules() {
                                       rule<watch_changed>,
                                       rule<watch_fired>,
                                       rule<role_claimed>,
+                                      rule<znode_read>,
                                       rule<token_checked>};
     return rules;
 }

@@ -175,4 +175,18 @@ struct TokenChecked {
     }
 };
 
+// A client that follows a znode has read it. value: at most 256 bytes of its data, or of the list
+// of its children: "[w1, w2]".
+struct ZnodeRead {
+    static constexpr KindFacts kind{329, "znode_read", Level::state};
+
+    std::string path;
+    std::string value;
+
+    static void walk(auto& self, auto& w) {
+        w.field("path", self.path);
+        w.field("value", self.value);
+    }
+};
+
 }  // namespace glasslog::trace::kinds

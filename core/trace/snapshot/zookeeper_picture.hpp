@@ -25,11 +25,13 @@ inline constexpr std::size_t pictured_depth_max = 32;
 inline constexpr std::size_t pictured_sessions_max = 4'096;
 inline constexpr std::size_t pictured_watches_max = 20'000;
 inline constexpr std::size_t pictured_claims_max = 1'024;
+inline constexpr std::size_t pictured_seen_max = 1'024;
 inline constexpr std::size_t pictured_receivers_max = 256;  // of one watch event
 
 // Beyond these limits, the oldest entry is removed.
 inline constexpr std::size_t ended_sessions_max = 256;
 inline constexpr std::size_t zookeeper_history_max = 32;
+inline constexpr std::size_t pictured_values_max = 5;  // of one client
 
 // A znode with its subtree. A change copies only the znodes on its path. A parent that the trace
 // has not reported has no event.
@@ -114,6 +116,14 @@ struct ClaimPicture {
     friend bool operator==(const ClaimPicture&, const ClaimPicture&) = default;
 };
 
+// What the process of a client has seen.
+struct SeenPicture {
+    std::vector<std::string> values;    // of the znode that it follows, the oldest first
+    std::optional<std::int64_t> token;  // the highest in the commands that it has received
+
+    friend bool operator==(const SeenPicture&, const SeenPicture&) = default;
+};
+
 // A place in the order of all changes of znodes: a transaction, and the number of a change in it.
 struct ChangePosition {
     std::int64_t zxid = 0;
@@ -135,9 +145,11 @@ struct ZookeeperPicture {
     CopyOnWrite<std::map<WatchKey, EventId>> watches;
     CopyOnWrite<std::deque<NotificationPicture>> notifications;
     CopyOnWrite<std::map<std::pair<NodeId, std::string>, ClaimPicture>> claims;
+    CopyOnWrite<std::map<NodeId, SeenPicture>> seen;
 
-    // The events that explain an election: expired sessions, deleted ephemeral znodes, winners and
-    // losers, fenced writes, and commands with an old token.
+    // The events that explain an election: crashes and pauses, leaders of the ensemble, expired
+    // sessions, deleted ephemeral znodes, winners and losers, changes of data, fenced writes, and
+    // commands with an old token.
     CopyOnWrite<std::deque<Event>> history;
 
     // Null if it is unknown.

@@ -10,8 +10,7 @@ Role controller_role(const trace::ClaimPicture& claim, Standing standing, Transl
     if (claim.state == "trying") role.text = tr("tries to create /controller");
     if (claim.state == "lost") role.text = tr("lost the race for /controller");
     if (standing == Standing::holding) {
-        role.text = tr("★ controller, epoch %1", claim.token);
-        role.label = tr("controller, epoch %1", claim.token);
+        role.text = role.label = tr("controller, epoch %1", claim.token);
     } else if (standing == Standing::stale) {
         role.text = tr("still acts as controller, epoch %1", claim.token);
         role.label = tr("old controller, epoch %1", claim.token);
@@ -32,6 +31,28 @@ Role lock_role(const trace::ClaimPicture& claim, Standing standing, Translator t
     return role;
 }
 
+struct Servers {
+    const trace::NodePicture* leader = nullptr;
+    int count = 0;
+    int running_count = 0;
+    bool is_leader_unknown = false;  // a live server reports that it follows, but not whom
+};
+
+Servers servers_in(const trace::Snapshot& now) {
+    Servers all;
+    for (const auto& [id, node] : *now.nodes) {
+        if (node->role != "zookeeper") continue;
+        ++all.count;
+        if (node->state != trace::NodeState::up) continue;
+        ++all.running_count;
+        const trace::QuorumPicture& quorum = node->quorum;
+        if (quorum.role == "follower" && quorum.leader == no_node) all.is_leader_unknown = true;
+        const bool is_newest = all.leader == nullptr || all.leader->quorum.epoch < quorum.epoch;
+        if (quorum.role == "leader" && is_newest) all.leader = &*node;
+    }
+    return all;
+}
+
 }  // namespace
 
 bool is_zookeeper_server(const trace::Snapshot& snapshot, NodeId id) {
@@ -45,24 +66,16 @@ bool has_zookeeper(const trace::Snapshot& all) {
 }
 
 std::string ensemble_text(const trace::Snapshot& now, Translator tr) {
-    const trace::NodePicture* leader = nullptr;
-    int count = 0;
-    int running = 0;
-    bool is_leader_unknown = false;  // a live server reports that it follows, but not whom
-    for (const auto& [id, node] : *now.nodes) {
-        if (node->role != "zookeeper") continue;
-        ++count;
-        if (node->state != trace::NodeState::up) continue;
-        ++running;
-        const trace::QuorumPicture& quorum = node->quorum;
-        if (quorum.role == "follower" && quorum.leader == no_node) is_leader_unknown = true;
-        if (quorum.role == "leader" && (leader == nullptr || leader->quorum.epoch < quorum.epoch))
-            leader = &*node;
-    }
-    if (count == 0) return {};
-    const std::string servers = tr("servers running: %1 of %2", running, count);
-    if (leader != nullptr) return tr("leader %1", leader->name) + " · " + servers;
-    return is_leader_unknown ? servers : tr("no leader") + " · " + servers;
+    const Servers all = servers_in(now);
+    if (all.count == 0) return {};
+    const std::string servers = tr("servers running: %1 of %2", all.running_count, all.count);
+    if (all.leader != nullptr) return tr("leader %1", all.leader->name) + " · " + servers;
+    return all.is_leader_unknown ? servers : tr("no leader") + " · " + servers;
+}
+
+bool lacks_leader(const trace::Snapshot& now) {
+    const Servers all = servers_in(now);
+    return all.count > 0 && all.leader == nullptr && !all.is_leader_unknown;
 }
 
 std::string server_name(const trace::Snapshot& snapshot, std::int32_t server) {
@@ -118,6 +131,12 @@ const trace::NotificationPicture* notification_in_flight(const trace::Snapshot& 
 
 bool is_controller_path(std::string_view path) {
     return path.ends_with("/controller");
+}
+
+std::string highest_token_text(const trace::Snapshot& now, NodeId node, Translator tr) {
+    const auto seen = now.zookeeper->seen->find(node);
+    if (seen == now.zookeeper->seen->end() || !seen->second.token) return {};
+    return tr("highest token: %1", *seen->second.token);
 }
 
 std::optional<Role> role_of(const trace::Snapshot& now, NodeId node, Translator tr) {

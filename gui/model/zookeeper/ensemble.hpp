@@ -16,6 +16,9 @@ bool has_zookeeper(const trace::Snapshot& all);
 // "leader z2 · 3 of 3 servers running"; empty if the trace has no server.
 std::string ensemble_text(const trace::Snapshot& now, Translator tr);
 
+// Only the leader expires sessions, and a new one gives each its whole timeout again.
+bool lacks_leader(const trace::Snapshot& now);
+
 // "z2", for the id of a server in session_changed.
 std::string server_name(const trace::Snapshot& snapshot, std::int32_t server);
 
@@ -42,13 +45,16 @@ const trace::NotificationPicture* notification_in_flight(const trace::Snapshot& 
 // True for Kafka's /controller, also below a chroot. Any other role is a lock.
 bool is_controller_path(std::string_view path);
 
+// "highest token: 1"; empty if the node has received no command with a token.
+std::string highest_token_text(const trace::Snapshot& now, NodeId node, Translator tr);
+
 // stale: the client acts as the holder, although its session has ended.
 enum class Standing : std::uint8_t { waiting, holding, stale };
 
 // What a client believes about being the controller or holding a lock.
 struct Role {
     Standing standing = Standing::waiting;
-    std::string text;   // "★ controller, epoch 2"
+    std::string text;   // "controller, epoch 2"
     std::string label;  // shorter, for the map; empty while it waits
     trace::EventId event;
 };

@@ -31,7 +31,7 @@ private:
     Paths children_of(const std::string& path, std::size_t count_max) const;
     bool add(const std::string& path);
     void add_children(const std::string& path, std::size_t count_max);
-    void add_ephemerals(const std::string& path, const ZnodePicture& znode);
+    void add_ephemerals(const std::string& path);
     void add_depth_first(const std::string& path);
     void add_by_level(const std::string& path);
     bool has_own_row(const std::string& path) const;
@@ -75,9 +75,11 @@ RowChooser::Paths RowChooser::children_of(const std::string& path, std::size_t c
     const ZnodePicture* const znode = picture_.root->find(path);
     if (znode == nullptr) return paths;
     for (const auto& [name, child] : znode->children) {
-        if (paths.size() == count_max) break;
+        if (paths.size() == searched_children_max) break;
         if (!name.starts_with("__") || !wish_.is_brief) paths.push_back(path + "/" + name);
     }
+    std::ranges::stable_sort(paths, {}, sequence_number_in);
+    paths.resize(std::min(paths.size(), count_max));
     return paths;
 }
 
@@ -85,7 +87,7 @@ RowChooser::Paths RowChooser::children_of(const std::string& path, std::size_t c
 bool RowChooser::has_own_row(const std::string& path) const {
     const ZnodePicture* const znode = picture_.root->find(path);
     if (chosen_.at(path).size() != 1 || znode == nullptr || znode->children.size() > 1) return true;
-    if (path.ends_with("/brokers/ids")) return true;
+    if (path.ends_with("/brokers/ids") || path.ends_with("/brokers/topics")) return true;
     const auto watch = picture_.watches->lower_bound({path, INT64_MIN, {}, no_node});
     const bool is_watched = watch != picture_.watches->end() && watch->first.path == path;
     return !znode->data.empty() || is_watched || std::ranges::count(wish_.opened, path) > 0;
@@ -114,14 +116,13 @@ void RowChooser::add_children(const std::string& path, std::size_t count_max) {
         add(child);
 }
 
-void RowChooser::add_ephemerals(const std::string& path, const ZnodePicture& znode) {
-    std::size_t searched = 0;
+void RowChooser::add_ephemerals(const std::string& path) {
     std::size_t found = 0;
-    for (const auto& [name, child] : znode.children) {
-        if (++searched > searched_children_max || row_count_ >= wish_.row_count) return;
-        if (child->ephemeral_count == 0) continue;
-        if (++found > shown_children_max || !add(path + "/" + name)) return;
-        add_ephemerals(path + "/" + name, *child);
+    for (const std::string& child : children_of(path, searched_children_max)) {
+        if (row_count_ >= wish_.row_count) return;
+        if (picture_.root->find(child)->ephemeral_count == 0) continue;
+        if (++found > shown_children_max || !add(child)) return;
+        add_ephemerals(child);
     }
 }
 
@@ -187,7 +188,7 @@ TreeRows RowChooser::choose() {
     }
     for (const std::string& path : wish_.opened)
         add_by_level(path);
-    add_ephemerals("", *picture_.root);
+    add_ephemerals("");
     if (kafka && add(*kafka + "/brokers/topics")) {
         for (const std::string& topic : children_of(*kafka + "/brokers/topics", 4)) {
             if (topic.find("/__") == topic.npos) add_depth_first(topic);

@@ -32,6 +32,8 @@ std::string znode_sentence(const kinds::ZnodeChanged& k,
                            const trace::Snapshot& names,
                            Translator tr) {
     if (k.change == "found") return tr("%1 exists, version %2", k.path, k.version);
+    if (k.change == "changed" && k.by != 0)
+        return tr("%1 writes %2: %3", session_name(names, k.by), k.path, data_summary(k.data));
     if (k.change == "changed") return tr("%1 is changed to version %2", k.path, k.version);
     if (k.change == "deleted") return tr("%1 is deleted", k.path);
     if (k.owner == 0) return tr("%1 is created", k.path);
@@ -68,7 +70,7 @@ std::string claim_sentence(const kinds::RoleClaimed& k, Translator tr) {
     }
     if (k.state == "trying") return tr("asks for the lock %1", k.path);
     if (k.state == "won") return tr("gets the lock %1, token %2", k.path, k.token);
-    return k.state == "lost" ? tr("does not get the lock %1", k.path)
+    return k.state == "lost" ? tr("loses its claim to the lock %1", k.path)
                              : tr("no longer holds the lock %1", k.path);
 }
 
@@ -99,8 +101,7 @@ std::string data_text(std::string_view data) {
 
 std::string data_summary(std::string_view data) {
     std::vector<std::string> members;
-    for (const char* name :
-         {"brokerid", "leader", "isr", "leader_epoch", "endpoints", "partitions", "config"}) {
+    for (const char* name : {"brokerid", "leader", "isr", "endpoints", "partitions", "config"}) {
         const auto value = data.starts_with('{') ? member_in(data, name) : std::nullopt;
         if (!value) continue;
         std::string text = data_text(*value);
@@ -150,6 +151,7 @@ std::string zookeeper_sentence(const trace::Event& event,
                        ? tr("receives the watch event %1 %2", k.event, k.path)
                        : tr("sends the watch event %1 %2 to %3", k.event, k.path, name(k.session));
         },
+        [&](const kinds::ZnodeRead& k) { text = tr("reads %1: %2", k.path, data_text(k.value)); },
         [&](const kinds::SessionSeen& k) { text = seen_sentence(k, tr); },
         [&](const kinds::RoleClaimed& k) { text = claim_sentence(k, tr); },
         [&](const kinds::TokenChecked& k) { text = token_sentence(k, names, tr); });

@@ -1,5 +1,6 @@
 #include "gui/scene/map/map_clients.hpp"
 
+#include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/transactions_layout.hpp"
 
 namespace glasslog::gui {
@@ -19,7 +20,8 @@ void draw_client(Scene& scene, const View& view, NodeId id, Box box, const std::
         read += client->consumed;
         unasked += client->unasked;
     }
-    std::string first = read > 0 ? view.tr("%1 read", read) : std::string();
+    std::string first =
+        read > 0 ? view.tr("%1 read", read) : highest_token_text(view.now, id, view.tr);
     if (sent > 0) first = view.tr("%1 acked", acked);
     std::string second = sent > 0 ? view.tr("%1 sent", sent) : std::string();
     if (acked > 0 && acked == unasked) {  // acks=0

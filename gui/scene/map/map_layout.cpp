@@ -98,6 +98,8 @@ public:
             labels_.reserve(role.empty() ? draw_coordinator_label(coordinators, view_, id, box)
                                          : role);
         }
+        labels_.reserve(
+            {0, view_.size.height - legend_height_ + 6, view_.size.width, legend_height_});
         labels_.draw(scene_);
         if (!view_.is_compact) draw_legend();
         scene_.highlight(view_.highlights);
@@ -261,7 +263,8 @@ Line MapLayout::link(Pair pair) const {
     if (std::abs(a.center().y - b.center().y) < 1) {
         const double distance = std::abs(a.center().x - b.center().x);
         const double steps = std::min(2.0, std::round(distance / (a.width + 1)) - 1);
-        const double y = a.bottom() + links_height_ * (0.38 + 0.3 * std::max(0.0, steps));
+        const double depth = links_height_ * (0.38 + 0.3 * std::max(0.0, steps));
+        const double y = std::min(a.bottom() + depth, clients_.bottom() - 8);  // above the legend
         return {{a.center().x, y}, {b.center().x, y}};
     }
     const auto end = [](Box box, Box other) {
@@ -507,8 +510,10 @@ void MapLayout::draw_message(const MessagePicture& message,
     const NodeId asking = message.is_response ? message.to : message.from;
     Family family = family_of(message.api_key, !is_server(asking));
     std::string name = api_name(message.api_key);
-    // A ZooKeeper server passes requests to its leader in one of Kafka's admin requests.
-    if (family == Family::other && is_zookeeper_server(view_.all, asking)) {
+    // Among themselves ZooKeeper's servers use Kafka's requests. Lessons are about their clients.
+    if (is_zookeeper_server(view_.all, message.from) &&
+        is_zookeeper_server(view_.all, message.to)) {
+        if (view_.is_lesson) return;
         family = Family::zookeeper;
         if (name == "Envelope") name = view_.tr("forwarded request");
     }
@@ -558,8 +563,11 @@ void MapLayout::draw_legend() {
     legend.add(0, view_.tr("filled = request, hollow = response"));
     if (is_crowded_) legend.add(0, view_.tr("dot = message; click a node for its own"));
     if (has_dropped_) legend.add(0, view_.tr("✕ = lost"));
+    const std::string star = has_zookeeper_
+                                 ? view_.tr("★ = partition leader, chosen by the controller")
+                                 : view_.tr("★ = leader");
     if (!has_zookeeper_ || !logs_.empty())
-        legend.add(0, has_squares_ ? view_.tr("■ = leader, ☐ = follower") : view_.tr("★ = leader"));
+        legend.add(0, has_squares_ ? view_.tr("■ = leader, ☐ = follower") : star);
     if (has_quorum_) legend.add(0, view_.tr("⬡ = controller, filled: active"));
 }
 

@@ -1,5 +1,7 @@
 #include "gui/scene/zookeeper/zookeeper_layout.hpp"
 
+#include "core/trace/kinds/node.hpp"
+#include "core/trace/kinds/quorum.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/text/sentences.hpp"
@@ -75,14 +77,20 @@ std::size_t session_row_count(const View& view) {
 }
 
 StoryLine story_line(const trace::Event& event, const View& view) {
-    StoryLine line{event.time, event.id, zookeeper_sentence(event, view.now, view.tr)};
+    StoryLine line{event.time, event.id, sentence(event, view.now, view.tr)};
     const trace::AnyKind kind = trace::decode(event);
     const auto* const claim = kind.as<trace::kinds::RoleClaimed>();
     if (claim != nullptr && claim->state == "won") line.color = Color::quorum;
-    if (claim == nullptr && !kind.is<trace::kinds::ZnodeChanged>()) line.color = Color::trouble;
-    if (kind.is<trace::kinds::ZnodeWriteRejected>()) line.text = "ZooKeeper " + line.text;
-    if (claim != nullptr || kind.is<trace::kinds::TokenChecked>())
+    const bool is_election = kind.is<trace::kinds::QuorumRoleChanged>();
+    const bool is_change = kind.is<trace::kinds::ZnodeChanged>();
+    if (claim == nullptr && !is_election && !is_change && !kind.is<trace::kinds::NodeResumed>())
+        line.color = Color::trouble;
+    if (is_election) line.text = view.tr("becomes the leader of ZooKeeper");
+    if (kind.is<trace::kinds::ZnodeWriteRejected>()) {
+        line.text = "ZooKeeper " + line.text;
+    } else if (!is_change && !kind.is<trace::kinds::SessionChanged>()) {
         line.text = view.now.node_name(event.node) + " " + line.text;
+    }
     return line;
 }
 
@@ -180,7 +188,8 @@ void ZookeeperLayout::draw_name(Box box, std::int64_t id) {
 }
 
 void ZookeeperLayout::draw_sessions(std::size_t row_count) {
-    draw_heading(view_.tr("Sessions"), view_.tr("a session expires when its client stops sending"));
+    draw_heading(view_.tr("Sessions"),
+                 view_.tr("each ping refills the bar; at 0 the session expires"));
     const double end = y_ + row_height_ * double(row_count);
     std::vector<std::int64_t> ids = sessions_to_show(view_.now, view_.time);
     const std::size_t count = ids.size();
@@ -219,6 +228,10 @@ void ZookeeperLayout::draw_time_left(const SessionPicture& session, Box box) {
                                           : Letters::small(Color::secondary));
         return;
     }
+    if (lacks_leader(view_.now)) {
+        write(box, view_.tr("cannot expire now"), Letters::small(Color::secondary));
+        return;
+    }
     const double whole = double(std::max({session.timeout, *left, change_shown}).milliseconds());
     const double part = double(left->milliseconds()) / whole;
     const Color color = part < 0.34 ? Color::trouble : Color::cure;
@@ -246,6 +259,11 @@ void ZookeeperLayout::draw_client_state(std::int64_t id, Box box) {
                                    Letters::strong(Color::quorum),
                                    Letters::strong(Color::trouble)};
         box = write(box, role->text, letters[int(role->standing)]);
+    }
+    const auto seen = picture_.seen->find(session.client);
+    if (seen != picture_.seen->end() && !seen->second.values.empty()) {
+        const std::string values = data_text(join(seen->second.values, ", "));
+        box = write(box, view_.tr("has read %1", values), Letters::small(Color::ink, true));
     }
     const trace::NotificationPicture* const notification = notification_in_flight(view_.now, id);
     if (notification == nullptr || box.width < 20) return;
@@ -281,7 +299,7 @@ void ZookeeperLayout::draw_tree(std::size_t row_count) {
     }
     const TreeRows tree = choose_rows(picture_, wish);
     draw_heading(view_.tr("Znodes"),
-                 view_.tr("one with an owner is deleted when that session ends"));
+                 view_.tr("with an owner = ephemeral: it ends with that session"));
     const TreeColumns columns = tree_columns(tree.rows);
     const auto name_column = [&](Box column, const std::string& text) {
         write({column.x, y_ - 2, column.width, columns_height},
@@ -362,8 +380,11 @@ void ZookeeperLayout::draw_story(std::size_t row_count) {
     std::vector<StoryLine> lines;
     for (const trace::Event& event : *picture_.history)
         lines.push_back(story_line(event, view_));
-    for (const trace::NotificationPicture& one : *picture_.notifications)
+    for (const trace::NotificationPicture& one : *picture_.notifications) {
+        // Brokers are also notified of the znodes that they create, which explains nothing.
+        if (view_.is_lesson && one.type == "NodeCreated") continue;
         lines.push_back({one.time, one.event, notification_text(one, view_.now, view_.tr)});
+    }
     std::ranges::sort(lines, {}, [](const StoryLine& line) {
         return std::tuple(line.time, line.event);
     });

@@ -91,6 +91,15 @@ TEST_F(LessonTest, IsPlayedToItsVerdictByKeysAndMouse) {
     EXPECT_THAT(words("timeline"), HasSubstr("\n✕ "));
 }
 
+TEST_F(LessonTest, AFrozenWatcherShowsWhichValuesItHasMissed) {
+    open_lesson("watches");
+
+    show_stop(3);
+
+    EXPECT_THAT(words("zookeeper"), HasSubstr("has read 10, 20, 30, 40, 50"));
+    EXPECT_THAT(words("zookeeper"), HasSubstr("has read 10, 20, 50"));
+}
+
 TEST_F(LessonTest, NothingGivesTheAnswerAway) {
     open_lesson("leader-crash");
     EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));

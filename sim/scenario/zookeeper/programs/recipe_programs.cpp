@@ -1,9 +1,12 @@
 #include "sim/scenario/zookeeper/programs/recipe_programs.hpp"
 
 #include "core/base/random.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 #include "sim/scenario/zookeeper/ensemble_history.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <array>
 
@@ -20,6 +23,7 @@ void WatchProgram::proceed() {
          [this, watch](const zookeeper::Reply& reply) {
              if (reply.error == zookeeper::Error::ok) {
                  has_read_ = true;
+                 trace_value(reply);
                  return keep(work_.is_of_children ? std::ssize(reply.names)
                                                   : number_in(reply.data.value_or("")));
              }
@@ -31,6 +35,15 @@ void WatchProgram::proceed() {
                       keep(-1);
                   });
          });
+}
+
+void WatchProgram::trace_value(const zookeeper::Reply& reply) const {
+    constexpr std::size_t bytes_max = 256;
+    const std::string value = work_.is_of_children
+                                  ? fmt::format("[{}]", fmt::join(reply.names, ", "))
+                                  : reply.data.value_or("");
+    trace::emit(setup_.runtime.trace,
+                trace::kinds::ZnodeRead{setup_.load.path, value.substr(0, bytes_max)});
 }
 
 void WatchProgram::keep(std::int64_t value) {

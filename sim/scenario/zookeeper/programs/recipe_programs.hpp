@@ -18,6 +18,7 @@ private:
     void proceed() override;
     void see(const zookeeper::WatchEvent& event) override;
     void lose_session() override;
+    void trace_value(const zookeeper::Reply& reply) const;
     void keep(std::int64_t value);
 
     WatchWork work_;

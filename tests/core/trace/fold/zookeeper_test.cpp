@@ -30,16 +30,17 @@ TEST_F(ZookeeperFoldTest, CountsZnodesAndReportsAnExpiryOnce) {
 }
 
 TEST_F(ZookeeperFoldTest, IgnoresWhatARestartedServerReportsAgain) {
-    const ZookeeperPicture before = picture();
+    ZookeeperPicture expected = picture();
     const std::vector<Event> earlier = script_.events();
 
     script_.add(10'000, zookeeper_servers[1], kinds::NodeCrashed{"process"});
+    expected.history.edit().push_back(script_.events().back());
     for (const Event& event : earlier) {
         if (event.node != zookeeper_servers[1]) continue;
         script_.add(11'000, event.node, decode(event).type(), event.payload);
     }
 
-    EXPECT_EQ(picture(), before);
+    EXPECT_EQ(picture(), expected);
 }
 
 TEST_F(ZookeeperFoldTest, KeepsAllPartsOfAMultiWhoseReportsInterleave) {

@@ -15,6 +15,7 @@ namespace glasslog::gui {
 namespace {
 
 using ::testing::HasSubstr;
+using ::testing::Not;
 
 class ZookeeperLayoutTest : public ::testing::Test {
 protected:
@@ -56,8 +57,7 @@ TEST_F(ZookeeperLayoutTest, AZnodeHasDataVersionOwnerAndWatchers) {
 }
 
 TEST_F(ZookeeperLayoutTest, TheSessionOfAPausedClientRunsOut) {
-    EXPECT_EQ(row(view(5'010), "session:10"),
-              "b1 | 1.0 s left | ❚❚ paused | ★ controller, epoch 1");
+    EXPECT_EQ(row(view(5'010), "session:10"), "b1 | 1.0 s left | ❚❚ paused | controller, epoch 1");
     EXPECT_EQ(row(view(5'000), "session:20"), "b2 | 5.0 s left | lost the race for /controller");
 }
 
@@ -115,6 +115,80 @@ TEST_F(ZookeeperLayoutTest, TheWaitersForALockAreInTheOrderOfTheQueue) {
     EXPECT_EQ(
         lines_with(layout_zookeeper(view(9'000)), "znode:/lock/"),
         "rectangle znode:/lock/b-0000000000 filled\nrectangle znode:/lock/a-0000000001 filled");
+}
+
+TEST_F(ZookeeperLayoutTest, TheHolderOfALockIsShownIfNotAllWaitersFit) {
+    for (int i = 0; i < 20; ++i) {
+        const std::string path = fmt::format("/lock/{}-{:010}", char('z' - i), i);
+        script_.write(9'000, {0, "created", path, "", 0, 20});
+    }
+
+    EXPECT_THAT(lines_with(layout_zookeeper(view(9'000)), "znode:/lock/"),
+                ::testing::StartsWith("rectangle znode:/lock/z-0000000000"));
+}
+
+TEST_F(ZookeeperLayoutTest, TheStoryHasFaultsTheNewLeaderAndTheLastOfSeveralWrites) {
+    script_.write(9'100, {0, "changed", "/a", "1", 1, 0, 20});
+    script_.write(9'100, {0, "changed", "/b", "2", 1, 0, 20});
+    script_.add(9'200, NodeId(3), trace::kinds::NodePaused{});
+    script_.add(9'300, script_.leader, trace::kinds::NodeCrashed{"process"});
+    const NodeId next(102);
+    script_.add(9'400, next, trace::kinds::QuorumRoleChanged{"leader", LeaderEpoch(2), next, next});
+
+    EXPECT_THAT(layout_zookeeper(view(9'400)).words(),
+                ::testing::EndsWith("older than 2\n9.100 s\nb2 writes /b: 2\n"
+                                    "9.200 s\nb3 is paused\n"
+                                    "9.300 s\nz1 goes down: process crash\n"
+                                    "9.400 s\nz2 becomes the leader of ZooKeeper"));
+}
+
+TEST_F(ZookeeperLayoutTest, NoSessionRunsOutWhileTheEnsembleHasNoLeader) {
+    script_.add(9'000, script_.leader, trace::kinds::NodeCrashed{"process"});
+
+    EXPECT_THAT(row(view(9'000), "session:20"), ::testing::StartsWith("b2 | cannot expire now"));
+}
+
+TEST_F(ZookeeperLayoutTest, AWatcherShowsTheLastValuesThatItsProcessHasRead) {
+    for (const char* value : {"1", "2", "3", "4", "5", "\n"})
+        script_.add(9'000, NodeId(2), trace::kinds::ZnodeRead{"/limit", value});
+    script_.add(9'100, NodeId(2), trace::kinds::NodeCrashed{"process"});
+
+    EXPECT_THAT(row(view(9'000), "session:20"), ::testing::EndsWith("has read 2, 3, 4, 5, \\x0a"));
+    EXPECT_THAT(row(view(9'100), "session:20"), Not(HasSubstr("has read")));
+}
+
+TEST_F(ZookeeperLayoutTest, AResourceShowsTheHighestTokenThatItHasSeen) {
+    script_.add(9'000, NodeId(50), trace::kinds::NodeStarted{"storage", "resource", 1});
+    script_.add(9'000, NodeId(50), trace::kinds::TokenChecked{"write", 2, 7, 6, true});
+    script_.add(9'000, NodeId(50), trace::kinds::TokenChecked{"write", 1, 6, 7, false});
+
+    EXPECT_THAT(layout_map(view(9'000)).words(), HasSubstr("storage\nhighest token: 7"));
+}
+
+TEST_F(ZookeeperLayoutTest, TheReplicationOfTheTreeDoesNotLookLikeThatOfRecords) {
+    View shown = view(500);
+    shown.moving = {{.from = NodeId(102), .to = script_.leader, .due = at_ms(600), .api_key = 1}};
+
+    EXPECT_THAT(layout_map(shown).words(), HasSubstr("Fetch"));
+    EXPECT_THAT(layout_map(shown).words(), Not(HasSubstr("Replica fetch")));
+    shown.is_lesson = true;
+    EXPECT_THAT(layout_map(shown).words(), Not(HasSubstr("Fetch")));
+}
+
+TEST_F(ZookeeperLayoutTest, AMessageBetweenTwoClientsStaysClearOfTheLegend) {
+    for (const int id : {50, 51, 52})
+        script_.add(9'000, NodeId(id), trace::kinds::NodeStarted{"a", "resource", 1});
+
+    for (const std::int64_t ms : {9'010, 9'050, 9'090}) {
+        View shown = view(ms, {470, 600});
+        shown.moving = {{.from = NodeId(50),
+                         .to = NodeId(52),
+                         .sent = at_ms(9'000),
+                         .due = at_ms(9'100),
+                         .is_response = true}};
+        EXPECT_THAT(layout_map(shown).words(), HasSubstr("TCP response"));
+        EXPECT_EQ(unreadable_texts(layout_map(shown)), "") << ms;
+    }
 }
 
 TEST_F(ZookeeperLayoutTest, AllTextsAreReadableInBothLanguages) {
