@@ -18,6 +18,7 @@
 #include <fmt/ranges.h>
 
 #include <filesystem>
+#include <malloc.h>
 
 namespace glasslog::cli {
 namespace {
@@ -135,6 +136,23 @@ void announce(const zookeeper::Listening& listening, runtime::Trace& trace, os::
     ignore(feed.open(ports), "the server runs without it, too");
 }
 
+// A snapshot needs more memory than the tree for a moment, and malloc would keep it.
+class HeapTrimmer {
+public:
+    explicit HeapTrimmer(const runtime::Runtime& runtime) : runtime_(runtime) { arm(); }
+
+private:
+    void arm() {
+        timer_ = runtime_.executor.at(runtime_.clock.now() + Duration::seconds(5), [this] {
+            ::malloc_trim(0);
+            arm();
+        });
+    }
+
+    runtime::Runtime runtime_;
+    runtime::Timer timer_;
+};
+
 // The scripts of Kafka and ZooKeeper pass these variables to Java, and guides enable SASL in them.
 void warn_of_java_options(runtime::Trace& trace) {
     for (const char* variable : {"KAFKA_OPTS", "EXTRA_ARGS", "SERVER_JVMFLAGS", "JVMFLAGS"}) {
@@ -186,6 +204,7 @@ std::optional<IoError> serve(const zookeeper::Config& config,
     {
         const runtime::Runtime runtime = node.runtimes().front();
         const TraceFlusher flusher(runtime, *trace);
+        const HeapTrimmer trimmer(runtime);
         std::optional<os::TlsTransport> tls;
         if (security.tls) tls.emplace(runtime, *security.tls);
         zookeeper::Server server(runtime, config, {}, tls ? &*tls : nullptr);
