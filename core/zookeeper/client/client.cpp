@@ -113,8 +113,7 @@ private:
 
     void connect() {
         const auto count = static_cast<std::int64_t>(options_.ensemble.servers.size());
-        timer_ =
-            runtime_.executor.at(now() + timeout / count, [this] { lose_connection("no answer"); });
+        timer_ = runtime_.executor.at(now() + timeout / count, [this] { time_out(); });
         runtime_.transport.connect(server(), connection_gate_.wrap([this](Connected connected) {
             if (!connected) return lose_connection(connected.error());
             connection_ = std::move(*connected);
@@ -168,6 +167,12 @@ private:
         frames_ = rpc::FrameBuffer(options_.reply_bytes_max);
     }
 
+    // After a pause, a reply can arrive in the same instant; it must stay unread.
+    void time_out() {
+        connection_.reset();
+        lose_connection("no answer");
+    }
+
     void lose_connection(const char* why) {
         lose_connection(IoError{IoCode::failed, server().text(), 0, why});
     }
@@ -195,7 +200,7 @@ private:
     // Pings after a third of the timeout, and leaves a server that is silent for two thirds.
     void keep_alive() {
         const Instant silence_end = last_received_ + timeout * 2 / 3;
-        if (now() >= silence_end) return lose_connection("no answer");
+        if (now() >= silence_end) return time_out();
         if (now() >= last_sent_ + timeout / 3) {
             const Request ping{.op = OpCode::ping, .xid = ping_xid};
             write({ping.xid, ping.op}, encode(ping));
