@@ -65,11 +65,13 @@ private:
 }  // namespace
 
 struct HappensBefore::Graph {
+    explicit Graph(std::size_t event_count) : dag(event_count) {}
+
     Dag dag;
 };
 
 HappensBefore::HappensBefore(const trace::Timeline& timeline)
-    : graph_(std::make_unique<Graph>(Graph{Dag(timeline.events().size())})) {
+    : graph_(std::make_unique<Graph>(timeline.events().size())) {
     DagBuilder builder(timeline, graph_->dag);
     for (std::size_t position = 0; position < timeline.events().size(); ++position)
         builder.add(position);
