@@ -1,4 +1,4 @@
-// glasslog sim trace show|export|why|diff: reads trace files.
+// glasslog sim trace show|export|why|diff, and glasslog sim import: read trace files.
 
 #include "core/base/text/parse.hpp"
 #include "core/cli/session.hpp"
@@ -11,6 +11,9 @@
 #include "core/trace/query/explanation.hpp"
 #include "core/trace/query/export.hpp"
 #include "core/trace/query/why.hpp"
+#include "sim/causality/formats.hpp"
+#include "sim/causality/value_query.hpp"
+#include "sim/exploration/draft.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -31,13 +34,15 @@ struct TraceFlags {
     std::vector<std::string> files;  // or directories
     std::string file;
     std::string other;
-    std::optional<std::uint64_t> event;
+    std::string event;  // an id, or a value
     std::string from;
     std::string to;
     std::string node;
     std::string kind;
     std::string partition;
     bool is_jsonl = false;
+    bool is_perfetto = false;
+    bool is_shiviz = false;
     bool shows_all = false;
 };
 
@@ -198,7 +203,26 @@ ExitCode show(const TraceFlags& flags) {
 ExitCode export_events(const TraceFlags& flags) {
     const auto file = open_traces(flags.files);
     if (!file) return complain("sim trace export", file.error());
-    write_line(trace::to_jsonl(file->events));
+    const auto print = [](const std::string& line) { fmt::print("{}\n", line); };
+    if (flags.is_perfetto) {
+        sim::write_perfetto(file->events, print);
+    } else if (flags.is_shiviz) {
+        sim::write_shiviz(file->events, print);
+    } else {
+        write_line(trace::to_jsonl(file->events));
+    }
+    return outcome_of(*file);
+}
+
+ExitCode import_scenario(const TraceFlags& flags) {
+    const auto file = open_traces(flags.files);
+    if (!file) return complain("sim import", file.error());
+    const std::optional<std::string> text = sim::draft_scenario(file->events);
+    if (!text) {
+        return complain("sim import",
+                        "no broker starts in this trace; record one with glasslog up --trace");
+    }
+    write_line(*text);
     return outcome_of(*file);
 }
 
@@ -215,23 +239,28 @@ std::optional<trace::EventId> event_to_explain(const std::vector<trace::Event>& 
     return failed ? failed : verdict;
 }
 
+Expected<trace::EventId, InputError> chosen_event(const TraceFlags& flags,
+                                                  const trace::Timeline& timeline) {
+    const auto number = parse_number<std::uint64_t>(flags.event);
+    if (!number && !flags.event.empty()) return sim::find_value_event(timeline, flags.event);
+    const auto chosen = number ? trace::EventId{*number} : event_to_explain(timeline.events());
+    if (chosen && timeline.find(*chosen).has_value()) return *chosen;
+    const std::string missing =
+        number ? "event " + flags.event : "violation, failed expectation or verdict";
+    return Unexpected{InputError{"EVENT",
+                                 fmt::format("no {} in {}", missing, flags.file),
+                                 "an id from the output of `trace show`",
+                                 {}}};
+}
+
 ExitCode explain(const TraceFlags& flags) {
     auto file = open_traces({flags.file});
     if (!file) return complain("sim trace why", file.error());
     trace::Timeline timeline;
     file->events.resize(std::min(file->events.size(), trace::Timeline::events_max));
-    const std::optional<trace::EventId> chosen =
-        flags.event ? trace::EventId{*flags.event} : event_to_explain(file->events);
     CHECK(timeline.append(std::move(file->events)));
-    if (!chosen || !timeline.find(*chosen).has_value()) {
-        const std::string missing = flags.event ? fmt::format("event {}", *flags.event)
-                                                : "violation, failed expectation or verdict";
-        return complain("sim trace why",
-                        InputError{"EVENT",
-                                   fmt::format("no {} in {}", missing, flags.file),
-                                   "an id from the output of `trace show`",
-                                   {}});
-    }
+    const auto chosen = chosen_event(flags, timeline);
+    if (!chosen) return complain("sim trace why", chosen.error());
     const trace::EventId id = *chosen;
     write_line(flags.shows_all ? trace::why_text(timeline, id)
                                : trace::explanation_text(timeline, id));
@@ -249,28 +278,20 @@ ExitCode compare(const TraceFlags& flags) {
     return is_same && is_whole ? ExitCode::done : ExitCode::failed;
 }
 
-}  // namespace
+using SharedTraceFlags = std::shared_ptr<TraceFlags>;
 
-void add_trace_verb(CLI::App& sim, Action& action) {
-    CLI::App* trace = sim.add_subcommand("trace", "Read trace files");
-    trace->require_subcommand(1);
-    trace->footer(
-        "Examples:\n"
-        "  glasslog sim trace show run.trace --kind batch_appended\n"
-        "  glasslog sim trace show /tmp/cluster     all nodes of glasslog up --trace, joined\n"
-        "  glasslog sim trace why run.trace 1234\n"
-        "  glasslog sim trace diff a.trace b.trace\n"
-        "Exit codes: 0 success, 1 the file is damaged (events before the damage are shown),\n"
-        "2 not a trace file.");
-    auto flags = std::make_shared<TraceFlags>();
-    const char* const files_text =
-        "Trace files from sim run, broker or up; several files, or a directory, are joined";
-    const auto add_files = [&](CLI::App& verb) {
-        verb.add_option("files", flags->files, files_text)->required();
-    };
+CLI::App* add_reader(CLI::App& parent, const char* name, const char* about, TraceFlags& flags) {
+    CLI::App* verb = parent.add_subcommand(name, about);
+    verb->add_option(
+            "files",
+            flags.files,
+            "Trace files from sim run, broker or up; several files, or a directory, are joined")
+        ->required();
+    return verb;
+}
 
-    CLI::App* verb = trace->add_subcommand("show", "Print one line per event");
-    add_files(*verb);
+void add_show(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
+    CLI::App* verb = add_reader(trace, "show", "Print one line per event", *flags);
     verb->add_option("--from TIME",
                      flags->from,
                      "Skip events before this time, for example 3s or 250ms");
@@ -289,26 +310,60 @@ void add_trace_verb(CLI::App& sim, Action& action) {
         "  glasslog sim trace show /tmp/cluster --kind quorum_role_changed\n"
         "  glasslog sim trace show node-1/trace node-2/trace");
     verb->callback([flags, &action] { action = [flags] { return show(*flags); }; });
+}
 
-    verb = trace->add_subcommand("export", "Print all events as JSON, for other programs");
-    add_files(*verb);
-    verb->add_flag("--jsonl", flags->is_jsonl, "One JSON object per line (default)");
-    verb->footer("Examples:\n  glasslog sim trace export --jsonl run.trace | grep log_truncated");
+void add_export(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
+    CLI::App* verb = add_reader(trace, "export", "Print all events for other programs", *flags);
+    auto* jsonl = verb->add_flag("--jsonl", flags->is_jsonl, "One JSON object per line (default)");
+    auto* perfetto = verb->add_flag("--perfetto", flags->is_perfetto, "A timeline for Perfetto")
+                         ->excludes(jsonl);
+    verb->add_flag("--shiviz", flags->is_shiviz, "A log with vector clocks for ShiViz")
+        ->excludes(jsonl)
+        ->excludes(perfetto);
+    verb->footer(
+        "Examples:\n"
+        "  glasslog sim trace export --jsonl run.trace | grep log_truncated\n"
+        "  glasslog sim trace export --perfetto run.trace >run.json");
     verb->callback([flags, &action] { action = [flags] { return export_events(*flags); }; });
+}
 
-    verb = trace->add_subcommand("why", "Explain an event by the faults and changes before it");
+void add_why(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
+    CLI::App* verb =
+        trace.add_subcommand("why", "Explain an event by the faults and changes before it");
     verb->add_option("file", flags->file, "Trace file, or a directory of traces")->required();
     verb->add_option("event",
                      flags->event,
-                     "Id of the event, from the output of `trace show` (default: the first "
-                     "violation, else the failed "
+                     "Id of the event, from the output of `trace show`, or a value of hw, log-end, "
+                     "log-start, leader or isr (default: the first violation, else the failed "
                      "expectation, else the verdict)");
     verb->add_flag("--all", flags->shows_all, "Print the recorded chain of causes, with messages");
     verb->footer(
-        "Examples:\n  glasslog sim trace why run.trace\n  glasslog sim trace why run.trace 1234");
+        "Examples:\n"
+        "  glasslog sim trace why run.trace\n"
+        "  glasslog sim trace why run.trace 1234\n"
+        "  glasslog sim trace why run.trace \"hw(orders-0) = 52 at 14.8s\"");
     verb->callback([flags, &action] { action = [flags] { return explain(*flags); }; });
+}
 
-    verb = trace->add_subcommand("diff", "Show where the events of two runs differ");
+}  // namespace
+
+void add_trace_verb(CLI::App& sim, Action& action) {
+    CLI::App* trace = sim.add_subcommand("trace", "Read trace files");
+    trace->require_subcommand(1);
+    trace->footer(
+        "Examples:\n"
+        "  glasslog sim trace show run.trace --kind batch_appended\n"
+        "  glasslog sim trace show /tmp/cluster     all nodes of glasslog up --trace, joined\n"
+        "  glasslog sim trace why run.trace 1234\n"
+        "  glasslog sim trace diff a.trace b.trace\n"
+        "Exit codes: 0 success, 1 the file is damaged (events before the damage are shown),\n"
+        "2 not a trace file.");
+    auto flags = std::make_shared<TraceFlags>();
+    add_show(*trace, flags, action);
+    add_export(*trace, flags, action);
+    add_why(*trace, flags, action);
+
+    CLI::App* verb = trace->add_subcommand("diff", "Show where the events of two runs differ");
     verb->add_option("file", flags->file, "Trace file")->required();
     verb->add_option("other", flags->other, "Trace file to compare with")->required();
     verb->footer(
@@ -316,6 +371,17 @@ void add_trace_verb(CLI::App& sim, Action& action) {
         "  glasslog sim trace diff a.trace b.trace\n"
         "Exit codes: 0 equal, 1 different or damaged.");
     verb->callback([flags, &action] { action = [flags] { return compare(*flags); }; });
+}
+
+void add_import_verb(CLI::App& sim, Action& action) {
+    auto flags = std::make_shared<TraceFlags>();
+    CLI::App* verb =
+        add_reader(sim, "import", "Draft a scenario from the traces of a real cluster", *flags);
+    verb->footer(
+        "Example:\n"
+        "  glasslog up --trace --data /tmp/cluster\n"
+        "  glasslog sim import /tmp/cluster >my.scenario");
+    verb->callback([flags, &action] { action = [flags] { return import_scenario(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -193,6 +193,7 @@ void add_sim_verb(CLI::App& app, Action& action) {
     verb->require_subcommand(1);
     auto flags = std::make_shared<SimFlags>();
     add_run(*verb, flags, action);
+    add_play_verb(*verb, action);
     add_explore_verb(*verb, action);
     add_report_verb(*verb, action);
     add_shrink_verb(*verb, action);
@@ -201,6 +202,8 @@ void add_sim_verb(CLI::App& app, Action& action) {
     add_page_verb(*verb, action);
     add_grade_verb(*verb, action);
     add_trace_verb(*verb, action);
+    add_import_verb(*verb, action);
+    add_print_verb(*verb, action);
     add_message_verb(*verb, action);
     add_direct_verb(*verb, action);
     add_partitions_verb(*verb, action);

@@ -38,6 +38,11 @@ a_file() {
     grep -q request_received "$place/said" || die "an append has no request as its cause"
     [ "$(tail -c 8 "$place/broker.trace")" = GLINDEX ] || die "the trace has no index after a clean stop"
     grep -aq 'ssl.keystore.password=\[hidden\]' "$place/broker.trace" || die "the header lacks a property"
+    expect 0 glasslog sim import "$place/broker.trace"
+    says 'topic    orders partitions 2 replicas 1'
+    says 'load     p1 produce orders rate'
+    mv "$place/said" "$place/draft.scenario"
+    expect 0 glasslog sim run "$place/draft.scenario"
     ! grep -aq hunter2 "$place/broker.trace" || die "a password is in the trace"
 }
 
@@ -97,6 +102,11 @@ a_cluster() {
         die "no connection of which both ends are known"
     expect 0 glasslog sim trace show "$data/node-2/trace" "$data/node-3/trace" --kind node_started
     [ "$(grep -c node_started "$place/said")" -eq 2 ] || die "not two nodes: $(cat "$place/said")"
+    expect 0 glasslog sim import "$data"
+    says 'controllers combined'
+    [ "$(grep -cE '^at [0-9]+m?s (crash|restart) b[123]$' "$place/said")" -eq 2 ] || die "not one crash: $(cat "$place/said")"
+    mv "$place/said" "$place/draft.scenario"
+    expect 0 glasslog sim run "$place/draft.scenario"
     mkdir "$place/empty"
     expect 2 glasslog sim trace show "$place/empty"
     says "no file 'trace'"
@@ -129,7 +139,23 @@ a_violation() {
     says 'did you mean invariant_violated?'
 }
 
+a_value() {
+    expect 0 glasslog sim run leader-crash --trace "$place/crash.trace"
+    expect 0 glasslog sim trace why "$place/crash.trace" 'leader(orders-0)'
+    says 'became the leader of orders-0'
+    says ' crashed'
+    expect 0 glasslog sim trace why "$place/crash.trace" 'hw(orders-0) = 3'
+    says 'high_watermark_moved topic=orders partition=0 to=3'
+    says 'batch_appended'
+    expect 2 glasslog sim trace why "$place/crash.trace" 'hw(orders-0) = 100000 at 60s'
+    says 'high-watermark(orders-0) was '
+    expect 2 glasslog sim trace why "$place/crash.trace" 'hw(order-0)'
+    says "did you mean 'orders-0'?"
+    python3 "$(dirname "$0")/sim/formats_test.py" "$program" "$place/crash.trace"
+}
+
 a_violation
+a_value
 a_file
 a_ring
 a_picture
