@@ -93,20 +93,19 @@ readme() {
     glasslog topic delete orders -b "$address"
 }
 
-# The section "A failing seed", with the seed that its search finds.
+# The section "A failing seed".
 readme_seeds() {
-    local lines seed
+    local lines
     mapfile -t lines < <(sed -n '/^### A failing seed/,/^## /p' "$root/README.md" |
         grep -E '^(cp|echo|glasslog) ' | sed "s|/tmp/|$place/|g; s|docs/|$root/docs/|")
     eval "${lines[0]}"
     expect 1 eval "${lines[1]}"
-    seed=$(sed -n 's/.*repeat one with --seed //p' "$place/said")
-    expect 1 eval "${lines[2]/--seed 10/--seed $seed}"
-    says "${lines[3]}"
-    expect 0 eval "${lines[3]}"
+    says "${lines[2]% --out *}"
+    expect 0 eval "${lines[2]}"
     says 'the leader does not have them'
+    expect 1 eval "${lines[3]}"
     eval "${lines[4]}"
-    expect 0 eval "${lines[5]/1..20/$seed..$seed}"
+    expect 0 eval "${lines[5]}"
 }
 
 readme_seeds
