@@ -26,6 +26,17 @@ def encoded(data):
     return base64.b64encode(data).decode()
 
 
+def densely_encoded(data):
+    """Two characters for 13 bits, which is 8 % shorter than base64. web/module.js decodes it."""
+    digits = [chr(code) for code in range(33, 127) if chr(code) not in "<&@"]
+    pairs = [low + high for high in digits for low in digits]
+    text = []
+    for at in range(0, len(data), 13):
+        block = int.from_bytes(data[at:at + 13], "little")
+        text += [pairs[block >> shift & 8191] for shift in range(0, 104, 13)]
+    return "".join(text) + pairs[-len(data) % 13]
+
+
 def bundle(entry, *options):
     """One minified file with everything that the entry imports."""
     command = ["esbuild", str(PAGE / "web" / entry), "--bundle", "--minify", "--charset=utf8", "--log-level=warning",
@@ -55,7 +66,7 @@ def main(unpack, packed, module, out):
         "ICON": encoded((PAGE.parent / "gui/desktop/glasslog.svg").read_bytes()),
         "STYLE": font_face("DejaVuSans.ttf", 400) + font_face("DejaVuSans-Bold.ttf", 700) + bundle("style.css"),
         "UNPACK": encoded(unpack.read_bytes()),
-        "MODULE": encoded(packed.read_bytes()),
+        "MODULE": densely_encoded(packed.read_bytes()),
         "MODULE_BYTES": str(module.stat().st_size),
         "SCRIPT": script,
         "SCRIPT_HASH": encoded(hashlib.sha256(script.encode()).digest()),

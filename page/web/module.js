@@ -11,11 +11,27 @@ function bytesOf(base64) {
     return bytes;
 }
 
-// Compiles the module. unpacker, packed: base64. size: of the module, in bytes.
+// The inverse of densely_encoded in assemble.py. The last pair is the number of padding bytes.
+function denseBytesOf(text) {
+    const values = new Uint8Array(127);
+    for (let code = 33, next = 0; code < 127; ++code) {
+        if (!"<&@".includes(String.fromCharCode(code))) values[code] = next++;
+    }
+    const pairAt = (at) => values[text.charCodeAt(at)] + 91 * values[text.charCodeAt(at + 1)];
+    const end = text.length - 2;
+    const bytes = new Uint8Array(end / 16 * 13);
+    for (let at = 0, size = 0, bits = 0, count = 0; at < end; at += 2) {
+        bits |= pairAt(at) << count;
+        for (count += 13; count >= 8; count -= 8, bits >>= 8) bytes[size++] = bits;
+    }
+    return bytes.subarray(0, bytes.length - pairAt(end));
+}
+
+// Compiles the module. unpacker: base64. packed: for denseBytesOf. size: of the module, in bytes.
 export async function compile({ unpacker, packed, size }) {
     const zstd = await Instance.of(await WebAssembly.compile(bytesOf(unpacker)));
     const target = zstd.exports.malloc(size);
-    const frame = bytesOf(packed);
+    const frame = denseBytesOf(packed);
     const written = zstd.exports.ZSTD_decompress(target, size, zstd.copyIn(frame), frame.length);
     if (written !== size) throw new Error("the file is damaged");
     return WebAssembly.compile(zstd.bytesAt(target, size));
