@@ -44,6 +44,7 @@ public:
         : config_(std::move(config)),
           rules_(std::move(rules)),
           runtimes_(std::move(runtimes)),
+          control_(runtimes_.front().with(runtimes_.front().transport.to_controllers())),
           directory_(runtimes_.front(), config_.log_directory) {
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
         config_.groups.rules = rules_.groups;
@@ -207,11 +208,12 @@ private:
         options.quorum.answer_bytes_left = [this] {
             return reactor0().server().answer_bytes_left();
         };
-        service_ =
-            std::make_unique<metadata::Service>(runtimes_.front(), directory_, std::move(options));
-        apis_ = std::make_unique<ControllerApis>(*service_, config_, opened_->meta.cluster_id);
-        channel_ =
-            std::make_unique<ControllerChannel>(runtimes_.front(), *service_, *apis_, config_);
+        service_ = std::make_unique<metadata::Service>(control_, directory_, std::move(options));
+        apis_ = std::make_unique<ControllerApis>(control_,
+                                                 *service_,
+                                                 config_,
+                                                 opened_->meta.cluster_id);
+        channel_ = std::make_unique<ControllerChannel>(control_, *service_, *apis_, config_);
         service_->on_failure([this](IoError error) { lose(std::move(error)); });
         service_->on_controller_change([this] {
             const bool was_active = std::exchange(is_active_, service_->is_active());
@@ -319,7 +321,7 @@ private:
                                        ? nullptr
                                        : controller->find_endpoint(config_.replication_listener);
             if (at == nullptr) return std::nullopt;
-            return runtime::Endpoint{at->host, at->port, runtime::Security::plaintext};
+            return runtime::Endpoint{at->host, at->port};
         };
         channel_ = std::make_unique<ControllerChannel>(runtimes_.front(), locate, config_);
         reactor0().attach_control(channel_.get(), nullptr, nullptr);
@@ -523,6 +525,7 @@ private:
     Config config_;
     BrokerRules rules_;
     std::vector<runtime::Runtime> runtimes_;
+    runtime::Runtime control_;  // of reactor 0, for connections to controllers
     ReactorTable table_;
     storage::LogDirectory directory_;
     std::optional<replication::DirectoryHost> host_;          // set when the directory is open

@@ -4,6 +4,8 @@
 // response.
 
 #include "core/base/payload.hpp"
+#include "core/broker/quotas/ledger.hpp"
+#include "core/broker/security/access.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/rpc/server.hpp"
 
@@ -16,24 +18,29 @@ template <typename Body>
 struct Call {
     Body body;
     protocol::Version version;
-    std::string client_id;         // empty if null
-    std::string client_host;       // its IP address
+    std::string client_id;  // empty if null
+    Access access;
     std::string listener;          // name of the listener that received the request
     std::uint64_t connection = 0;  // rpc::ConnectionFacts::id
     runtime::EventId event;
     rpc::Responder responder;
+    UniqueFunction<void(typename Body::Response&)> amend = {};  // see Screening
 
     // Adds the throttle time of the responder, if the response has a field for it.
-    template <typename Response>
-    void answer(const Response& response) {
-        if constexpr (requires { response.throttle_time_ms; }) {
-            if (const std::int64_t ms = responder.throttle_time().milliseconds(); ms > 0) {
-                Response throttled = response;
-                throttled.throttle_time_ms = static_cast<std::int32_t>(ms);
-                return responder.respond(protocol::encode(throttled, version));
-            }
+    void answer(const typename Body::Response& response) {
+        const std::int64_t throttle_ms = responder.throttle_time().milliseconds();
+        if (!amend && throttle_ms == 0)
+            return responder.respond(protocol::encode(response, version));
+        typename Body::Response changed = response;
+        if (amend) amend(changed);
+        if constexpr (requires { changed.throttle_time_ms; }) {
+            if (throttle_ms > 0) changed.throttle_time_ms = static_cast<std::int32_t>(throttle_ms);
         }
-        responder.respond(protocol::encode(response, version));
+        responder.respond(protocol::encode(changed, version));
+    }
+
+    QuotaClient quota_client() const {
+        return {client_id, metadata::user_of(access.requester().principal)};
     }
 };
 

@@ -1,6 +1,8 @@
 #include "core/broker/controller_apis.hpp"
 
+#include "core/broker/cluster/envelope.hpp"
 #include "core/broker/handlers/api_versions.hpp"
+#include "core/broker/security/screening.hpp"
 #include "core/protocol/api_list.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/frame.hpp"
@@ -22,24 +24,32 @@ constexpr std::size_t forwarded_response_bytes_max = 128U << 20;
 // cannot be decoded.
 template <typename Request>
 bool call(ControllerApis& apis,
-          const std::string& listener,
-          protocol::Version version,
+          const ControllerApis::Arrival& arrival,
           const Bytes& bytes,
           ControllerApis::Done done) {
+    using Response = typename Request::Response;
+    const protocol::Version version = arrival.version;
     auto body = protocol::decode<Request>(bytes, version);
     if (!body) return false;
-    auto answer = [version,
-                   done = std::move(done)](const typename Request::Response& response) mutable {
+    auto screening = screen(arrival.access, *body, version, protocol::ListenerKind::controller);
+    if (arrival.access.removed_count() > Access::removed_count_max) return false;
+    auto answer = [version, amend = std::move(screening.amend), done = std::move(done)](
+                      Response response) mutable {
+        if (amend) amend(response);
         done(protocol::encode(response, version));
     };
-    if constexpr (std::is_same_v<Request, protocol::EnvelopeRequest>) {
-        apis.handle(*body, std::move(answer));
+    if (screening.refusal) {
+        answer(std::move(*screening.refusal));
+    } else if constexpr (std::is_same_v<Request, protocol::EnvelopeRequest>) {
+        apis.handle(*body, arrival.access, std::move(answer));
     } else if constexpr (std::is_same_v<Request, protocol::DescribeClusterRequest>) {
-        apis.handle(*body, listener, std::move(answer));
-    } else if constexpr (std::is_same_v<Request, protocol::ApiVersionsRequest>) {
-        apis.handle(*body, version, std::move(answer));
+        apis.handle(*body, arrival.listener, std::move(answer));
+    } else if constexpr (OneOf<Request,
+                               protocol::SaslHandshakeRequest,
+                               protocol::SaslAuthenticateRequest>) {
+        answer({.error_code = WireError::illegal_sasl_state});  // Logins takes those that are due
     } else {
-        apis.handle(std::move(*body), version, std::move(answer));
+        apis.handle(std::move(*body), version, arrival.access.requester(), std::move(answer));
     }
     return true;
 }
@@ -48,8 +58,7 @@ struct ControllerRoute {
     ApiKey key;
     bool is_forwarded;  // accepted in an Envelope
     bool (*call)(ControllerApis&,
-                 const std::string& listener,
-                 protocol::Version,
+                 const ControllerApis::Arrival&,
                  const Bytes&,
                  ControllerApis::Done);  // null: not served here
 };
@@ -82,33 +91,43 @@ const ControllerRoute* find_controller_route(ApiKey key, protocol::Version versi
 
 }  // namespace
 
-ControllerApis::ControllerApis(metadata::Service& service,
+ControllerApis::ControllerApis(const runtime::Runtime& runtime,
+                               metadata::Service& service,
                                const Config& config,
                                std::string cluster_id)
-    : service_(service), config_(config), cluster_id_(std::move(cluster_id)) {}
+    : runtime_(runtime), service_(service), config_(config), cluster_id_(std::move(cluster_id)) {
+    if (config.security.authorizer) authorizer_.emplace(*config.security.authorizer);
+}
 
-bool ControllerApis::serve(const std::string& listener,
-                           ApiKey key,
-                           protocol::Version version,
-                           const Bytes& body,
-                           Done done) {
-    const ControllerRoute* route = find_controller_route(key, version);
-    if (route != nullptr) return route->call(*this, listener, version, body, std::move(done));
-    if (key != protocol::ApiVersionsRequest::key) return false;
+const metadata::Authorizer* ControllerApis::authorizer() {
+    if (!authorizer_) return nullptr;
+    const Offset committed = service_.log().state().high_watermark;
+    has_caught_up_ = has_caught_up_ || (committed != no_offset && image()->offset + 1 >= committed);
+    if (has_caught_up_) authorizer_->apply(image());
+    return &*authorizer_;
+}
+
+Uuid ControllerApis::random_token_id() {
+    const std::uint64_t high = runtime_.random.draw("token-id", "");
+    return Uuid::version_4(high, runtime_.random.draw("token-id", ""));
+}
+
+bool ControllerApis::serve(const Arrival& arrival, const Bytes& body, Done done) {
+    const ControllerRoute* route = find_controller_route(arrival.key, arrival.version);
+    if (route != nullptr) return route->call(*this, arrival, body, std::move(done));
+    if (arrival.key != protocol::ApiVersionsRequest::key) return false;
     done(protocol::encode(unsupported_api_versions(), protocol::Version(0)));
     return true;
 }
 
-bool ControllerApis::serve_forwarded(ApiKey key,
-                                     protocol::Version version,
-                                     const Bytes& body,
-                                     Done done) {
-    const ControllerRoute* route = find_controller_route(key, version);
-    if (route == nullptr || !route->is_forwarded) return false;
-    return route->call(*this, config_.quorum.listener_name, version, body, std::move(done));
+bool ControllerApis::serve_forwarded(const Arrival& arrival, const Bytes& body, Done done) {
+    const ControllerRoute* route = find_controller_route(arrival.key, arrival.version);
+    return route != nullptr && route->is_forwarded &&
+           route->call(*this, arrival, body, std::move(done));
 }
 
 void ControllerApis::handle(const protocol::EnvelopeRequest& request,
+                            const Access& access,
                             metadata::Answer<protocol::EnvelopeResponse> done) {
     const auto refuse = [&](WireError error) {
         protocol::EnvelopeResponse response;
@@ -120,10 +139,13 @@ void ControllerApis::handle(const protocol::EnvelopeRequest& request,
     if (!frame) return refuse(WireError::invalid_request);
     const ApiKey key = frame->header.request_api_key;
     const protocol::Version version = frame->header.request_api_version;
+    const std::optional<Requester> client = read_requester(request);
+    if (!client && access.is_checked()) return refuse(WireError::principal_deserialization_failure);
+    const Arrival arrival{key, version, access.on_behalf_of(client.value_or(Requester()), key)};
     const protocol::ResponseTo to{key, version, frame->header.correlation_id};
     // Shared, because the response is sent below if the forwarded request is malformed.
     auto shared = std::make_shared<metadata::Answer<protocol::EnvelopeResponse>>(std::move(done));
-    const bool is_taken = serve_forwarded(key, version, frame->body, [to, shared](Payload body) {
+    const bool is_taken = serve_forwarded(arrival, frame->body, [to, shared](Payload body) {
         if (body.size() > forwarded_response_bytes_max) {
             protocol::EnvelopeResponse too_large;
             too_large.error_code = WireError::unknown_server_error;
@@ -142,6 +164,7 @@ void ControllerApis::handle(const protocol::EnvelopeRequest& request,
 
 void ControllerApis::handle(const protocol::ApiVersionsRequest& request,
                             protocol::Version version,
+                            const Requester& /*requester*/,
                             metadata::Answer<protocol::ApiVersionsResponse> done) {
     done(describe_apis(request, version, *service_.image(), protocol::ListenerKind::controller));
 }

@@ -7,6 +7,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/payload.hpp"
 #include "core/broker/config/config.hpp"
+#include "core/broker/security/access.hpp"
 #include "core/metadata/service.hpp"
 #include "core/protocol/api.hpp"
 #include "core/protocol/messages/api_versions.hpp"
@@ -23,53 +24,79 @@ public:
     // Called with the encoded body of the response.
     using Done = UniqueFunction<void(Payload)>;
 
-    ControllerApis(metadata::Service& service, const Config& config, std::string cluster_id);
+    // What is known of a request before it is decoded.
+    struct Arrival {
+        protocol::ApiKey key{};
+        protocol::Version version;
+        Access access = {};
+        std::string listener = {};  // its name
+    };
+
+    ControllerApis(const runtime::Runtime& runtime,
+                   metadata::Service& service,
+                   const Config& config,
+                   std::string cluster_id);
 
     // Handles a request on a controller's listener. Returns false, without calling `done`, if the
     // API or version is not served or the body is malformed; the caller closes the connection.
-    // listener: its name.
-    bool serve(const std::string& listener,
-               protocol::ApiKey key,
-               protocol::Version version,
-               const Bytes& body,
-               Done done);
+    bool serve(const Arrival& arrival, const Bytes& body, Done done);
 
     // The same for a request that a broker has forwarded. Accepts only APIs that declare
     // `is_forwarded`.
-    bool serve_forwarded(protocol::ApiKey key,
-                         protocol::Version version,
-                         const Bytes& body,
-                         Done done);
+    bool serve_forwarded(const Arrival& arrival, const Bytes& body, Done done);
 
-    // Requests of the quorum go to its log, all others to the metadata controller.
+    // Null if the node has none. Until the node has caught up with the metadata log, it allows only
+    // super users: the ACLs that it has so far may be outdated.
+    const metadata::Authorizer* authorizer();
+
+    metadata::ImagePtr image() const { return service_.image(); }
+
+    // Requests of the quorum go to its log, all others to the metadata controller. The ACLs are not
+    // checked here.
     template <typename Body>
     void handle(Body body,
                 protocol::Version version,
+                const Requester& requester,
                 metadata::Answer<typename Body::Response> done) {
-        constexpr bool is_of_quorum = requires { service_.log().handle(body, std::move(done)); };
-        if constexpr (is_of_quorum) {
+        using Response = typename Body::Response;
+        if constexpr (requires { service_.log().handle(body, std::move(done)); }) {
             service_.log().handle(body, std::move(done));
+        } else if constexpr (metadata::ChangesToken<Body>) {
+            service_.ask(
+                metadata::TokenRequest<Body>{std::move(body),
+                                             requester.has_own_login() ? requester.principal : "",
+                                             runtime_.clock.wall(),
+                                             random_token_id()},
+                [done = std::move(done)](metadata::Response response) mutable {
+                    done(std::get<Response>(std::move(response)));
+                });
         } else {
-            service_.handle<typename Body::Response>(std::move(body), version, std::move(done));
+            service_.handle<Response>(std::move(body), version, std::move(done));
         }
     }
 
     void handle(const protocol::EnvelopeRequest& request,
+                const Access& access,
                 metadata::Answer<protocol::EnvelopeResponse> done);
     void handle(const protocol::ApiVersionsRequest& request,
                 protocol::Version version,
+                const Requester& requester,
                 metadata::Answer<protocol::ApiVersionsResponse> done);
     void handle(const protocol::DescribeClusterRequest& request,
                 const std::string& listener,
                 metadata::Answer<protocol::DescribeClusterResponse> done);
 
 private:
+    Uuid random_token_id();
     void add_controllers(const std::string& listener,
                          protocol::DescribeClusterResponse& response) const;
 
+    runtime::Runtime runtime_;
     metadata::Service& service_;
     const Config& config_;
     std::string cluster_id_;
+    std::optional<metadata::Authorizer> authorizer_;
+    bool has_caught_up_ = false;
 };
 
 }  // namespace glasslog::broker

@@ -63,7 +63,9 @@ void call_metered(const Route& to,
     constexpr QuotaKind kind = QuotaKind::request_microseconds;
     if (!reactor.quotas().has(kind) || is_replication(to, reactor, from))
         return to.call(reactor, from, std::move(request));
-    const std::string client = request.header.client_id.value_or("");
+    const std::string client_id = request.header.client_id.value_or("");
+    const Requester requester = reactor.requester(from);
+    const QuotaClient client{client_id, metadata::user_of(requester.principal)};
     // At most one window, as in Kafka: a pause of the broker must not expel members of groups.
     const Duration window = Duration::seconds(reactor.config().quota_window_seconds);
     request.responder.throttle(std::min(reactor.quotas().delay(kind, client), window));
@@ -88,6 +90,11 @@ void reject(Reactor& reactor,
                            request.header.request_api_version,
                            why));
     request.responder.close_connection();
+}
+
+Access access_of(Reactor& reactor, const rpc::ConnectionFacts& from, ApiKey key) {
+    return {{reactor.authorizer(), &reactor.runtime().trace, from.id, key},
+            reactor.requester(from)};
 }
 
 void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t bytes) {

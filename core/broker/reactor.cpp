@@ -23,6 +23,10 @@ namespace {
 // The minimum for each reactor: enough for a few Fetch responses.
 constexpr std::size_t answer_bytes_min = 8 * 1024 * 1024;
 
+// For all reactors together. The handshake of TLS takes further memory for each stranger.
+constexpr std::int64_t stranger_count_max = 500;
+constexpr std::int64_t stranger_bytes_max = 32 << 20;
+
 // Divides the limits of the broker among its reactors.
 rpc::ServerLimits limits_of(const Config& config) {
     const auto share = [&](std::int64_t whole) {
@@ -41,13 +45,16 @@ rpc::ServerLimits limits_of(const Config& config) {
         limits.protected_listeners.push_back(listener.bind.name);
     if (config.listeners.size() > 1)
         limits.protected_listeners.push_back(config.replication_listener);
-    for (const ListenerAddress& listener : config.listeners) {
-        if (has_sasl(protocol_of(config, listener.bind.name)))
-            limits.login_listeners.push_back(listener.bind.name);
+    for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
+        for (const ListenerAddress& listener : *group) {
+            if (has_sasl(protocol_of(config, listener.bind.name)))
+                limits.login_listeners.push_back(listener.bind.name);
+        }
     }
-    // Strangers cannot use up max.connections.
+    const std::int64_t login_bytes = config.security.login_bytes_max;
+    limits.login_bytes_max = static_cast<std::size_t>(login_bytes);
     limits.stranger_count_max =
-        share(std::min<std::int64_t>(1'000, config.connection_count_max / 2));
+        share(std::min(stranger_count_max, stranger_bytes_max / login_bytes));
     return limits;
 }
 
@@ -73,7 +80,9 @@ Reactor::Reactor(const runtime::Runtime& runtime, const Config& config, ReactorT
       activity_(
           std::make_unique<Activity>(runtime.reactor == ReactorId(0) ? config.node_id : no_node)),
       image_(std::make_shared<const metadata::Image>()),
-      server_(runtime, limits_of(config), *this) {}
+      server_(runtime, limits_of(config), *this) {
+    if (config.security.authorizer) authorizer_.emplace(*config.security.authorizer);
+}
 
 Reactor::~Reactor() = default;
 
@@ -99,6 +108,7 @@ void Reactor::attach_control(ControllerChannel* channel, ControllerApis* apis, B
 
 void Reactor::set_image(metadata::ImagePtr image) {
     image_ = std::move(image);
+    if (authorizer_) authorizer_->apply(image_);
     quotas_->apply(image_->security);
     activity_->apply(*image_);
     if (!is_ready_ || is_stopping_) return;
@@ -141,20 +151,24 @@ bool Reactor::is_controllers(const std::string& listener) const {
     });
 }
 
+metadata::ImagePtr Reactor::image_at(const std::string& listener) const {
+    return apis_ != nullptr && is_controllers(listener) ? apis_->image() : image_;
+}
+
 // The quorum communicates before the cluster is ready, so requests only wait for the metadata log.
 void Reactor::handle_as_controller(const rpc::ConnectionFacts& from, rpc::Request request) {
     if (apis_ == nullptr) return;  // drops the responder: the connection closes
     const protocol::Version version = request.header.request_api_version;
-    if (watch_ != nullptr &&
-        request.header.request_api_key == protocol::BrokerHeartbeatRequest::key) {
+    const protocol::ApiKey key = request.header.request_api_key;
+    const Access access({apis_->authorizer(), &runtime_.trace, from.id, key}, requester(from));
+    if (watch_ != nullptr && key == protocol::BrokerHeartbeatRequest::key &&
+        access.may(AclOperation::cluster_action, AclResource::cluster())) {
         const auto beat = protocol::decode<protocol::BrokerHeartbeatRequest>(request.body, version);
         if (beat) watch_->beat(from.id, beat->broker_id, beat->broker_epoch);
     }
     auto responder = std::make_shared<rpc::Responder>(std::move(request.responder));
     const bool is_taken =
-        apis_->serve(from.listener,
-                     request.header.request_api_key,
-                     request.header.request_api_version,
+        apis_->serve({key, version, access, from.listener},
                      request.body,
                      [responder](Payload body) { responder->respond(std::move(body)); });
     if (is_taken) return;
@@ -170,10 +184,9 @@ void Reactor::handle_as_controller(const rpc::ConnectionFacts& from, rpc::Reques
 }
 
 bool Reactor::admit(const rpc::ConnectionFacts& from) {
-    if (is_controllers(from.listener)) return true;
-    const std::optional<std::string> exceeded = exceeded_connection_limit(*this, from);
+    const auto exceeded =
+        is_controllers(from.listener) ? std::nullopt : admit_within_limits(*this, from);
     if (!exceeded) {
-        quotas_->charge(QuotaKind::connections, from.peer.host, 1);
         close_tasks_.try_emplace(from.id);
         return true;
     }
@@ -186,9 +199,14 @@ bool Reactor::admit(const rpc::ConnectionFacts& from) {
     return false;
 }
 
+Duration Reactor::accept_delay(const std::string& listener) {
+    return is_controllers(listener) ? Duration() : charge_accepted(*this, listener);
+}
+
 void Reactor::handle(const rpc::ConnectionFacts& from, rpc::Request request) {
-    if (is_controllers(from.listener)) return handle_as_controller(from, std::move(request));
-    if (is_ready_ && from.is_stranger) return logins_.handle(from, std::move(request));
+    const bool is_for_controller = is_controllers(from.listener);
+    if ((is_ready_ || is_for_controller) && logins_.intercept(from, request)) return;
+    if (is_for_controller) return handle_as_controller(from, std::move(request));
     if (is_ready_) return dispatch(*this, from, std::move(request));
     if (early_.size() >= early_count_max) return;  // drops the responder: the connection closes
     early_.push_back({from, std::move(request)});

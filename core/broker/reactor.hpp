@@ -70,6 +70,7 @@ public:
     // --- rpc::Handler
 
     bool admit(const rpc::ConnectionFacts& from) override;
+    Duration accept_delay(const std::string& listener) override;
     void handle(const rpc::ConnectionFacts& from, rpc::Request request) override;
     void interrupt(const rpc::ConnectionFacts& from) override;
     void closed(const rpc::ConnectionFacts& from) override;
@@ -118,6 +119,14 @@ public:
     const Config& config() const { return config_; }
 
     const metadata::Image& image() const { return *image_; }
+
+    // For a controller's listener that of the controller, which exists before the broker is ready.
+    metadata::ImagePtr image_at(const std::string& listener) const;
+
+    // Null if the node has none.
+    const metadata::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
+
+    Requester requester(const rpc::ConnectionFacts& from) const { return logins_.requester(from); }
 
     coordinator::Service& groups() { return *groups_; }
 
@@ -215,6 +224,7 @@ private:
     std::map<std::uint64_t, UniqueFunction<void()>> close_tasks_;  // of all open connections
     FollowerSessions follower_sessions_;
     metadata::ImagePtr image_;
+    std::optional<metadata::Authorizer> authorizer_;
     std::string cluster_id_;
     Uuid directory_id_;
     std::unique_ptr<replication::ReplicaManager> replicas_;

@@ -35,6 +35,8 @@ struct SettingsFlags {
     std::optional<std::string> group;
     std::optional<std::string> client_id;
     bool is_for_all_clients = false;
+    std::optional<std::string> user;
+    bool is_for_all_users = false;
     std::vector<std::string> settings;  // KEY, or KEY=VALUE
     bool shows_defaults = false;
     bool is_json = false;
@@ -167,11 +169,23 @@ public:
     }
 
 private:
-    bool is_quota() const { return flags_.client_id || flags_.is_for_all_clients; }
+    bool is_of_users() const { return flags_.user || flags_.is_for_all_users; }
+
+    bool is_quota() const { return flags_.client_id || flags_.is_for_all_clients || is_of_users(); }
+
+    // The client id or the user; empty for the defaults.
+    const std::optional<std::string>& quota_name() const {
+        return flags_.user ? flags_.user : flags_.client_id;
+    }
+
+    const char* quota_source(const std::optional<std::string>& name) const {
+        if (is_of_users()) return name ? "user" : "all-users";
+        return name ? "client" : "all-clients";
+    }
 
     // The source of the settings that this command changes.
     const char* own_source() const {
-        if (is_quota()) return flags_.client_id ? "client" : "all-clients";
+        if (is_quota()) return quota_source(quota_name());
         if (flags_.topic) return "topic";
         if (flags_.group) return "group";
         return flags_.broker ? "broker" : "all-brokers";
@@ -179,6 +193,7 @@ private:
 
     std::string subject_text() const {
         if (flags_.client_id) return fmt::format("client {}", *flags_.client_id);
+        if (is_of_users()) return flags_.user ? "user " + *flags_.user : "all users";
         if (flags_.topic) return fmt::format("topic {}", *flags_.topic);
         if (flags_.group) return fmt::format("group {}", *flags_.group);
         if (flags_.broker) return fmt::format("broker {}", *flags_.broker);
@@ -190,7 +205,9 @@ private:
         return flags_.group ? ConfigResourceType::group : ConfigResourceType::broker;
     }
 
-    client::QuotaEntity entity() const { return {{"client-id", flags_.client_id}}; }
+    client::QuotaEntity entity(const std::optional<std::string>& name) const {
+        return {{is_of_users() ? "user" : "client-id", name}};
+    }
 
     Expected<client::ConfigResource, ClientError> resource() {
         using client::ConfigResource;
@@ -216,23 +233,23 @@ private:
         return settings;
     }
 
-    // Of a client id, or the defaults for all of them.
+    // Of a client id or a user, or the defaults for all of them.
     Expected<ShownSettings, ClientError> read_quotas(const std::optional<std::string>& id) {
-        const client::QuotaEntity owner{{"client-id", id}};
+        const client::QuotaEntity owner = entity(id);
         const auto quotas = TRY(session_.wait<client::Quotas>(
             [&](auto done) { client::describe_quotas(retries_, owner, std::move(done)); }));
         ShownSettings settings;
         for (const auto& [key, bits] : quotas) {
             settings[key] = {fmt::format("{}", std::bit_cast<double>(bits.value())),
-                             id ? "client" : "all-clients"};
+                             quota_source(id)};
         }
         return settings;
     }
 
     Expected<ShownSettings, ClientError> read_settings() {
         if (!is_quota()) return read_configs();
-        auto settings = TRY(read_quotas(flags_.client_id));
-        if (flags_.client_id) settings.merge(TRY(read_quotas(std::nullopt)));
+        auto settings = TRY(read_quotas(quota_name()));
+        if (quota_name()) settings.merge(TRY(read_quotas(std::nullopt)));
         for (const std::string_view key : client_quota_keys)
             settings.try_emplace(std::string(key), ShownSetting{std::nullopt, "default"});
         return settings;
@@ -248,8 +265,9 @@ private:
         std::map<std::string, std::optional<protocol::Float64>> numbers;
         for (const auto& [key, value] : changes)
             numbers[key] = value ? parse_quota(*value) : std::nullopt;
-        return session_.wait<void>(
-            [&](auto done) { client::alter_quotas(retries_, entity(), numbers, std::move(done)); });
+        return session_.wait<void>([&](auto done) {
+            client::alter_quotas(retries_, entity(quota_name()), numbers, std::move(done));
+        });
     }
 
     ExitCode apply(const SettingChanges& changes) {
@@ -289,6 +307,8 @@ void finish_config_verb(CLI::App& verb,
     subject->add_flag("--all-clients",
                       flags->is_for_all_clients,
                       "The default quotas of each client id");
+    subject->add_option("--user NAME", flags->user, "The quotas of a user");
+    subject->add_flag("--all-users", flags->is_for_all_users, "The default quotas of each user");
     add_client_flags(verb, flags->client);
     const Action chosen = [flags, work, path = fmt::format("config {}", verb.get_name())] {
         auto config = cluster_config(flags->client);

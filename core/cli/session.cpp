@@ -1,7 +1,6 @@
 #include "core/cli/session.hpp"
 
 #include "core/broker/config/config.hpp"
-#include "core/cli/security/tls_settings.hpp"
 #include "core/protocol/codec/limits.hpp"
 
 #include <fmt/format.h>
@@ -57,14 +56,19 @@ std::string transaction_advice(const client::ClientError& error) {
 
 std::string connection_advice(const client::ClientError& error, const ClientFlags& flags) {
     const auto config = cluster_config(flags);
+    if (config && !config->dialing.tls && error.detail.find("TLS") != std::string::npos)
+        return "use --command-config FILE, with security.protocol=SSL or SASL_SSL; see "
+               "docs/security.md";
     if (error.detail.find("TLS") != std::string::npos)
         return "compare the settings of --command-config with those of the listener; see "
                "docs/security.md";
     const auto has_failed = [&error](const runtime::Endpoint& endpoint) {
         return error.detail.find(endpoint.text()) != std::string::npos;
     };
-    if (config && !config->tls && error.detail.ends_with("closed the connection"))
-        return "the broker may have stopped; or its listener needs TLS: see docs/security.md";
+    const bool is_secure = config && config->dialing.tls && config->dialing.credentials;
+    if (!is_secure && error.detail.ends_with("closed the connection"))
+        return "the broker may have stopped; or its listener needs TLS or SASL: see "
+               "docs/security.md";
     if (!config || std::ranges::none_of(config->bootstrap, has_failed))
         return "restart that node if it is down, or correct its advertised.listeners";
     if (config->bootstrap.size() > 1)
@@ -85,6 +89,11 @@ std::string advice(const std::string& verb,
                "NAME";
     }
     if (error.cause == client::Cause::unreachable) return connection_advice(error, flags);
+    if (error.code == WireError::sasl_authentication_failed)
+        return "check the mechanism, the user and the password in the file of --command-config";
+    if (protocol::name(error.code).ends_with("AUTHORIZATION_FAILED"))
+        return "the broker logs the missing right; a user in super.users can grant it with: "
+               "glasslog acl add";
     if (error.code == WireError::throttling_quota_exceeded)
         return "see the quotas with: glasslog config describe --client ID";
     if (error.cause == client::Cause::timed_out) {
@@ -125,12 +134,13 @@ void add_client_flags(CLI::App& verb, ClientFlags& flags) {
     verb.add_option("--client-id ID", flags.client_id, "Name of this client, for quotas and logs");
     verb.add_option("--command-config FILE",
                     flags.properties_file,
-                    "Kafka's client settings for TLS; see docs/security.md");
+                    "Kafka's client settings for TLS and SASL; see docs/security.md");
 }
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {
     SessionConfig config;
-    if (!flags.properties_file.empty()) config.tls = TRY(read_client_tls(flags.properties_file));
+    if (!flags.properties_file.empty())
+        config.dialing = TRY(read_client_settings(flags.properties_file));
     config.client_id = flags.client_id.value_or("glasslog-cli");
     if (config.client_id.size() > protocol::string_bytes_max) {
         return Unexpected{InputError{"--client-id",
@@ -159,9 +169,9 @@ Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {
 }
 
 Session::Session(SessionConfig config)
-    : node_(os::OsNodeConfig{.reactors = 1, .worker_threads = 1}), config_(std::move(config)) {
-    if (config_.tls) tls_.emplace(node_.runtimes().front(), *config_.tls);
-}
+    : node_(os::OsNodeConfig{.reactors = 1, .worker_threads = 1}),
+      config_(std::move(config)),
+      transport_(node_.runtimes().front(), config_.dialing) {}
 
 bool Session::pause(Duration time) {
     bool is_over = false;
@@ -177,7 +187,7 @@ void ThrottleNotice::check(std::string_view verb, const client::Cluster& cluster
         if (cluster.throttled_until(node) == Instant()) continue;
         fmt::print(stderr,
                    "glasslog {0}: node {1} throttles this client, which is over its quota; see: "
-                   "glasslog config describe --client {2}\n",
+                   "glasslog config describe --client {2}, or --user NAME\n",
                    verb,
                    node,
                    cluster.config().client_id);

@@ -63,6 +63,8 @@ ClientError from_rpc(const rpc::RpcError& error) {
                     .detail = error.detail};
         case RpcFailure::garbage:
             return {.cause = Cause::corrupt, .detail = error.detail};
+        case RpcFailure::rejected:
+            return refused(protocol::WireError::sasl_authentication_failed, error.detail);
     }
     UNREACHABLE();
 }

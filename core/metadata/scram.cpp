@@ -2,8 +2,8 @@
 
 #include "core/base/check.hpp"
 #include "core/base/encoding/base64.hpp"
+#include "core/base/security/sha2.hpp"
 #include "core/base/text/parse.hpp"
-#include "core/metadata/sha2.hpp"
 
 #include <fmt/format.h>
 
@@ -44,7 +44,8 @@ Expected<Parts, InputError> parse_parts(std::string_view text) {
         const std::string_view part = text.substr(0, end);
         const std::size_t sign = part.find('=');
         if (sign == std::string_view::npos) {
-            return refuse(fmt::format("invalid part '{}' of a credential", part), "key=value");
+            return refuse("a part of the credential has no '='",
+                          "key=value, and no comma in a value");
         }
         std::string_view value = part.substr(sign + 1);
         if (value.size() >= 2 && value.front() == '"' && value.back() == '"') {

@@ -48,7 +48,7 @@ Request request_of(runtime::Random&, protocol::UpdateFeaturesRequest body, proto
 
 template <typename Body>
 Request request_of(runtime::Random& /*random*/, Body body, protocol::Version /*version*/) {
-    return body;
+    return typename Wrapped<Body>::Type{std::move(body)};
 }
 
 class Service {

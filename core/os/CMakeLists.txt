@@ -41,12 +41,14 @@ target_compile_options(glasslog_os_web PRIVATE -Og)
 # TLS and SASL. Only the `glasslog` command links it.
 find_package(OpenSSL REQUIRED COMPONENTS SSL)
 find_library(GSASL gsasl REQUIRED)
+find_library(CJOSE cjose REQUIRED)
+find_library(JANSSON jansson REQUIRED)
 glasslog_library(glasslog_os_security
     SOURCES security/jaas.cpp security/java_key_store.cpp security/key_store.cpp security/openssl.cpp
         security/sasl_server.cpp security/sha1.cpp security/tls_connection.cpp security/tls_context.cpp
-        security/tls_transport.cpp
+        security/oauth/jwt.cpp security/oauth/jwt_key_source.cpp security/tls_transport.cpp
     HEADERS security/jaas.hpp security/java_key_store.hpp security/key_store.hpp security/openssl.hpp
         security/sasl_server.hpp security/sha1.hpp security/tls_connection.hpp security/tls_context.hpp
-        security/tls_transport.hpp
+        security/oauth/jwt.hpp security/oauth/jwt_key_source.hpp security/tls_transport.hpp
     DEPENDS glasslog_os
-    EXTERNAL OpenSSL::SSL ${GSASL})
+    EXTERNAL OpenSSL::SSL ${GSASL} ${CJOSE} ${JANSSON})

@@ -7,11 +7,13 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <ctime>
 #include <fstream>
 #include <linux/magic.h>
 #include <sched.h>
+#include <sys/resource.h>
 #include <sys/timex.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -89,6 +91,22 @@ ProcessUsage process_usage() {
     std::ifstream("/proc/self/statm") >> all_pages >> resident_pages;
     return {.cpu_time = Duration::seconds(used.tv_sec) + Duration::nanoseconds(used.tv_nsec),
             .resident_bytes = resident_pages * ::sysconf(_SC_PAGESIZE)};
+}
+
+void forbid_core_dumps() {
+    const rlimit none{0, 0};
+    ::setrlimit(RLIMIT_CORE, &none);
+}
+
+std::string read_password(const char* prompt) {
+    if (::isatty(STDIN_FILENO) == 1) {
+        const char* const typed = ::getpass(prompt);
+        return typed == nullptr ? "" : typed;
+    }
+    std::string line;
+    for (int c = std::getchar(); c != EOF && c != '\n' && line.size() < 65'536; c = std::getchar())
+        line.push_back(static_cast<char>(c));
+    return line;
 }
 
 }  // namespace glasslog::os

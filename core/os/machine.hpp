@@ -40,4 +40,10 @@ struct ProcessUsage {
 
 ProcessUsage process_usage();
 
+// For a process that has secrets in its memory.
+void forbid_core_dumps();
+
+// Reads a line from standard input. At a terminal it prints the prompt, and hides what is typed.
+std::string read_password(const char* prompt);
+
 }  // namespace glasslog::os

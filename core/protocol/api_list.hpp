@@ -43,12 +43,11 @@
 #include "core/protocol/messages/quorum/remove_raft_voter.hpp"
 #include "core/protocol/messages/quorum/update_raft_voter.hpp"
 #include "core/protocol/messages/quorum/vote.hpp"
-#include "core/protocol/messages/security/create_acls.hpp"
-#include "core/protocol/messages/security/delete_acls.hpp"
 #include "core/protocol/messages/security/describe_acls.hpp"
 #include "core/protocol/messages/security/describe_user_scram_credentials.hpp"
 #include "core/protocol/messages/security/sasl_authenticate.hpp"
 #include "core/protocol/messages/security/sasl_handshake.hpp"
+#include "core/protocol/messages/tokens/describe_delegation_token.hpp"
 #include "core/protocol/messages/topics/describe_topic_partitions.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
 #include "core/protocol/messages/transactions/add_offsets_to_txn.hpp"
@@ -110,8 +109,7 @@ using OtherApis = ApiList<ProduceRequest,
                           SaslHandshakeRequest,
                           SaslAuthenticateRequest,
                           DescribeAclsRequest,
-                          CreateAclsRequest,
-                          DeleteAclsRequest,
+                          DescribeDelegationTokenRequest,
                           AlterReplicaLogDirsRequest,
                           DescribeClientQuotasRequest,
                           DescribeUserScramCredentialsRequest,

@@ -15,6 +15,11 @@
 #include "core/protocol/messages/configs/alter_configs.hpp"
 #include "core/protocol/messages/configs/incremental_alter_configs.hpp"
 #include "core/protocol/messages/security/alter_user_scram_credentials.hpp"
+#include "core/protocol/messages/security/create_acls.hpp"
+#include "core/protocol/messages/security/delete_acls.hpp"
+#include "core/protocol/messages/tokens/create_delegation_token.hpp"
+#include "core/protocol/messages/tokens/expire_delegation_token.hpp"
+#include "core/protocol/messages/tokens/renew_delegation_token.hpp"
 #include "core/protocol/messages/topics/alter_partition_reassignments.hpp"
 #include "core/protocol/messages/topics/create_partitions.hpp"
 #include "core/protocol/messages/topics/create_topics.hpp"
@@ -44,6 +49,11 @@ using ControllerApis = ApiList<CreateTopicsRequest,
                                ListPartitionReassignmentsRequest,
                                AlterConfigsRequest,
                                AlterClientQuotasRequest,
-                               AlterUserScramCredentialsRequest>;
+                               AlterUserScramCredentialsRequest,
+                               CreateAclsRequest,
+                               DeleteAclsRequest,
+                               CreateDelegationTokenRequest,
+                               RenewDelegationTokenRequest,
+                               ExpireDelegationTokenRequest>;
 
 }  // namespace glasslog::protocol

@@ -5,14 +5,6 @@
 namespace glasslog::protocol {
 
 // Only the facts: nothing calls the typed codecs of these messages.
-template const MessageFacts& MessageCodec<CreateDelegationTokenRequest>::facts();
-template const MessageFacts& MessageCodec<CreateDelegationTokenResponse>::facts();
-template const MessageFacts& MessageCodec<RenewDelegationTokenRequest>::facts();
-template const MessageFacts& MessageCodec<RenewDelegationTokenResponse>::facts();
-template const MessageFacts& MessageCodec<ExpireDelegationTokenRequest>::facts();
-template const MessageFacts& MessageCodec<ExpireDelegationTokenResponse>::facts();
-template const MessageFacts& MessageCodec<DescribeDelegationTokenRequest>::facts();
-template const MessageFacts& MessageCodec<DescribeDelegationTokenResponse>::facts();
 template const MessageFacts& MessageCodec<GetTelemetrySubscriptionsRequest>::facts();
 template const MessageFacts& MessageCodec<GetTelemetrySubscriptionsResponse>::facts();
 template const MessageFacts& MessageCodec<PushTelemetryRequest>::facts();

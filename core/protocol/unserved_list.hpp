@@ -29,21 +29,13 @@
 #include "core/protocol/messages/streams/streams_group_topology_description_update.hpp"
 #include "core/protocol/messages/telemetry/get_telemetry_subscriptions.hpp"
 #include "core/protocol/messages/telemetry/push_telemetry.hpp"
-#include "core/protocol/messages/tokens/create_delegation_token.hpp"
-#include "core/protocol/messages/tokens/describe_delegation_token.hpp"
-#include "core/protocol/messages/tokens/expire_delegation_token.hpp"
-#include "core/protocol/messages/tokens/renew_delegation_token.hpp"
 #include "core/protocol/messages/transactions/records.hpp"
 
 #include <variant>
 
 namespace glasslog::protocol {
 
-using UnservedApis = ApiList<CreateDelegationTokenRequest,
-                             RenewDelegationTokenRequest,
-                             ExpireDelegationTokenRequest,
-                             DescribeDelegationTokenRequest,
-                             GetTelemetrySubscriptionsRequest,
+using UnservedApis = ApiList<GetTelemetrySubscriptionsRequest,
                              PushTelemetryRequest,
                              UnregisterControllerRequest,
                              ShareGroupHeartbeatRequest,

@@ -20,6 +20,8 @@ const char* name(RpcFailure failure) {
             return "unsupported version";
         case RpcFailure::garbage:
             return "invalid response";
+        case RpcFailure::rejected:
+            return "login failed";
     }
     UNREACHABLE();
 }

@@ -1,7 +1,8 @@
 #pragma once
 
 // The client side: one connection to one endpoint, opened for the first request and again after it
-// was lost. Negotiates versions, sends requests in order, and applies a timeout to each request.
+// was lost. Negotiates versions, logs in if the transport has credentials, sends requests in order,
+// and applies a timeout to each request.
 
 #include "core/base/bytes.hpp"
 #include "core/base/expected.hpp"
@@ -27,6 +28,7 @@ enum class RpcFailure : std::uint8_t {
     full,         // queued_count_max; nothing was sent
     unsupported,  // no common version; nothing was sent
     garbage,      // the response is malformed or belongs to no request
+    rejected,     // the login failed; nothing was sent
 };
 
 const char* name(RpcFailure failure);

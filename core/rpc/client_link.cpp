@@ -3,7 +3,9 @@
 #include "core/base/random.hpp"
 #include "core/protocol/errors.hpp"
 #include "core/protocol/messages/api_versions.hpp"
+#include "core/protocol/messages/security/sasl_handshake.hpp"
 #include "core/rpc/message_tag.hpp"
+#include "core/trace/log.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -62,6 +64,10 @@ void Client::Link::advance() {
         connect_timer_ =
             runtime_.executor.at(not_before_, connection_gate_.wrap([this] { connect(); }));
         return;
+    }
+    if (state_ == State::ready && !queued_.empty() && renew_at_ != Instant::never() &&
+        runtime_.clock.now() >= renew_at_) {
+        if (auto credentials = runtime_.transport.credentials()) log_in(std::move(*credentials));
     }
     while (state_ == State::ready && !queued_.empty() &&
            in_flight_.size() < config_.in_flight_count_max) {
@@ -126,7 +132,72 @@ void Client::Link::negotiated(protocol::Version version, Expected<Reply, RpcErro
                                   protocol::VersionRange{api.min_version, api.max_version});
     }
     peer_versions_ = std::move(versions);
+    auto credentials = runtime_.transport.credentials();
+    credentials ? log_in(std::move(*credentials)) : become_ready();
+}
+
+// Kafka has version 1 of both requests of a login since 2.2.
+template <typename Request, typename Then>
+void Client::Link::send_own(const Request& request, Then done) {
+    static constexpr protocol::Version version(1);
+    const protocol::RequestHeader header = next_header(Request::key, version);
+    auto finish = [this, done](Expected<Reply, RpcError> reply) {
+        if (!reply) return;
+        const auto response = protocol::decode<typename Request::Response>(reply->body, version);
+        if (!response) return lose(RpcError{RpcFailure::garbage, response.error().text()});
+        done(*response);
+    };
+    // A renewal has no connect_timer_, and may wait behind a long poll.
+    Instant deadline = runtime_.clock.now();
+    for (const InFlight& sent : in_flight_)
+        deadline = std::max(deadline, sent.deadline);
+    write(header,
+          protocol::encode(request, version),
+          InFlight{header, deadline + config_.connect_timeout, std::move(finish)});
+    arm();
+}
+
+void Client::Link::log_in(runtime::Credentials credentials) {
+    state_ = State::logging_in;
+    const std::uint64_t high = runtime_.random.draw("login", peer_.text());
+    const std::uint64_t low = runtime_.random.draw("login", peer_.text());
+    login_.emplace(std::move(credentials), fmt::format("{:016x}{:016x}", high, low));
+    send_own(protocol::SaslHandshakeRequest{login_->mechanism()},
+             [this](const protocol::SaslHandshakeResponse& response) {
+                 if (response.error_code == protocol::WireError::none)
+                     return send_token(login_->first_token());
+                 if (response.mechanisms.empty()) return fail_login("its listener has no SASL");
+                 fail_login(fmt::format("its listener does not have {}, only {}",
+                                        login_->mechanism(),
+                                        fmt::join(response.mechanisms, ", ")));
+             });
+}
+
+void Client::Link::send_token(const Secret& token) {
+    send_own(protocol::SaslAuthenticateRequest{Bytes::copy_of(as_bytes(token.reveal()))},
+             [this](const protocol::SaslAuthenticateResponse& response) { take_token(response); });
+}
+
+void Client::Link::take_token(const protocol::SaslAuthenticateResponse& response) {
+    if (response.error_code != protocol::WireError::none)
+        return fail_login(response.error_message.value_or("no reason was given"));
+    const auto next = login_->answer(as_text(response.auth_bytes.view()));
+    if (!next) return fail_login(next.error());
+    if (*next) return send_token(**next);
+    login_.reset();
+    const std::int64_t lifetime_ms =
+        std::min<std::int64_t>(response.session_lifetime_ms, INT32_MAX);
+    // At least a millisecond, so that the waiting requests are sent before the next renewal.
+    renew_at_ = lifetime_ms > 0
+                    ? runtime_.clock.now() + Duration::milliseconds(lifetime_ms * 4 / 5 + 1)
+                    : Instant::never();
     become_ready();
+}
+
+void Client::Link::fail_login(const std::string& why) {
+    const std::string detail = fmt::format("cannot log in at {}: {:.300}", peer_.text(), why);
+    trace::log(runtime_.trace, trace::LogLevel::warning, "rpc", detail);
+    lose(RpcError{RpcFailure::rejected, detail});
 }
 
 void Client::Link::become_ready() {
@@ -230,6 +301,11 @@ void Client::Link::received(Expected<Bytes, IoError> chunk) {
         FrameBuffer::Next next = frames_.next();
         if (std::holds_alternative<FrameBuffer::NeedsMore>(next)) return read_on();
         if (const auto* bad = std::get_if<BadFrameLength>(&next)) {
+            constexpr std::int32_t tls_alert = 0x1503;  // its type, and the major version
+            if (bad->announced_bytes >> 16 == tls_alert) {
+                return lose(RpcError{RpcFailure::unreachable,
+                                     fmt::format("the listener at {} needs TLS", peer_.text())});
+            }
             return lose(RpcError{
                 RpcFailure::garbage,
                 fmt::format("{} sent a response of {} bytes", peer_.text(), bad->announced_bytes)});

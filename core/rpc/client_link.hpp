@@ -1,9 +1,12 @@
 #pragma once
 
-// The connection of a Client: connects, negotiates versions, sends requests, matches responses.
+// The connection of a Client: connects, negotiates versions, logs in, sends requests, matches
+// responses.
 
 #include "core/protocol/frame.hpp"
+#include "core/protocol/messages/security/sasl_authenticate.hpp"
 #include "core/rpc/client.hpp"
+#include "core/rpc/client_login.hpp"
 #include "core/rpc/frame_buffer.hpp"
 #include "core/runtime/gate.hpp"
 
@@ -39,8 +42,8 @@ private:
     // A client has few connections, and has requested what arrives.
     FrameBuffer new_frames() const { return FrameBuffer(config_.response_bytes_max, 16 << 20); }
 
-    // none → (waiting →) connecting → negotiating → ready → none
-    enum class State : std::uint8_t { none, waiting, connecting, negotiating, ready };
+    // none → (waiting →) connecting → negotiating → (logging_in ↔) ready → none
+    enum class State : std::uint8_t { none, waiting, connecting, negotiating, logging_in, ready };
 
     struct InFlight {
         protocol::RequestHeader header;
@@ -53,7 +56,15 @@ private:
     void connected(Expected<std::unique_ptr<runtime::Connection>, IoError> connection);
     void negotiate(protocol::Version version);
     void negotiated(protocol::Version version, Expected<Reply, RpcError> reply);
+    void log_in(runtime::Credentials credentials);
+    void send_token(const Secret& token);
+    void take_token(const protocol::SaslAuthenticateResponse& response);
+    void fail_login(const std::string& why);
     void become_ready();
+
+    // `done` is not called if the connection is lost.
+    template <typename Request, typename Then>
+    void send_own(const Request& request, Then done);
 
     std::optional<protocol::Version> choose_version(const Call& call) const;
     void transmit(Call call);
@@ -83,6 +94,8 @@ private:
     std::deque<InFlight> in_flight_;
     std::deque<Call> queued_;
     Instant throttled_until_;
+    std::optional<ClientLogin> login_;
+    Instant renew_at_ = Instant::never();  // the session, before the next request (KIP-368)
 
     Instant not_before_;  // of the next connect
     std::int64_t failure_count_ = 0;

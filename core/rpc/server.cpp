@@ -18,6 +18,10 @@ namespace {
 // Wait before the next accept after a failed one, for example without free file descriptors.
 constexpr Duration accept_retry = Duration::milliseconds(100);
 
+// The pause between accepts while strangers replace each other. Otherwise a flood of connections
+// and handshakes would take the reactor from the clients that have logged in.
+constexpr Duration crowded_accept_delay = Duration::milliseconds(1);
+
 // An idle connection is closed late by at most this fraction of the limit.
 constexpr std::int64_t sweep_parts = 20;
 
@@ -75,6 +79,10 @@ public:
     std::size_t connection_count_from(const std::string& host) const;
     bool is_protected(const std::string& listener) const;
 
+    std::size_t member_count() const { return member_count_; }
+
+    std::size_t member_count_at(const std::string& listener) const;
+
     Responder make_responder(std::uint64_t number,
                              std::uint64_t sequence,
                              std::uint32_t request_bytes) override;
@@ -82,20 +90,23 @@ public:
     void wait_for_memory(std::uint64_t number) override;
     void memory_released() override;
     void offer_overdraft(std::uint64_t number) override;
+    void logged_in(std::uint64_t number) override;
     void gone(std::uint64_t number) override;
 
 private:
     struct Accepting {
         std::unique_ptr<runtime::Listener> listener;
+        std::string name;
         runtime::Timer retry;
     };
 
     void accept_next(Accepting& accepting);
     void accepted(Accepting& accepting,
                   Expected<std::unique_ptr<runtime::Connection>, IoError> connection);
-    void take(std::unique_ptr<runtime::Connection> connection);
-    void admit_stranger(std::uint64_t number);
-    void close_least_recently_used();
+    bool take(std::unique_ptr<runtime::Connection> connection);
+    void reject_for_count(const runtime::Endpoint& peer);
+    void close_stranger();
+    void close_least_recently_used(std::uint64_t spared);
     void resume_waiting();
     void sweep_at(Instant when);
     void sweep();
@@ -105,6 +116,8 @@ private:
 
     std::map<std::uint64_t, std::unique_ptr<ServerConnection>> connections_;
     std::map<std::string, std::size_t> counts_by_host_;
+    std::map<std::string, std::size_t> members_by_listener_;
+    std::size_t member_count_ = 0;
     std::uint64_t last_number_ = 0;
     std::vector<std::unique_ptr<Accepting>> accepting_;
 
@@ -135,6 +148,7 @@ Expected<runtime::Endpoint, IoError> Server::Reactor::listen(
     accepting_.push_back(std::make_unique<Accepting>());
     Accepting& accepting = *accepting_.back();
     accepting.listener = std::move(listener).value();
+    accepting.name = config.name;
     accept_next(accepting);
     return accepting.listener->endpoint();
 }
@@ -149,66 +163,92 @@ void Server::Reactor::accept_next(Accepting& accepting) {
 void Server::Reactor::accepted(Accepting& accepting,
                                Expected<std::unique_ptr<runtime::Connection>, IoError> connection) {
     if (accepting_.empty()) return;  // stopped in the meantime
+    Duration delay = accept_retry;
     if (connection) {
-        take(std::move(connection).value());
-        return accept_next(accepting);
+        const bool is_crowded = take(std::move(connection).value());
+        delay = std::max(handler.accept_delay(accepting.name),
+                         is_crowded ? crowded_accept_delay : Duration());
+    } else {
+        trace::log(runtime.trace,
+                   trace::LogLevel::warning,
+                   "rpc",
+                   fmt::format("cannot accept connections on {}: {}; retrying in {}",
+                               accepting.listener->endpoint().text(),
+                               connection.error().text(),
+                               accept_retry));
     }
-    trace::log(runtime.trace,
-               trace::LogLevel::warning,
-               "rpc",
-               fmt::format("cannot accept connections on {}: {}; retrying in {}",
-                           accepting.listener->endpoint().text(),
-                           connection.error().text(),
-                           accept_retry));
+    if (delay == Duration()) return accept_next(accepting);
     accepting.retry =
-        runtime.executor.at(runtime.clock.now() + accept_retry,
+        runtime.executor.at(runtime.clock.now() + delay,
                             gate_.wrap([this, &accepting] { accept_next(accepting); }));
 }
 
-void Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
-    const bool is_full = connections_.size() >= limits.connection_count_max;
-    if (is_full && !is_protected(connection->listener())) {
-        ++counters.rejected_count;
-        trace::log(
-            runtime.trace,
-            trace::LogLevel::warning,
-            "rpc",
-            fmt::format(
-                "rejecting the connection from {}: {} connections are open (max.connections)",
-                connection->peer().text(),
-                connections_.size()));
-        return;
+// Returns true if a stranger was closed to make room.
+bool Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
+    if (member_count_ >= limits.connection_count_max && !is_protected(connection->listener())) {
+        reject_for_count(connection->peer());
+        return false;
     }
     const std::uint64_t number = ++last_number_;
     auto taken = std::make_unique<ServerConnection>(*this, number, std::move(connection));
     if (!handler.admit(taken->facts())) {
         ++counters.rejected_count;
-        return;
+        return false;
     }
     ++counters.accepted_count;
-    if (is_full) close_least_recently_used();
-    if (taken->facts().is_stranger) admit_stranger(number);
     ServerConnection& added = *taken;
-    ++counts_by_host_[added.facts().peer.host];
+    const ConnectionFacts& facts = added.facts();
+    const bool is_crowded = facts.is_stranger && strangers.size() >= limits.stranger_count_max;
+    if (is_crowded) close_stranger();
+    ++counts_by_host_[facts.peer.host];
     connections_.emplace(number, std::move(taken));
+    facts.is_stranger ? strangers.add(facts.peer.host, number) : logged_in(number);
     added.resume();
     sweep_at(runtime.clock.now() + limits.idle_max);
+    return is_crowded;
 }
 
-void Server::Reactor::admit_stranger(std::uint64_t number) {
-    if (strangers.size() >= limits.stranger_count_max) {
-        ServerConnection& oldest = *connections_.at(*strangers.begin());
-        oldest.log_close("it has not logged in, and too many others are waiting");
-        oldest.end(CloseReason::server);
+void Server::Reactor::reject_for_count(const runtime::Endpoint& peer) {
+    ++counters.rejected_count;
+    trace::log(
+        runtime.trace,
+        trace::LogLevel::warning,
+        "rpc",
+        fmt::format("rejecting the connection from {}: {} connections are open (max.connections)",
+                    peer.text(),
+                    member_count_));
+}
+
+void Server::Reactor::close_stranger() {
+    ServerConnection& oldest = *connections_.at(strangers.next_to_close());
+    oldest.check_handshake();
+    if (!oldest.facts().is_stranger) return;
+    oldest.log_close("it has not logged in, and too many others are waiting");
+    oldest.end(CloseReason::server);
+}
+
+void Server::Reactor::logged_in(std::uint64_t number) {
+    ServerConnection& connection = *connections_.at(number);
+    const ConnectionFacts& facts = connection.facts();
+    const bool is_full = member_count_ >= limits.connection_count_max;
+    if (is_full && is_protected(facts.listener)) {
+        close_least_recently_used(number);
+    } else if (is_full) {
+        reject_for_count(facts.peer);
+        connection.finish(CloseReason::server);
     }
-    strangers.insert(number);
+    ++member_count_;
+    ++members_by_listener_[facts.listener];
 }
 
-void Server::Reactor::close_least_recently_used() {
-    const auto oldest = std::ranges::min_element(connections_, {}, [](const auto& entry) {
-        return entry.second->is_over() ? Instant::never() : entry.second->last_moved_at();
-    });
-    if (oldest == connections_.end()) return;
+void Server::Reactor::close_least_recently_used(std::uint64_t spared) {
+    const auto last_use = [spared](const auto& entry) {
+        const bool is_spared =
+            entry.first == spared || entry.second->is_over() || entry.second->facts().is_stranger;
+        return is_spared ? Instant::never() : entry.second->last_moved_at();
+    };
+    const auto oldest = std::ranges::min_element(connections_, {}, last_use);
+    if (last_use(*oldest) == Instant::never()) return;
     trace::log(runtime.trace,
                trace::LogLevel::warning,
                "rpc",
@@ -227,13 +267,22 @@ std::size_t Server::Reactor::connection_count_from(const std::string& host) cons
     return found == counts_by_host_.end() ? 0 : found->second;
 }
 
+std::size_t Server::Reactor::member_count_at(const std::string& listener) const {
+    const auto found = members_by_listener_.find(listener);
+    return found == members_by_listener_.end() ? 0 : found->second;
+}
+
 void Server::Reactor::gone(std::uint64_t number) {
     runtime.executor.post(gate_.wrap([this, number] {
         waiting_.erase(number);
         if (const auto at = connections_.find(number); at != connections_.end()) {
-            handler.closed(at->second->facts());
-            const std::string& host = at->second->facts().peer.host;
-            if (--counts_by_host_[host] == 0) counts_by_host_.erase(host);
+            const ConnectionFacts& facts = at->second->facts();
+            handler.closed(facts);
+            if (--counts_by_host_[facts.peer.host] == 0) counts_by_host_.erase(facts.peer.host);
+            if (!facts.is_stranger) {
+                --member_count_;
+                --members_by_listener_[facts.listener];
+            }
             connections_.erase(at);
         }
         if (connections_.empty()) finish_stop();
@@ -425,6 +474,14 @@ std::size_t Server::connection_count_from(const std::string& host) const {
 
 std::size_t Server::connection_count() const {
     return reactor_->connection_count();
+}
+
+std::size_t Server::member_count() const {
+    return reactor_->member_count();
+}
+
+std::size_t Server::member_count_at(const std::string& listener) const {
+    return reactor_->member_count_at(listener);
 }
 
 std::size_t Server::memory_bytes() const {

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -69,9 +70,10 @@ struct ServerLimits {
     // to one of them replaces the least recently used one, as in Kafka (KIP-402).
     std::vector<std::string> protected_listeners = {};
 
-    // Names of the listeners with SASL. A connection to one of them is a *stranger* until
-    // a response accepts its login: it has one small request at a time, and is closed after
-    // `login_time_max`. At `stranger_count_max`, a new one replaces the oldest.
+    // Names of the listeners with SASL. A connection is a *stranger* during the handshake of TLS,
+    // and at these listeners until a response accepts its login. It has one small request at a
+    // time, is closed after `login_time_max`, and does not count for connection_count_max. At
+    // `stranger_count_max`, a new one replaces the oldest from the address that has most.
     std::vector<std::string> login_listeners = {};
     Duration login_time_max = Duration::seconds(10);
     std::size_t login_bytes_max = 16 * 1024;  // of a request
@@ -99,7 +101,8 @@ struct ConnectionFacts {
     std::string listener;  // name, as in `listeners`
     runtime::Endpoint local;
     runtime::Endpoint peer;
-    bool is_stranger = false;  // see ServerLimits::login_listeners
+    bool is_stranger = false;                 // see ServerLimits::login_listeners
+    std::optional<std::string> subject = {};  // runtime::Connection::peer_subject()
 };
 
 // Sends the response to one request, once, during Handler::handle or later. Responses may be given
@@ -191,6 +194,9 @@ public:
     // Called for each new connection within ServerLimits. False closes it.
     virtual bool admit(const ConnectionFacts& /*from*/) { return true; }
 
+    // Called after each new connection: how long the next one waits in the backlog of the listener.
+    virtual Duration accept_delay(const std::string& /*listener*/) { return {}; }
+
     virtual void handle(const ConnectionFacts& from, Request request) = 0;
 
     // While a Fetch of this connection is unanswered, another request arrives, or the peer has
@@ -227,6 +233,10 @@ public:
     bool is_protected(const std::string& listener) const;
     std::size_t connection_count() const;
     std::size_t connection_count_from(const std::string& host) const;
+
+    // Connections that are not strangers: all, and those of one listener.
+    std::size_t member_count() const;
+    std::size_t member_count_at(const std::string& listener) const;
 
     // Bytes of unanswered requests and unsent responses, and the remaining part of
     // memory_bytes_max.

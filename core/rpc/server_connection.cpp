@@ -72,11 +72,15 @@ ServerConnection::ServerConnection(ServerContext& context,
       frames_(context.limits.request_bytes_max),
       last_moved_at_(context.runtime.clock.now()) {
     const ServerLimits& limits = context.limits;
-    facts_.is_stranger = std::ranges::count(limits.login_listeners, facts_.listener) > 0;
+    has_sasl_ = std::ranges::count(limits.login_listeners, facts_.listener) > 0;
+    is_in_handshake_ = connection_->is_in_handshake();
+    facts_.is_stranger = has_sasl_ || is_in_handshake_;
     if (!facts_.is_stranger) return;
     frames_.set_limit(std::min(limits.login_bytes_max, limits.request_bytes_max));
     login_timer_ =
         context.runtime.executor.at(last_moved_at_ + limits.login_time_max, gate_.wrap([this] {
+            check_handshake();
+            if (!facts_.is_stranger) return;
             log_close(
                 fmt::format("it has not logged in within {}", context_.limits.login_time_max));
             end(CloseReason::idle);
@@ -105,7 +109,7 @@ std::size_t ServerConnection::held_bytes() const {
 }
 
 void ServerConnection::release_held() {
-    context_.strangers.erase(number_);
+    if (facts_.is_stranger) context_.strangers.remove(facts_.peer.host, number_);
     context_.budget.release(buffer_bytes_);
     context_.buffer_bytes -= buffer_bytes_;
     context_.reserve_bytes -= reserve_bytes_;
@@ -145,6 +149,7 @@ void ServerConnection::received(Expected<Bytes, IoError> chunk) {
     context_.counters.received_bytes += chunk->size();
     if (is_closing_) return read_on();
     last_moved_at_ = context_.runtime.clock.now();
+    check_handshake();
     if (is_finishing_) return;
     frames_.append(std::move(chunk).value());
     account_buffer();
@@ -311,13 +316,7 @@ void ServerConnection::trace_client_id(const protocol::RequestHeader& header) {
 }
 
 void ServerConnection::refuse(const std::string& what) {
-    trace::log(context_.runtime.trace,
-               trace::LogLevel::warning,
-               "rpc",
-               fmt::format("closing the connection from {} on listener {}: {}",
-                           facts_.peer.text(),
-                           facts_.listener,
-                           what));
+    log_close(what, trace::LogLevel::warning);
     finish(CloseReason::garbage);
 }
 
@@ -410,11 +409,23 @@ void ServerConnection::continue_login(Responder::Login login) {
     using enum Responder::Login;
     if (login == bare_tokens) has_bare_tokens_ = true;
     if (login == rejected) finish(CloseReason::handler);
-    if (login != accepted) return;
-    facts_.is_stranger = has_bare_tokens_ = false;
-    context_.strangers.erase(number_);
+    if (login == accepted) accept_login();
+}
+
+void ServerConnection::check_handshake() {
+    if (!is_in_handshake_ || connection_->is_in_handshake()) return;
+    is_in_handshake_ = false;
+    facts_.subject = connection_->peer_subject();
+    if (!has_sasl_) accept_login();
+}
+
+void ServerConnection::accept_login() {
+    has_bare_tokens_ = false;
+    if (!std::exchange(facts_.is_stranger, false)) return;  // it has renewed its session
+    context_.strangers.remove(facts_.peer.host, number_);
     frames_.set_limit(context_.limits.request_bytes_max);
     login_timer_.cancel();
+    context_.logged_in(number_);
 }
 
 // The response exceeds the maximum size of a frame: closes the connection.
@@ -483,10 +494,11 @@ void ServerConnection::end(CloseReason reason) {
     context_.gone(number_);
 }
 
-void ServerConnection::log_close(const std::string& why) const {
+// The log limits the lines of each component, so those about strangers hide no others.
+void ServerConnection::log_close(const std::string& why, trace::LogLevel level) const {
     trace::log(context_.runtime.trace,
-               trace::LogLevel::info,
-               "rpc",
+               level,
+               facts_.is_stranger ? "login" : "rpc",
                fmt::format("closing the connection from {} on listener {}: {}",
                            facts_.peer.text(),
                            facts_.listener,

@@ -5,13 +5,14 @@
 #include "core/rpc/frame_buffer.hpp"
 #include "core/rpc/memory_budget.hpp"
 #include "core/rpc/server.hpp"
+#include "core/rpc/strangers.hpp"
 #include "core/runtime/gate.hpp"
+#include "core/trace/log.hpp"
 
 #include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 
 namespace glasslog::rpc {
@@ -60,6 +61,9 @@ public:
     // Ends the overdraft, and offers it to the waiting connections, beginning after this one.
     virtual void offer_overdraft(std::uint64_t number) = 0;
 
+    // The connection is no longer a stranger.
+    virtual void logged_in(std::uint64_t number) = 0;
+
     // The connection has ended. The server destroys it after the current task.
     virtual void gone(std::uint64_t number) = 0;
 
@@ -67,11 +71,11 @@ public:
     ServerLimits limits;
     Handler& handler;
     MemoryBudget budget;
-    std::size_t answer_bytes = 0;       // part of budget
-    std::size_t reserve_bytes = 0;      // the used part of reserve_bytes_max
-    std::size_t buffer_bytes = 0;       // part of budget: received, and not passed to the handler
-    std::uint64_t overdrawn = 0;        // the connection that may exceed the budget; 0: none
-    std::set<std::uint64_t> strangers;  // their numbers
+    std::size_t answer_bytes = 0;   // part of budget
+    std::size_t reserve_bytes = 0;  // the used part of reserve_bytes_max
+    std::size_t buffer_bytes = 0;   // part of budget: received, and not passed to the handler
+    std::uint64_t overdrawn = 0;    // the connection that may exceed the budget; 0: none
+    Strangers strangers;
     ServerCounters counters;
 };
 
@@ -97,7 +101,10 @@ public:
     // Closes the connection at once.
     void end(CloseReason reason);
 
-    void log_close(const std::string& why) const;
+    void log_close(const std::string& why, trace::LogLevel level = trace::LogLevel::info) const;
+
+    // At a listener without SASL, a stranger stops being one when its handshake is complete.
+    void check_handshake();
 
     // Checks whether bytes were sent since the last call. Call it before the following functions.
     void observe_progress();
@@ -143,6 +150,7 @@ private:
     void refuse(const std::string& what);
     void trace_client_id(const protocol::RequestHeader& header);
     void continue_login(Responder::Login login);
+    void accept_login();
     void flush();
     void send(const Slot& slot, Responder::Body body);
     void give_up(const Slot& slot, std::size_t body_bytes);
@@ -167,6 +175,8 @@ private:
     bool has_interrupted_ = false;  // the unanswered Fetch
     bool is_over_ = false;
     bool is_client_id_traced_ = false;
+    bool has_sasl_ = false;
+    bool is_in_handshake_ = false;
     bool has_bare_tokens_ = false;
 
     std::deque<Slot> slots_;

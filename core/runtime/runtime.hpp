@@ -23,6 +23,10 @@ struct Runtime {
     Disk& disk;
     Random& random;
     Trace& trace;
+
+    Runtime with(Transport& other) const {
+        return {reactor, reactor_count, clock, executor, mailbox, other, disk, random, trace};
+    }
 };
 
 }  // namespace glasslog::runtime

@@ -1,24 +1,24 @@
 #pragma once
 
-// Transport: byte streams between endpoints. Resolves host names; TLS would be implemented here.
+// Transport: byte streams between endpoints. Resolves host names. A transport with TLS wraps
+// another one.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/payload.hpp"
+#include "core/base/security/secret.hpp"
 #include "core/base/unique_function.hpp"
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace glasslog::runtime {
 
-enum class Security : std::uint8_t { plaintext };
-
 struct Endpoint {
     std::string host;
     std::uint16_t port = 0;
-    Security security = Security::plaintext;
 
     std::string text() const;  // "127.0.0.1:9092", "[::1]:9092"
 
@@ -69,6 +69,13 @@ public:
     virtual const std::string& listener() const = 0;  // name, empty on the connecting side
     virtual const Endpoint& local() const = 0;
     virtual const Endpoint& peer() const = 0;
+
+    // True until the handshake of TLS is complete. Reads and writes wait for it.
+    virtual bool is_in_handshake() const { return false; }
+
+    // The subject of the peer's verified certificate (RFC 2253): "CN=alice,O=example". Empty if it
+    // has sent none, and during the handshake.
+    virtual std::optional<std::string> peer_subject() const { return std::nullopt; }
 };
 
 // The destructor stops listening. Accepted connections stay open.
@@ -85,6 +92,14 @@ public:
     virtual const Endpoint& endpoint() const = 0;
 };
 
+// What a client presents to a listener with SASL.
+struct Credentials {
+    std::string mechanism;  // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER
+    std::string user;       // or the id of a delegation token
+    Secret password;        // or a bearer token
+    bool is_delegation_token = false;
+};
+
 class Transport {
 public:
     using ConnectDone = UniqueFunction<void(Expected<std::unique_ptr<Connection>, IoError>)>;
@@ -95,6 +110,12 @@ public:
     virtual Expected<std::unique_ptr<Listener>, IoError> listen(const ListenerConfig& config) = 0;
 
     virtual void connect(const Endpoint& endpoint, ConnectDone done) = 0;
+
+    // With which rpc::Client logs in after connect(). Called for each login, because tokens change.
+    virtual std::optional<Credentials> credentials() const { return std::nullopt; }
+
+    // The transport with which a node connects to controllers, whose listener has its own security.
+    virtual Transport& to_controllers() { return *this; }
 };
 
 }  // namespace glasslog::runtime

@@ -10,6 +10,7 @@
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/markers.hpp"
 #include "core/trace/kinds/records.hpp"
+#include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
@@ -138,7 +139,10 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::SessionSeen,
                           kinds::RoleClaimed,
                           kinds::TokenChecked,
-                          kinds::ZnodeRead>;
+                          kinds::ZnodeRead,
+                          kinds::LoggedIn,
+                          kinds::LoginRejected,
+                          kinds::AccessDenied>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {

@@ -229,7 +229,7 @@ void SimNetwork::connect(Owner owner,
     attempt.done = std::move(done);
     attempt.lane.key = KeyedRandom::key_of("connect", owner.node, endpoint.text());
     Machine& machine = machines_[static_cast<std::size_t>(owner.node.value()) - 1];
-    attempt.local = {machine.name, machine.next_port++, endpoint.security};
+    attempt.local = {machine.name, machine.next_port++};
     std::optional<NodeId> to = find_host(endpoint.host, owner.node);
     if (to && *to != owner.node) to = misdirected(*to);
     const std::uint64_t id = attempt.id;

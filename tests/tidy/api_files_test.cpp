@@ -1,6 +1,7 @@
 // A new API key touches at most four files: docs/architecture.md, "How to add an API key". Clients
-// that use the API do not count. The APIs of this test may be named in their declaration, the list
-// of APIs, one handler file and their tests. A fifth file that must name each API names these too.
+// that use the API do not count, nor do rights other than the default. The APIs of this test may be
+// named in their declaration, the list of APIs, one handler file and their tests. A fifth file that
+// must name each API names these too.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -41,7 +42,7 @@ Tree source_tree() {
     return tree;
 }
 
-// The files without tests and clients that name an API: "DescribeLogDirs" or "describe_log_dirs".
+// The files that name an API, as "DescribeLogDirs" or "describe_log_dirs", and count.
 std::vector<std::string> files_of(const std::string& api, const Tree& tree) {
     std::string file_name;
     for (const char c : api) {
@@ -53,7 +54,8 @@ std::vector<std::string> files_of(const std::string& api, const Tree& tree) {
     for (const auto& [path, text] : tree) {
         const bool is_named =
             text.find(api) != std::string::npos || text.find(file_name) != std::string::npos;
-        const bool is_optional = path.ends_with("_test.cpp") || path.starts_with("core/client/");
+        const bool is_optional = path.ends_with("_test.cpp") || path.starts_with("core/client/") ||
+                                 path.starts_with("core/broker/security/screen");
         if (is_named && !is_optional) found.push_back(path);
     }
     return found;

@@ -73,7 +73,7 @@ void BrokerWatch::connect(NodeId id) {
     check.refusals_needed = std::max(refusals_min, static_cast<int>(known->endpoints.size()));
     const metadata::ListenerEndpoint& listener = known->endpoints[turn];
     runtime_.transport.connect(
-        {listener.host, listener.port, runtime::Security::plaintext},
+        {listener.host, listener.port},
         gate_.wrap([this, id, epoch = check.epoch](const Connected& connection) {
             connected(id, epoch, !connection && connection.error().code == IoCode::refused);
         }));

@@ -1,29 +1,13 @@
 #include "core/broker/cluster/controller_channel.hpp"
 
+#include "core/broker/cluster/envelope.hpp"
 #include "core/protocol/frame.hpp"
-#include "core/protocol/messages/cluster/principal.hpp"
 
 #include <utility>
 
 namespace glasslog::broker {
 
-namespace {
-
 using protocol::WireError;
-
-// Authentication is not supported yet: all clients are Kafka's anonymous user.
-Bytes anonymous_principal() {
-    protocol::DefaultPrincipalData principal;
-    principal.type = "User";
-    principal.name = "ANONYMOUS";
-    std::vector<std::uint8_t> bytes;
-    append_be(bytes, std::int16_t{0});
-    const Bytes body = protocol::encode(principal, protocol::Version(0)).flatten();
-    bytes.insert(bytes.end(), body.view().begin(), body.view().end());
-    return Bytes::from(std::move(bytes));
-}
-
-}  // namespace
 
 ControllerChannel::ControllerChannel(const runtime::Runtime& runtime,
                                      metadata::Service& service,
@@ -42,7 +26,7 @@ std::optional<runtime::Endpoint> ControllerChannel::controller_endpoint() {
     if (state.leader == no_node || state.leader == config_.node_id) return std::nullopt;
     for (const raft::Endpoint& endpoint : state.leader_endpoints) {
         if (endpoint.name != config_.quorum.listener_name) continue;
-        return runtime::Endpoint{endpoint.host, endpoint.port, runtime::Security::plaintext};
+        return runtime::Endpoint{endpoint.host, endpoint.port};
     }
     return std::nullopt;
 }
@@ -80,10 +64,11 @@ void ControllerChannel::later(runtime::Task task) {
     runtime_.executor.post(gate_.wrap(std::move(task)));
 }
 
-void ControllerChannel::forward_bytes(Forwarded request) {
+void ControllerChannel::forward_bytes(Forwarded request, Requester requester) {
     if (waiting_.size() + sent_count_ >= forwarded_count_max) {
         return later([done = std::move(request.done)]() mutable { done(std::nullopt); });
     }
+    request.requester = std::move(requester);
     request.deadline = runtime_.clock.now() + forward_timeout;
     send(std::move(request));
 }
@@ -95,7 +80,10 @@ void ControllerChannel::send(Forwarded request) {
         const auto shared = std::make_shared<Forwarded>(std::move(request));
         auto done = gate_.wrap(
             [this, shared](const Payload& body) { complete(std::move(*shared), body.flatten()); });
-        if (!apis_->serve_forwarded(shared->key, shared->version, shared->body, std::move(done)))
+        const ControllerApis::Arrival arrival{shared->key,
+                                              shared->version,
+                                              {{}, shared->requester}};
+        if (!apis_->serve_forwarded(arrival, shared->body, std::move(done)))
             shared->done(std::nullopt);
         return;
     }
@@ -109,8 +97,7 @@ void ControllerChannel::send(Forwarded request) {
     const Bytes frame = protocol::encode_request_frame(header, Payload(request.body)).flatten();
     protocol::EnvelopeRequest envelope;
     envelope.request_data = Bytes::copy_of(frame.view().subspan(protocol::length_prefix_size));
-    envelope.request_principal = anonymous_principal();
-    envelope.client_host_address = Bytes::from({127, 0, 0, 1});
+    write_requester(request.requester, envelope);
     ++sent_count_;
     client->send<protocol::EnvelopeResponse>(
         std::move(envelope),

@@ -44,6 +44,7 @@ public:
             return apis_->handle(
                 std::move(body),
                 protocol::Version(Body::versions.last),
+                {},
                 [done = std::move(done)](Response response) mutable { done(std::move(response)); });
         }
         ask_remote(std::move(body), std::move(done));
@@ -73,20 +74,22 @@ public:
     }
 
     // Forwards a client's request, and retries until a controller has responded. After a time limit
-    // the response is REQUEST_TIMED_OUT.
+    // the response is REQUEST_TIMED_OUT. The caller has checked the ACLs; a controller on another
+    // node checks them again.
     template <typename Body>
     void forward(Body body,
                  protocol::Version version,
+                 const Requester& requester,
                  metadata::Answer<typename Body::Response> done) {
         using Response = typename Body::Response;
         if (!is_controller())
-            return forward_bytes(encoded(std::move(body), version, std::move(done)));
-        metadata::Answer<Response> decided =
-            gate_.wrap([this, body, version, done = std::move(done)](Response response) mutable {
+            return forward_bytes(encoded(std::move(body), version, std::move(done)), requester);
+        metadata::Answer<Response> decided = gate_.wrap(
+            [this, body, version, requester, done = std::move(done)](Response response) mutable {
                 if (!is_not_controller(response)) return done(std::move(response));
-                forward_bytes(encoded(std::move(body), version, std::move(done)));
+                forward_bytes(encoded(std::move(body), version, std::move(done)), requester);
             });
-        apis_->handle(std::move(body), version, std::move(decided));
+        apis_->handle(std::move(body), version, requester, std::move(decided));
     }
 
     // The active controller has changed: retries the waiting requests.
@@ -109,6 +112,7 @@ private:
         bool (*needs_retry)(const Bytes& response, protocol::Version);
         void (*send_as_is)(rpc::Client&, const Bytes& body, const rpc::SendOptions&, Sent);
         UniqueFunction<void(std::optional<Bytes>)> done;  // empty: timed out, or rejected
+        Requester requester = {};
     };
 
     static constexpr std::size_t forwarded_count_max = 10'000;
@@ -128,6 +132,8 @@ private:
             return is_not_controller(part.topics);
         } else if constexpr (requires { part.results; }) {
             return is_not_controller(part.results);
+        } else if constexpr (requires { part.filter_results; }) {
+            return is_not_controller(part.filter_results);
         } else if constexpr (requires { part.entries; }) {
             return is_not_controller(part.entries);
         } else {
@@ -184,7 +190,7 @@ private:
     rpc::Client* find_controller(Link& link);
     void leave_former_controller(Link& link);
     static void check_controller(Link& link, protocol::WireError error);
-    void forward_bytes(Forwarded request);
+    void forward_bytes(Forwarded request, Requester requester);
     void send(Forwarded request);
     void send_to_broker(rpc::Client& client, Forwarded request);
     void answered(Forwarded request, std::optional<Bytes> body);

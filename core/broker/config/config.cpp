@@ -314,6 +314,18 @@ Expected<void, InputError> choose_replication_listener(const std::string& where,
     if (config.listeners.empty()) return {};
     config.replication_listener = config.listeners.front().bind.name;
     const std::string* name = find(config.properties, "inter.broker.listener.name");
+    const std::string* protocol = find(config.properties, "security.inter.broker.protocol");
+    // The older setting names the listener by its protocol.
+    if (protocol != nullptr && !protocol->empty() && normal_name(*protocol) != "PLAINTEXT") {
+        if (name != nullptr) {
+            return Unexpected{InputError{
+                where,
+                "both inter.broker.listener.name and security.inter.broker.protocol are set",
+                {},
+                "remove one of them"}};
+        }
+        name = protocol;
+    }
     if (name == nullptr) return {};
     config.replication_listener = normal_name(*name);
     const bool is_known = std::ranges::any_of(config.listeners, [&](const ListenerAddress& one) {
@@ -359,7 +371,7 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
     }
     TRY(choose_replication_listener(where, config));
     TRY(read_selector(where, config));
-    return check_security(where, config);
+    return read_security(where, config);
 }
 
 // A controller needs its own listener, unless the node is a cluster by itself.
@@ -422,9 +434,7 @@ Expected<runtime::ListenerConfig, InputError> parse_listener(std::string_view te
     }
     std::string_view host = rest.substr(0, colon);
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-    listener.endpoint = {std::string(host),
-                         static_cast<std::uint16_t>(*port),
-                         runtime::Security::plaintext};
+    listener.endpoint = {std::string(host), static_cast<std::uint16_t>(*port)};
     return listener;
 }
 
@@ -436,10 +446,11 @@ std::vector<std::string> unknown_keys(const Config& config) {
     };
     std::vector<std::string> unknown;
     for (const auto& [key, value] : config.properties) {
-        const bool is_known = metadata::find_broker_config(key) != nullptr || is_of(key, numbers) ||
-                              is_of(key, durations) || is_of(key, flags) ||
-                              key == metrics_listener_key || is_zookeeper_setting(key) ||
-                              key.starts_with("listener.name.");
+        const bool is_known =
+            metadata::find_broker_config(key) != nullptr || is_of(key, numbers) ||
+            is_of(key, durations) || is_of(key, flags) || key == metrics_listener_key ||
+            key == "glasslog.anonymous.listeners" || is_zookeeper_setting(key) ||
+            is_authorizer_setting(config.properties, key) || key.starts_with("listener.name.");
         if (!is_known) unknown.push_back(key);
     }
     return unknown;

@@ -9,6 +9,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "core/broker/cluster/lifecycle.hpp"
+#include "core/broker/config/security_config.hpp"
 #include "core/coordinator/group/options.hpp"
 #include "core/coordinator/transaction/options.hpp"
 #include "core/raft/options.hpp"
@@ -72,13 +73,6 @@ struct ZookeeperConfig {
     Duration connection_timeout = Duration::seconds(18);
 };
 
-// The settings of a listener with SASL.
-struct SaslListener {
-    std::vector<std::string> mechanisms;                        // sasl.enabled.mechanisms
-    std::map<std::string, std::string, std::less<>> passwords;  // for PLAIN, by user
-    Duration failure_delay = Duration::milliseconds(100);  // connection.failed.authentication.…
-};
-
 struct Config {
     NodeId node_id{1};
     Roles roles;
@@ -90,8 +84,7 @@ struct Config {
     // glasslog.fast.fence: fence a stopped broker before its session times out (broker_watch.hpp).
     bool fences_fast = true;
     std::vector<ListenerAddress> listeners;
-    // By listener; filled by core/cli/security. Nobody can log in at one that is missing.
-    std::map<std::string, SaslListener> sasl;
+    SecurityConfig security;
     std::string log_directory = "/tmp/glasslog";
     std::int64_t reactor_count = 1;
 

@@ -88,6 +88,8 @@ metadata::ControllerOptions controller_options(const Config& config, const Broke
     options.node = config.node_id;
     options.file = config.properties;
     options.balance_interval = balance_interval(config);
+    options.has_authorizer = config.security.authorizer.has_value();
+    options.tokens = config.security.tokens;
     options.rules = rules.controller;
     return options;
 }

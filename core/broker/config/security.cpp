@@ -6,6 +6,9 @@
 namespace glasslog::broker {
 namespace {
 
+constexpr std::string_view standard_authorizer =
+    "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
 // Without a map, each name that is not a protocol stands for PLAINTEXT. With one, a missing name
 // may be a misspelled secure listener.
 Expected<SecurityProtocol, InputError> read_protocol(const std::string& where,
@@ -43,47 +46,91 @@ Expected<SecurityProtocol, InputError> read_protocol(const std::string& where,
                   "use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
 }
 
-Expected<SecurityProtocol, InputError> read_protocol_of_nodes(const std::string& where,
-                                                              const Config& config,
-                                                              const std::string& name) {
-    const SecurityProtocol protocol = TRY(read_protocol(where, config, name));
-    if (!has_sasl(protocol)) return protocol;
-    return Unexpected{InputError{
-        where,
-        fmt::format("nodes cannot use SASL among themselves yet, but listener {} has it", name),
-        {},
-        "name other listeners in inter.broker.listener.name and controller.listener.names; see "
-        "docs/security.md"}};
+std::string_view security_setting(const Properties& properties, const std::string& key) {
+    const auto found = properties.find(key);
+    return found == properties.end() ? std::string_view() : trim(found->second);
+}
+
+Expected<void, InputError> read_authorizer(const std::string& where, Config& config) {
+    const auto refuse = [&](std::string what, std::string hint) {
+        return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
+    };
+    const std::string_view name = security_setting(config.properties, "authorizer.class.name");
+    for (const auto& [key, value] : config.properties) {
+        const bool is_of_acls = key == "super.users" || normal_name(key).starts_with("AUTHORI");
+        if (!name.empty() || !is_of_acls || trim(value).empty()) continue;
+        return refuse(
+            key + " would be ignored, and every client could do everything",
+            fmt::format("set authorizer.class.name={}, or remove it", standard_authorizer));
+    }
+    if (name.empty()) return {};
+    if (config.zookeeper)
+        return refuse("ZooKeeper mode has no ACLs", "use KRaft, or remove authorizer.class.name");
+    if (name != standard_authorizer) {
+        return refuse(fmt::format("authorizer.class.name={} is not supported", name),
+                      fmt::format("use {}", standard_authorizer));
+    }
+    metadata::AuthorizerOptions& options = config.security.authorizer.emplace();
+    for (const auto user : split_list(security_setting(config.properties, "super.users"), ';')) {
+        if (!user.starts_with("User:") || user.find(",User:") != user.npos) {
+            return refuse(fmt::format("'{}' in super.users is not a principal", user),
+                          "write User:NAME, with semicolons between several");
+        }
+        options.super_users.emplace(user);
+    }
+    const std::string allows =
+        normal_name(security_setting(config.properties, "allow.everyone.if.no.acl.found"));
+    options.allows_without_acl = allows == "TRUE";
+    if (allows.empty() || allows == "TRUE" || allows == "FALSE") return {};
+    return refuse("allow.everyone.if.no.acl.found is not valid", "use true or false");
+}
+
+Expected<void, InputError> read_tokens(const std::string& where, Config& config) {
+    metadata::TokenOptions& tokens = config.security.tokens;
+    const auto text = [&](const char* key) { return security_setting(config.properties, key); };
+    const auto number = [&](const char* key, std::int64_t& value) {
+        value = std::max<std::int64_t>(parse_number<std::int64_t>(text(key)).value_or(value), 1);
+    };
+    tokens.key = Secret(std::string(text("delegation.token.secret.key")));
+    number("delegation.token.expiry.time.ms", tokens.expiry_ms);
+    number("delegation.token.max.lifetime.ms", tokens.lifetime_ms_max);
+    number("sasl.server.max.receive.size", config.security.login_bytes_max);
+    // Larger requests would leave room for too few strangers.
+    config.security.login_bytes_max =
+        std::min<std::int64_t>(config.security.login_bytes_max, 1 << 19);
+    if (tokens.key.empty() || !config.zookeeper) return {};
+    return Unexpected{InputError{where,
+                                 "ZooKeeper mode has no delegation tokens",
+                                 {},
+                                 "use KRaft, or remove delegation.token.secret.key"}};
 }
 
 }  // namespace
 
-Expected<void, InputError> check_security(const std::string& where, const Config& config) {
-    for (const ListenerAddress& listener : config.listeners)
-        TRY(read_protocol(where, config, listener.bind.name));
-    for (const ListenerAddress& listener : config.quorum.listeners)
-        TRY(read_protocol_of_nodes(where, config, listener.bind.name));
-    const std::vector<std::string> connected = connected_listeners(config);
-    for (const std::string& name : connected) {
-        const SecurityProtocol protocol = TRY(read_protocol_of_nodes(where, config, name));
-        if (config.zookeeper && protocol != SecurityProtocol::plaintext) {
-            return Unexpected{
-                InputError{where,
-                           fmt::format("in ZooKeeper mode, brokers cannot use TLS among "
-                                       "themselves, but listener {} has it",
-                                       name),
-                           {},
-                           "name a PLAINTEXT listener in inter.broker.listener.name"}};
-        }
-        if (protocol == protocol_of(config, connected.front())) continue;
-        return Unexpected{InputError{
-            where,
-            fmt::format("only one of the listeners {} and {} has TLS", connected.front(), name),
-            {},
-            "the listeners of inter.broker.listener.name and controller.listener.names need the "
-            "same security protocol"}};
+Expected<void, InputError> read_security(const std::string& where, Config& config) {
+    for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
+        for (const ListenerAddress& listener : *group)
+            TRY(read_protocol(where, config, listener.bind.name));
     }
-    return {};
+    if (config.properties.contains("controller.listener.names"))
+        TRY(read_protocol(where, config, config.quorum.listener_name));
+    if (config.zookeeper &&
+        protocol_of(config, config.replication_listener) != SecurityProtocol::plaintext) {
+        return Unexpected{
+            InputError{where,
+                       fmt::format("in ZooKeeper mode, brokers cannot use TLS or SASL among "
+                                   "themselves, but listener {} has it",
+                                   config.replication_listener),
+                       {},
+                       "name a PLAINTEXT listener in inter.broker.listener.name"}};
+    }
+    TRY(read_authorizer(where, config));
+    return read_tokens(where, config);
+}
+
+bool is_authorizer_setting(const Properties& properties, std::string_view key) {
+    return (key == "super.users" || key == "allow.everyone.if.no.acl.found") &&
+           !security_setting(properties, "authorizer.class.name").empty();
 }
 
 SecurityProtocol protocol_of(const Config& config, const std::string& listener) {
@@ -100,14 +147,6 @@ Properties listener_settings(Properties all, const std::string& listener) {
     }
     own.merge(all);
     return own;
-}
-
-std::vector<std::string> connected_listeners(const Config& config) {
-    std::vector<std::string> names;
-    if (!config.listeners.empty()) names.push_back(config.replication_listener);
-    if (config.properties.contains("controller.listener.names"))
-        names.push_back(config.quorum.listener_name);
-    return names;
 }
 
 }  // namespace glasslog::broker

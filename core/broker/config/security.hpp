@@ -23,17 +23,17 @@ inline bool has_sasl(SecurityProtocol protocol) {
     return protocol >= SecurityProtocol::sasl_plaintext;
 }
 
-// Rejects an unknown protocol, SASL between nodes, and different protocols for the listeners of
-// connected_listeners(). Called by config_from.
-Expected<void, InputError> check_security(const std::string& where, const Config& config);
+// Reads the settings of the authorizer and of delegation tokens, and rejects an unknown protocol.
+// Called by config_from.
+Expected<void, InputError> read_security(const std::string& where, Config& config);
 
-// listener: the name of one of this node, or of connected_listeners().
+// True for a setting of the authorizer, if the node has one.
+bool is_authorizer_setting(const Properties& properties, std::string_view key);
+
+// listener: the name of one of this node, or of the listener of controllers.
 SecurityProtocol protocol_of(const Config& config, const std::string& listener);
 
 // The settings in which those with the prefix listener.name.NAME. have replaced those without.
 Properties listener_settings(Properties all, const std::string& listener);
-
-// The names of the listeners at which this node connects to brokers and controllers.
-std::vector<std::string> connected_listeners(const Config& config);
 
 }  // namespace glasslog::broker

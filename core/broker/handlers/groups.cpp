@@ -20,9 +20,6 @@ using protocol::WireError;
 using GroupResponse = coordinator::Response;
 using GroupResponses = std::vector<GroupResponse>;
 
-// READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS, because there is no authorizer.
-constexpr std::int32_t group_operations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
-
 struct GroupPart {
     PartitionIndex partition;
     coordinator::Request request;
@@ -130,9 +127,10 @@ Body kept_of(const Body& body) {
 
 template <typename Body>
 void handle_in_group(Reactor& reactor, Call<Body> call) {
-    coordinator::Request request{call.body.group_id,
-                                 {std::move(call.client_id), "/" + call.client_host, call.version},
-                                 std::exchange(call.body, kept_of(call.body))};
+    coordinator::Request request{
+        call.body.group_id,
+        {std::move(call.client_id), "/" + call.access.requester().host, call.version},
+        std::exchange(call.body, kept_of(call.body))};
     ask_group(
         reactor,
         std::move(request),
@@ -188,7 +186,8 @@ void respond_all(Call<protocol::DescribeGroupsRequest>& call, GroupResponses& re
             if (call.version < Version(6)) group.error_code = WireError::none;
         }
         if (call.body.include_authorized_operations && group.error_code == WireError::none)
-            group.authorized_operations = group_operations;
+            group.authorized_operations =
+                call.access.operations(AclResource::group(group.group_id));
         response.groups.push_back(std::move(group));
     }
     call.answer(response);
@@ -201,7 +200,8 @@ void respond_all(Call<protocol::ConsumerGroupDescribeRequest>& call, GroupRespon
             results[i],
             protocol::ConsumerGroupDescribeResponse::Group{.group_id = call.body.group_ids[i]});
         if (call.body.include_authorized_operations && group.error_code == WireError::none)
-            group.authorized_operations = group_operations;
+            group.authorized_operations =
+                call.access.operations(AclResource::group(group.group_id));
         response.groups.push_back(std::move(group));
     }
     call.answer(response);

@@ -26,11 +26,6 @@ using protocol::MetadataResponse;
 using protocol::Version;
 using protocol::WireError;
 
-// Bit sets of AclOperation codes: all operations, because there is no authorizer.
-constexpr std::int32_t topic_operations =
-    1 << 3 | 1 << 4 | 1 << 5 | 1 << 6 | 1 << 7 | 1 << 8 | 1 << 10 | 1 << 11;
-constexpr std::int32_t cluster_operations =
-    1 << 5 | 1 << 7 | 1 << 8 | 1 << 9 | 1 << 10 | 1 << 11 | 1 << 12;
 constexpr std::int32_t not_asked = INT32_MIN;
 
 // Automatic creation. Clients repeat the request while topics are missing.
@@ -112,7 +107,8 @@ public:
         const bool asks_all = !topics || (call_.version == Version(0) && topics->empty());
         if (asks_all) {
             image_.topics.for_each([&](const std::string&, const metadata::TopicPtr& topic) {
-                response_.topics.push_back(describe(*topic, operations(), shown()));
+                if (call_.access.may(AclOperation::describe, AclResource::topic(topic->name)))
+                    add_known(*topic);
             });
         } else {
             for (const MetadataRequest::Topic& topic : *topics)
@@ -123,10 +119,16 @@ public:
     }
 
 private:
-    Shown shown() const { return {reach_, call_.version}; }
+    void add_known(const metadata::Topic& topic) {
+        const std::int32_t operations =
+            call_.body.include_topic_authorized_operations
+                ? call_.access.operations(AclResource::topic(topic.name))
+                : not_asked;
+        response_.topics.push_back(describe(topic, operations, {reach_, call_.version}));
+    }
 
-    std::int32_t operations() const {
-        return call_.body.include_topic_authorized_operations ? topic_operations : not_asked;
+    bool may_describe(const std::string& name) const {
+        return call_.access.require(AclOperation::describe, AclResource::topic(name));
     }
 
     // Versions 10 and 11 have the fields for topic ids, but do not support them (KAFKA-12701).
@@ -156,27 +158,29 @@ private:
         }
         const std::string name = asked.name.value_or("");
         if (!names_.insert(name).second) return;
-        if (const metadata::Topic* topic = image_.find_topic(name)) {
-            response_.topics.push_back(describe(*topic, operations(), shown()));
-        } else if (metadata::topic_name_complaint(name)) {
-            add_error(WireError::invalid_topic_exception, name);
-        } else {
-            const bool may_create =
-                call_.body.allow_auto_topic_creation && reactor_.config().auto_create_topics;
-            if (may_create && ++missing_count_ <= created_per_request_max)
-                auto_create_topic(reactor_, name);
-            add_error(WireError::unknown_topic_or_partition, name);
+        if (!may_describe(name)) return add_error(WireError::topic_authorization_failed, name);
+        if (const metadata::Topic* topic = image_.find_topic(name)) return add_known(*topic);
+        if (metadata::topic_name_complaint(name))
+            return add_error(WireError::invalid_topic_exception, name);
+        if (call_.body.allow_auto_topic_creation && reactor_.config().auto_create_topics) {
+            if (!call_.access.may(AclOperation::create, AclResource::cluster()) &&
+                !call_.access.require(AclOperation::create, AclResource::topic(name)))
+                return add_error(WireError::topic_authorization_failed, name);
+            if (++missing_count_ <= created_per_request_max) auto_create_topic(reactor_, name);
         }
+        add_error(WireError::unknown_topic_or_partition, name);
     }
 
     void add_by_id(const Uuid& id) {
         if (!ids_.insert(id).second) return;
-        if (const metadata::Topic* topic = image_.find_topic(id)) {
+        const metadata::Topic* const topic = image_.find_topic(id);
+        if (topic != nullptr && may_describe(topic->name)) {
             names_.insert(topic->name);
-            return response_.topics.push_back(describe(*topic, operations(), shown()));
+            return add_known(*topic);
         }
         MetadataResponse::Topic unknown;
-        unknown.error_code = WireError::unknown_topic_id;
+        unknown.error_code =
+            topic == nullptr ? WireError::unknown_topic_id : WireError::topic_authorization_failed;
         unknown.topic_id = id;
         response_.topics.push_back(std::move(unknown));
     }
@@ -197,7 +201,8 @@ private:
         response_.cluster_id = reactor_.cluster_id();
         response_.controller_id = shown_controller(reactor_);
         const bool asks_operations = call_.body.include_cluster_authorized_operations;
-        response_.cluster_authorized_operations = asks_operations ? cluster_operations : not_asked;
+        response_.cluster_authorized_operations =
+            asks_operations ? call_.access.operations(AclResource::cluster()) : not_asked;
         for_each_reachable(
             image_,
             call_.listener,
@@ -242,13 +247,16 @@ DescribePartitions::Partition describe_page_entry(const metadata::PartitionState
 
 // Sorted names of topics from the cursor on: the requested ones, or all if none are requested.
 std::set<std::string> page_names(const metadata::Image& image,
-                                 const protocol::DescribeTopicPartitionsRequest& request) {
+                                 const Call<protocol::DescribeTopicPartitionsRequest>& call) {
+    const protocol::DescribeTopicPartitionsRequest& request = call.body;
     std::set<std::string> names;
     for (const auto& topic : request.topics)
         names.insert(topic.name);
     if (request.topics.empty()) {
-        image.topics.for_each(
-            [&](const std::string& name, const metadata::TopicPtr&) { names.insert(name); });
+        image.topics.for_each([&](const std::string& name, const metadata::TopicPtr&) {
+            if (call.access.may(AclOperation::describe, AclResource::topic(name)))
+                names.insert(name);
+        });
     }
     if (request.cursor) names.erase(names.begin(), names.lower_bound(request.cursor->topic_name));
     return names;
@@ -270,7 +278,6 @@ bool add_page_topic(const metadata::Topic& topic,
     described.name = topic.name;
     described.topic_id = topic.id;
     described.is_internal = metadata::is_internal_topic(topic.name);
-    described.topic_authorized_operations = topic_operations;
     const auto count = static_cast<std::int32_t>(topic.partitions.size());
     const std::int32_t end = std::min(count, first > count - limit ? count : first + limit);
     for (std::int32_t i = first; i < end; ++i) {
@@ -312,7 +319,7 @@ void handle_describe_cluster(Reactor& reactor, Call<protocol::DescribeClusterReq
     response.cluster_id = reactor.cluster_id();
     response.controller_id = shown_controller(reactor);
     if (call.body.include_cluster_authorized_operations) {
-        response.cluster_authorized_operations = cluster_operations;
+        response.cluster_authorized_operations = call.access.operations(AclResource::cluster());
     }
     for_each_registered(
         reactor.image(),
@@ -339,7 +346,11 @@ void handle_describe_topic_partitions(Reactor& reactor,
     const ClientView reach(image, call.listener);
     // With a limit below 1 the client would get empty pages forever.
     std::int32_t left = std::clamp(call.body.response_partition_limit, 1, page_max);
-    for (const std::string& name : page_names(image, call.body)) {
+    for (const std::string& name : page_names(image, call)) {
+        if (!call.access.require(AclOperation::describe, AclResource::topic(name))) {
+            add_page_error(WireError::topic_authorization_failed, name, response);
+            continue;
+        }
         const metadata::Topic* topic = image.find_topic(name);
         if (topic == nullptr) {
             const bool is_valid = !metadata::topic_name_complaint(name);
@@ -355,7 +366,10 @@ void handle_describe_topic_partitions(Reactor& reactor,
         }
         const bool is_first = cursor && cursor->topic_name == name;
         const std::int32_t first = is_first ? cursor->partition_index.value() : 0;
-        if (add_page_topic(*topic, {first, left}, reach, response)) break;
+        const bool is_full = add_page_topic(*topic, {first, left}, reach, response);
+        response.topics.back().topic_authorized_operations =
+            call.access.operations(AclResource::topic(name));
+        if (is_full) break;
         left -= static_cast<std::int32_t>(response.topics.back().partitions.size());
     }
     call.answer(response);
@@ -409,6 +423,11 @@ void warn_of_few_replicas(const Reactor& reactor, const protocol::CreateTopicsRe
     }
 }
 
+// Controllers of Apache Kafka accept the anonymous user unless they have an authorizer.
+Requester own_requester(const Config& config) {
+    return config.security.authorizer ? Requester{std::string(node_principal)} : Requester();
+}
+
 }  // namespace
 
 std::int64_t offsets_replication_factor(const Reactor& reactor) {
@@ -433,6 +452,7 @@ void auto_create_topic(Reactor& reactor, const std::string& name) {
         [request = std::move(request)](Reactor& there, AnswerDone<bool> reply) mutable {
             there.control().forward(std::move(request),
                                     protocol::Version(protocol::CreateTopicsRequest::versions.last),
+                                    own_requester(there.config()),
                                     [&there, reply = std::move(reply)](
                                         const protocol::CreateTopicsResponse& response) mutable {
                                         warn_of_few_replicas(there, response);

@@ -99,6 +99,10 @@ private:
         const metadata::Image& image = reactor_.image();
         const metadata::Topic* topic =
             by_id ? image.find_topic(asked.topic_id) : image.find_topic(asked.name);
+        const AclResource resource =
+            AclResource::topic(topic == nullptr ? asked.name : topic->name);
+        const bool is_denied =
+            (topic != nullptr || !by_id) && !call_.access.require(AclOperation::write, resource);
         ProduceResponse::Topic& out = plan_.response.responses.emplace_back();
         out.name = asked.name;
         out.topic_id = asked.topic_id;
@@ -109,7 +113,7 @@ private:
             ProduceResponse::Partition& answer = out.partition_responses.emplace_back();
             answer.index = partition.index;
             answer.base_offset = no_offset;
-            answer.error_code = refusal(topic, partition);
+            answer.error_code = is_denied ? resource.denial() : refusal(topic, partition);
             if (answer.error_code == WireError::none) add_part(*topic, partition);
         }
         const bool is_all_replaced =
@@ -207,9 +211,11 @@ void append_part(Reactor& there, ProducePart part, AnswerDone<AppendResult> done
                             });
 }
 
-// If a transactional batch has no transactional id, the whole request is rejected.
-bool lacks_transactional_id(const ProduceRequest& request) {
-    if (request.transactional_id) return false;
+// If a transactional batch has no id that the client may use, the whole request is rejected.
+bool lacks_transactional_id(const Call<ProduceRequest>& call) {
+    const ProduceRequest& request = call.body;
+    if (const auto& id = request.transactional_id)
+        return !call.access.require(AclOperation::write, AclResource::transaction(*id));
     return std::ranges::any_of(request.topic_data, [](const ProduceRequest::Topic& topic) {
         return std::ranges::any_of(topic.partition_data, [](const auto& partition) {
             return partition.records && is_transactional(*partition.records);
@@ -270,12 +276,12 @@ void charge_producer(Reactor& reactor, Call<ProduceRequest>& call) {
             if (partition.records) bytes += static_cast<std::int64_t>(partition.records->size());
         }
     }
-    call.responder.throttle(reactor.quotas().charge(kind, call.client_id, bytes));
+    call.responder.throttle(reactor.quotas().charge(kind, call.quota_client(), bytes));
 }
 
 void handle_produce(Reactor& reactor, Call<ProduceRequest> call) {
     charge_producer(reactor, call);
-    if (lacks_transactional_id(call.body)) {
+    if (lacks_transactional_id(call)) {
         const auto error = WireError::transactional_id_authorization_failed;
         return finish(call, refuse_all(call.body, error));
     }

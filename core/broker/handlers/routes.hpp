@@ -4,6 +4,7 @@
 // family of APIs and exports its routes; dispatcher.cpp searches them.
 
 #include "core/broker/call.hpp"
+#include "core/broker/security/screening.hpp"
 #include "core/protocol/api.hpp"
 #include "core/protocol/codec/decoded_size.hpp"
 
@@ -52,6 +53,11 @@ void reject(Reactor& reactor,
             rpc::Request request,
             const std::string& why);
 
+Access access_of(Reactor& reactor, const rpc::ConnectionFacts& from, protocol::ApiKey key);
+
+// About the memory of the result for an entry that the ACLs deny.
+inline constexpr std::size_t removed_entry_bytes = 256;
+
 // Counts the decoded form of a request against queued.max.request.bytes, unless it is small.
 void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t bytes);
 
@@ -61,15 +67,21 @@ void decode_and_call(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Re
     auto body = protocol::decode<Body>(request.body, version);
     if (!body) return reject(reactor, from, std::move(request), body.error().text());
     charge_decoded(reactor, request.responder, protocol::decoded_size(*body));
-    handler(reactor,
-            Call<Body>{.body = std::move(*body),
-                       .version = version,
-                       .client_id = request.header.client_id.value_or(""),
-                       .client_host = from.peer.host,
-                       .listener = from.listener,
-                       .connection = from.id,
-                       .event = request.event,
-                       .responder = std::move(request.responder)});
+    Call<Body> call{.body = std::move(*body),
+                    .version = version,
+                    .client_id = request.header.client_id.value_or(""),
+                    .access = access_of(reactor, from, Body::key),
+                    .listener = from.listener,
+                    .connection = from.id,
+                    .event = request.event,
+                    .responder = std::move(request.responder)};
+    auto screening = screen(call.access, call.body, version, protocol::ListenerKind::broker);
+    const std::size_t removed_count = call.access.removed_count();
+    if (removed_count > Access::removed_count_max) return call.responder.close_connection();
+    charge_decoded(reactor, call.responder, removed_count * removed_entry_bytes);
+    if (screening.refusal) return call.answer(*screening.refusal);
+    call.amend = std::move(screening.amend);
+    handler(reactor, std::move(call));
 }
 
 template <typename Body, void (*handler)(Reactor&, Call<Body>)>

@@ -60,7 +60,7 @@ template <auto results, typename Body>
 void forward_mutation(Reactor& reactor, Call<Body> call, protocol::Version strict_from) {
     static constexpr QuotaKind kind = QuotaKind::changed_partitions;
     if (!reactor.quotas().has(kind)) return forward_to_controller(reactor, std::move(call));
-    const Duration delay = reactor.quotas().delay(kind, call.client_id);
+    const Duration delay = reactor.quotas().delay(kind, call.quota_client());
     const protocol::Version version = call.version;
     if (delay > Duration() && version >= strict_from) {
         call.responder.throttle(delay);
@@ -69,16 +69,17 @@ void forward_mutation(Reactor& reactor, Call<Body> call, protocol::Version stric
                                      "the quota controller_mutation_rate is exceeded"));
     }
     Body body = std::move(call.body);
+    Requester requester = call.access.requester();
     auto done = [&reactor, mutations = mutations_of(reactor, body), call = std::move(call)](
                     const typename Body::Response& response) mutable {
         std::int64_t count = 0;
         for (const auto& result : response.*results) {
             if (result.error_code == protocol::WireError::none) count += mutations[result.name];
         }
-        call.responder.throttle(reactor.quotas().charge(kind, call.client_id, count));
+        call.responder.throttle(reactor.quotas().charge(kind, call.quota_client(), count));
         call.answer(response);
     };
-    ask_controller(reactor, std::move(body), version, std::move(done));
+    ask_controller(reactor, std::move(body), version, std::move(requester), std::move(done));
 }
 
 void handle_create_topics(Reactor& reactor, Call<protocol::CreateTopicsRequest> call) {

@@ -29,14 +29,17 @@ void ClientQuotas::apply(const metadata::Security& security) {
     applied_ = security.quotas;
 }
 
-Duration ClientQuotas::charge(QuotaKind kind, std::string_view client, std::int64_t amount) {
+Duration ClientQuotas::charge(QuotaKind kind, const QuotaClient& client, std::int64_t amount) {
     const auto account = rules_.find(kind, client);
-    if (!account) return {};
+    return account ? charge(*account, amount) : Duration();
+}
+
+Duration ClientQuotas::charge(const QuotaAccount& account, std::int64_t amount) {
     const Instant now = reactor_.runtime().clock.now();
-    const Duration cost = account->cost_of(amount);
-    const QuotaAccount charged = ledger_.charge(*account, cost, now);
+    const Duration cost = account.cost_of(amount);
+    const QuotaAccount charged = ledger_.charge(account, cost, now);
     const Duration wait = ledger_.delay(charged, now);
-    if (wait > Duration()) ++violation_counts_[kind];
+    if (wait > Duration()) ++violation_counts_[account.kind];
     // The limits are reached only while another reactor does not run.
     if (reactor_.runtime().reactor_count > 1 && unshared_.size() < QuotaLedger::account_count_max) {
         Duration& sum = unshared_[charged];
@@ -46,12 +49,12 @@ Duration ClientQuotas::charge(QuotaKind kind, std::string_view client, std::int6
     return wait;
 }
 
-Duration ClientQuotas::delay(QuotaKind kind, std::string_view client) const {
+Duration ClientQuotas::delay(QuotaKind kind, const QuotaClient& client) const {
     const auto account = rules_.find(kind, client);
     return account ? ledger_.delay(*account, reactor_.runtime().clock.now()) : Duration();
 }
 
-std::int32_t ClientQuotas::burst_amount(QuotaKind kind, std::string_view client) const {
+std::int32_t ClientQuotas::burst_amount(QuotaKind kind, const QuotaClient& client) const {
     const auto account = rules_.find(kind, client);
     if (!account) return INT32_MAX;
     const std::int64_t per_second = std::clamp<std::int64_t>(account->rate / 1'000, 1, INT32_MAX);

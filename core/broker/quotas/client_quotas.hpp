@@ -17,7 +17,6 @@ namespace glasslog::broker {
 
 class Reactor;
 
-// `client` is a client id; for QuotaKind::connections an IP address.
 class ClientQuotas {
 public:
     // The reactor must already have its configuration.
@@ -27,13 +26,14 @@ public:
     void apply(const metadata::Security& security);
 
     // Counts usage, and returns the delay that follows from it.
-    Duration charge(QuotaKind kind, std::string_view client, std::int64_t amount);
+    Duration charge(QuotaKind kind, const QuotaClient& client, std::int64_t amount);
+    Duration charge(const QuotaAccount& account, std::int64_t amount);
 
     // How long the client must wait until it is within its quota; zero without one.
-    Duration delay(QuotaKind kind, std::string_view client) const;
+    Duration delay(QuotaKind kind, const QuotaClient& client) const;
 
     // What an idle client may use at once; at most INT32_MAX, which it is without a quota.
-    std::int32_t burst_amount(QuotaKind kind, std::string_view client) const;
+    std::int32_t burst_amount(QuotaKind kind, const QuotaClient& client) const;
 
     // True if any client has such a quota.
     bool has(QuotaKind kind) const { return rules_.has(kind); }

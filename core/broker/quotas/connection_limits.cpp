@@ -1,6 +1,9 @@
 #include "core/broker/quotas/connection_limits.hpp"
 
+#include "core/base/random.hpp"
+#include "core/base/text/ip_address.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
+#include "core/metadata/configs/protections.hpp"
 #include "core/metadata/configs/values.hpp"
 
 #include <algorithm>
@@ -8,18 +11,37 @@
 namespace glasslog::broker {
 namespace {
 
-// The share of a reactor in a limit on connections: in the dynamic value of this broker, else in
-// that of all brokers, else in `limit`. At least one, which is needed to change it again.
-std::size_t connection_limit(const Reactor& reactor, const std::string& key, std::int64_t limit) {
+// The dynamic value of this broker, else that of all brokers, else that of the file.
+std::string_view connection_setting(const Reactor& reactor, const std::string& key) {
     const std::string node = std::to_string(reactor.config().node_id.value());
-    for (const std::string& name : {std::string(), node}) {
+    for (const std::string& name : {node, std::string()}) {
         const auto& values =
             reactor.image().configs_of({metadata::ConfigResourceType::broker, name});
-        const auto found = values.find(key);
-        if (found == values.end()) continue;
-        limit = metadata::parse_integer(found->second).value_or(limit);
+        if (const auto found = values.find(key); found != values.end()) return found->second;
     }
-    return share_of_reactor(reactor.config(), std::max<std::int64_t>(limit, 1));
+    const auto found = reactor.config().properties.find(key);
+    return found == reactor.config().properties.end() ? std::string_view() : found->second;
+}
+
+// At least one, which is needed to change it again.
+std::int64_t connection_limit(const Reactor& reactor, const std::string& key) {
+    const auto limit = metadata::parse_integer(connection_setting(reactor, key));
+    return std::clamp<std::int64_t>(limit.value_or(INT32_MAX), 1, INT32_MAX);
+}
+
+std::string key_of_listener(std::string listener, std::string_view key) {
+    for (char& c : listener)
+        c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    return fmt::format("listener.name.{}.{}", listener, key);
+}
+
+std::optional<std::int32_t> override_for(const Reactor& reactor, const std::string& host) {
+    const auto overrides = metadata::parse_connection_overrides(
+        connection_setting(reactor, "max.connections.per.ip.overrides"));
+    if (!overrides || overrides->empty()) return std::nullopt;
+    const auto address = parse_ip_address(host);
+    const auto found = overrides->find(address ? ip_address_text(*address) : host);
+    return found == overrides->end() ? std::nullopt : std::optional(found->second);
 }
 
 }  // namespace
@@ -28,20 +50,40 @@ std::size_t share_of_reactor(const Config& config, std::int64_t whole) {
     return static_cast<std::size_t>((whole + config.reactor_count - 1) / config.reactor_count);
 }
 
-std::optional<std::string> exceeded_connection_limit(Reactor& reactor,
-                                                     const rpc::ConnectionFacts& from) {
+std::optional<std::string> admit_within_limits(Reactor& reactor, const rpc::ConnectionFacts& from) {
     const rpc::Server& server = reactor.server();
-    const std::string total = "max.connections";
-    const std::string per_ip = "max.connections.per.ip";
+    const auto has_reached = [&](std::size_t count, const std::string& key) {
+        return count >= share_of_reactor(reactor.config(), connection_limit(reactor, key));
+    };
     if (!server.is_protected(from.listener) &&
-        server.connection_count() >= connection_limit(reactor, total, INT32_MAX))
-        return total;
-    if (server.connection_count_from(from.peer.host) >=
-        connection_limit(reactor, per_ip, reactor.config().connections_per_ip_max))
-        return per_ip;
-    if (reactor.quotas().delay(QuotaKind::connections, from.peer.host) > Duration())
+        has_reached(server.member_count(), "max.connections"))
+        return "max.connections";
+    const std::string of_listener = key_of_listener(from.listener, "max.connections");
+    if (has_reached(server.member_count_at(from.listener), of_listener)) return of_listener;
+    const std::size_t host_count = server.connection_count_from(from.peer.host);
+    if (const auto limit = override_for(reactor, from.peer.host)) {
+        if (host_count >= share_of_reactor(reactor.config(), *limit))
+            return "max.connections.per.ip.overrides";
+    } else if (has_reached(host_count, "max.connections.per.ip")) {
+        return "max.connections.per.ip";
+    }
+    if (reactor.quotas().delay(QuotaKind::connections, {from.peer.host}) > Duration())
         return "its quota connection_creation_rate";
+    reactor.quotas().charge(QuotaKind::connections, {from.peer.host}, 1);
     return std::nullopt;
+}
+
+Duration charge_accepted(Reactor& reactor, const std::string& listener) {
+    const auto charge = [&reactor](const std::string& key) {
+        const std::int64_t rate = connection_limit(reactor, key);
+        if (rate == INT32_MAX) return Duration();
+        const std::uint64_t owner = StableHash().add(std::string_view(key)).value();
+        return reactor.quotas().charge({QuotaKind::connections, rate * 1'000, owner}, 1);
+    };
+    const std::string key = "max.connection.creation.rate";
+    const Duration of_listener = charge(key_of_listener(listener, key));
+    return reactor.server().is_protected(listener) ? of_listener
+                                                   : std::max(of_listener, charge(key));
 }
 
 }  // namespace glasslog::broker

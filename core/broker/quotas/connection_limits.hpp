@@ -1,7 +1,7 @@
 #pragma once
 
-// Limits on the connections of a broker: in all, for each address, and per second (KIP-402,
-// KIP-612).
+// The limits on new connections that the server of a reactor does not check itself: those that can
+// change while the broker runs, and those for one address or listener. Source: KIP-402, KIP-612.
 
 #include "core/broker/reactor.hpp"
 
@@ -10,11 +10,13 @@
 
 namespace glasslog::broker {
 
-// The part of a broker's limit for one reactor. Rounds up, so that only 0 leaves it with nothing.
+// The share of one reactor in a limit of the broker, rounded up.
 std::size_t share_of_reactor(const Config& config, std::int64_t whole);
 
-// The limit that a further connection would exceed. The server applies the static max.connections.
-std::optional<std::string> exceeded_connection_limit(Reactor& reactor,
-                                                     const rpc::ConnectionFacts& from);
+// Charges a new connection to the quota of its address, or returns the limit that it exceeds.
+std::optional<std::string> admit_within_limits(Reactor& reactor, const rpc::ConnectionFacts& from);
+
+// Charges a new connection to max.connection.creation.rate. Returns how long the next one waits.
+Duration charge_accepted(Reactor& reactor, const std::string& listener);
 
 }  // namespace glasslog::broker

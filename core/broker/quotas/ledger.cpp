@@ -47,25 +47,29 @@ void QuotaRules::set(const metadata::QuotaName& name, const protocol::ClientQuot
     const auto [user_match, user] = part_of(name, "user");
     const auto [client_match, client] =
         part_of(name, kind == QuotaKind::connections ? "ip" : "client-id");
-    if (user_match == Match::by_name && user != "ANONYMOUS") return;
     if (user_match == Match::absent && client_match == Match::absent) return;
 
     Levels& levels = kinds_[kind];
     Rates& rates = levels[{user_match, client_match}];
-    rates.erase(client);
-    if (record != nullptr) rates.emplace(client, quota_rate(kind, record->value));
+    rates[user].erase(client);
+    if (record != nullptr) rates[user].emplace(client, quota_rate(kind, record->value));
+    if (rates[user].empty()) rates.erase(user);
     if (rates.empty()) levels.erase({user_match, client_match});
     if (levels.empty()) kinds_.erase(kind);
 }
 
-std::optional<QuotaAccount> QuotaRules::find(QuotaKind kind, std::string_view client) const {
+std::optional<QuotaAccount> QuotaRules::find(QuotaKind kind, const QuotaClient& client) const {
     if (!has(kind)) return std::nullopt;
     for (const auto& [level, rates] : kinds_.at(kind)) {
-        const Match match = level.second;
-        const auto found = match == Match::by_name ? rates.find(client) : rates.begin();
-        if (found == rates.end()) continue;
-        const std::uint64_t owner = match == Match::absent ? 0 : StableHash().add(client).value();
-        return QuotaAccount{kind, found->second, owner};
+        const auto [user_match, client_match] = level;
+        const auto user = rates.find(user_match == Match::by_name ? client.user : "");
+        if (user == rates.end()) continue;
+        const auto found = user->second.find(client_match == Match::by_name ? client.id : "");
+        if (found == user->second.end()) continue;
+        StableHash owner;
+        if (user_match != Match::absent) owner.add(std::uint64_t{1}).add(client.user);
+        if (client_match != Match::absent) owner.add(std::uint64_t{2}).add(client.id);
+        return QuotaAccount{kind, found->second, owner.value()};
     }
     return std::nullopt;
 }

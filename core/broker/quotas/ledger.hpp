@@ -35,7 +35,7 @@ inline constexpr std::array<std::string_view, 5> quota_kind_names{"producer_byte
 struct QuotaAccount {
     QuotaKind kind = QuotaKind::produced_bytes;
     std::int64_t rate = 1;    // units in 1,000 seconds; positive
-    std::uint64_t owner = 0;  // hash of the client id or the address; 0: all clients
+    std::uint64_t owner = 0;  // hash of the user, the client id or both, or of the address
 
     // The time in which the quota permits `amount` units; at most a day.
     Duration cost_of(std::int64_t amount) const;
@@ -43,14 +43,18 @@ struct QuotaAccount {
     friend auto operator<=>(const QuotaAccount&, const QuotaAccount&) = default;
 };
 
-// Listeners do not authenticate, so every client is the user ANONYMOUS, as in Kafka.
+struct QuotaClient {
+    std::string_view id;  // the client id; for QuotaKind::connections the IP address
+    std::string_view user = "ANONYMOUS";
+};
+
 class QuotaRules {
 public:
     // record: null if the quota was removed.
     void set(const metadata::QuotaName& name, const protocol::ClientQuotaRecord* record);
 
-    // client: the client id; for QuotaKind::connections the IP address. Empty: no limit.
-    std::optional<QuotaAccount> find(QuotaKind kind, std::string_view client) const;
+    // Empty: no limit.
+    std::optional<QuotaAccount> find(QuotaKind kind, const QuotaClient& client) const;
 
     bool has(QuotaKind kind) const { return kinds_.contains(kind); }
 
@@ -58,8 +62,9 @@ private:
     // How a quota names a user or a client, in the order of precedence. The user counts first.
     enum class Match : std::uint8_t { by_name, by_default, absent };
 
-    // Rates by the name of the client; without Match::by_name, one rate under the empty name.
-    using Rates = std::map<std::string, std::int64_t, std::less<>>;
+    // Rates by user and client. Without Match::by_name, the name is empty.
+    using Rates =
+        std::map<std::string, std::map<std::string, std::int64_t, std::less<>>, std::less<>>;
     using Levels = std::map<std::pair<Match, Match>, Rates>;
 
     static std::pair<Match, std::string> part_of(const metadata::QuotaName& name, const char* type);

@@ -1,8 +1,8 @@
 #include "core/broker/security/mechanisms.hpp"
 
 #include "core/base/encoding/base64.hpp"
+#include "core/base/security/sha2.hpp"
 #include "core/metadata/scram.hpp"
-#include "core/metadata/sha2.hpp"
 
 #include <fmt/format.h>
 
@@ -12,14 +12,12 @@
 namespace glasslog::broker {
 namespace {
 
-using metadata::Digest;
-using metadata::Sha2;
-using LoginStep = Expected<protocol::SaslStep, std::string>;
 using ScramCredential = protocol::UserScramCredentialRecord;
 
-constexpr const char* wrong_password = "Invalid username or password";
 constexpr const char* malformed_token = "the token is malformed";
 constexpr const char* other_user = "a user cannot act as another user";
+
+constexpr std::size_t token_credentials_max = 1'000;
 
 // 128 bits.
 std::string random_text(runtime::Random& random) {
@@ -27,10 +25,8 @@ std::string random_text(runtime::Random& random) {
     return fmt::format("{:016x}{:016x}", first, random.draw("login", ""));
 }
 
-// Compares hashes with a key that the client does not know, so the time reveals nothing.
-bool is_same_secret(std::string_view blinding, ByteView one, ByteView other) {
-    return hmac(Sha2::sha256, as_bytes(blinding), one) ==
-           hmac(Sha2::sha256, as_bytes(blinding), other);
+LoginStep failed_login(std::string why) {
+    return {.failure = std::move(why)};
 }
 
 // Removes the text up to the first separator, and the separator. Empty without one.
@@ -43,19 +39,21 @@ std::optional<std::string_view> take_field(std::string_view& rest, char separato
 }
 
 LoginStep check_plain(std::string_view token,
-                      const SaslListener& listener,
+                      const ListenerSecurity& listener,
                       const std::string& blinding) {
     const auto acts_as = take_field(token, '\0');
     const auto user = take_field(token, '\0');
     if (!user || user->empty() || token.empty() || token.find('\0') != token.npos)
-        return Unexpected{malformed_token};
-    if (!acts_as->empty() && acts_as != user) return Unexpected{other_user};
+        return failed_login(malformed_token);
+    if (!acts_as->empty() && acts_as != user) return failed_login(other_user);
     const auto known = listener.passwords.find(*user);
     const bool is_known = known != listener.passwords.end();
-    const bool is_same =
-        is_same_secret(blinding, as_bytes(token), as_bytes(is_known ? known->second : blinding));
-    if (!is_same || !is_known) return Unexpected{wrong_password};
-    return protocol::SaslStep{.user = std::string(*user)};
+    const bool is_same = is_same_secret(blinding,
+                                        as_bytes(token),
+                                        as_bytes(is_known ? known->second.reveal() : blinding));
+    const std::string name(*user);
+    if (!is_same || !is_known) return {.failure = wrong_password, .guessed = name};
+    return {.identity = Identity{name}, .guessed = name};
 }
 
 // "a=2Cb" is the name "a,b".
@@ -71,83 +69,121 @@ std::optional<std::string> decode_name(std::string_view rest) {
 
 class Scram {
 public:
-    Scram(std::int8_t mechanism, const metadata::Security& security, runtime::Random& random)
+    Scram(std::int8_t mechanism, runtime::Random& random)
         : mechanism_(mechanism),
           hash_(mechanism == 1 ? Sha2::sha256 : Sha2::sha512),
-          credentials_(security.scram_credentials),
           nonce_(random_text(random)),
           blinding_(random_text(random)) {}
 
-    LoginStep operator()(std::string_view token) {
-        return said_.empty() ? challenge(token) : verify(token);
+    LoginStep operator()(std::string_view token, const LoginContext& context) {
+        return said_.empty() ? challenge(token, context) : verify(token, context);
     }
 
 private:
     // "n,,n=alice,r=NONCE"; extensions may follow.
-    LoginStep challenge(std::string_view token) {
+    LoginStep challenge(std::string_view token, const LoginContext& context) {
         std::string_view rest = token;
         const auto binding = take_field(rest, ',');
         const auto acts_as = take_field(rest, ',');
         const std::string_view bare = rest;
         const auto name = take_field(rest, ',');
         if (!name || binding != "n" || !name->starts_with("n=") || !rest.starts_with("r="))
-            return Unexpected{malformed_token};
+            return failed_login(malformed_token);
         const auto user = decode_name(name->substr(2));
         const std::string_view nonce = rest.substr(2, rest.find(',') - 2);
-        if (!user || user->empty() || nonce.empty()) return Unexpected{malformed_token};
+        if (!user || user->empty() || nonce.empty()) return failed_login(malformed_token);
         if (!acts_as->empty() && *acts_as != "a" + std::string(name->substr(1)))
-            return Unexpected{other_user};
-        if (rest.find(",tokenauth=true") != rest.npos)
-            return Unexpected{"delegation tokens are not supported"};
-        credential_ = invented_credential(*user);
-        if (const auto* const stored = credentials_.find(metadata::ScramName{*user, mechanism_}))
-            credential_ = **stored;
+            return failed_login(other_user);
+        user_ = *user;
+        has_token_ = rest.find(",tokenauth=true") != rest.npos;
+        const ScramCredential credential = find_credential(context);
         header_ = token.substr(0, token.size() - bare.size());
         nonce_.insert(0, nonce);
         const std::string reply = fmt::format("r={},s={},i={}",
                                               nonce_,
-                                              encode_base64(credential_.salt.view()),
-                                              credential_.iterations);
+                                              encode_base64(credential.salt.view()),
+                                              credential.iterations);
         said_ = fmt::format("{},{},", bare, reply);
-        return protocol::SaslStep{.token = reply};
+        return {.token = reply};
     }
 
     // "c=HEADER,r=NONCE,p=PROOF". Before 2.6.1, librdkafka writes its own part of the nonce twice.
-    LoginStep verify(std::string_view token) const {
+    // The credential may have been replaced or removed since the challenge.
+    LoginStep verify(std::string_view token, const LoginContext& context) const {
+        const ScramCredential credential = find_credential(context);
         const std::size_t end = token.rfind(",p=");
-        if (end == token.npos) return Unexpected{malformed_token};
+        if (end == token.npos) return failed_login(malformed_token);
         std::string_view rest = token;
         const auto binding = take_field(rest, ',');
         const auto nonce = take_field(rest, ',');
         const auto proof = decode_base64(token.substr(end + 3));
         const std::string said = said_ + std::string(token.substr(0, end));
-        Digest client_key = hmac(hash_, credential_.stored_key.view(), as_bytes(said));
+        Digest client_key = hmac(hash_, credential.stored_key.view(), as_bytes(said));
         if (!nonce || !nonce->starts_with("r=") || !nonce->ends_with(nonce_) ||
             binding != "c=" + encode_base64(as_bytes(header_)) || !proof ||
             proof->size() != client_key.size())
-            return Unexpected{malformed_token};
+            return failed_login(malformed_token);
         std::ranges::transform(client_key, proof->view(), client_key.begin(), std::bit_xor());
-        if (!is_same_secret(blinding_, sha2(hash_, client_key), credential_.stored_key.view()))
-            return Unexpected{wrong_password};
-        const Digest signature = hmac(hash_, credential_.server_key.view(), as_bytes(said));
-        return protocol::SaslStep{"v=" + encode_base64(signature), credential_.name};
+        if (!is_same_secret(blinding_, sha2(hash_, client_key), credential.stored_key.view()))
+            return {.failure = wrong_password, .guessed = user_};
+        const Digest signature = hmac(hash_, credential.server_key.view(), as_bytes(said));
+        Identity identity{user_};
+        if (has_token_) {
+            const auto& record = **context.security.delegation_tokens.find(user_);
+            identity = {std::string(metadata::user_of(record.owner)),
+                        WallTime::from_milliseconds(record.expiration_timestamp),
+                        true};
+        }
+        return {.token = "v=" + encode_base64(signature), .identity = identity, .guessed = user_};
+    }
+
+    // Invents one in any case, so that an unknown user takes the same time.
+    ScramCredential find_credential(const LoginContext& context) const {
+        ScramCredential invented = invented_credential(context.security);
+        const metadata::ScramName name{user_, mechanism_};
+        if (!has_token_) {
+            const auto* const stored = context.security.scram_credentials.find(name);
+            return stored == nullptr ? invented : **stored;
+        }
+        const auto* const token = context.security.delegation_tokens.find(user_);
+        if (token == nullptr || context.tokens.key.empty() ||
+            (*token)->expiration_timestamp <= context.now.milliseconds())
+            return invented;
+        TokenCredentials& cache = context.token_credentials;
+        if (cache.size() >= token_credentials_max && !cache.contains(name))
+            cache.erase(cache.begin());
+        const auto [cached, is_new] = cache.try_emplace(name);
+        if (is_new) cached->second = token_credential(context.tokens);
+        return cached->second;
+    }
+
+    ScramCredential token_credential(const metadata::TokenOptions& tokens) const {
+        ScramCredential credential{.mechanism = mechanism_,
+                                   .salt = Bytes::copy_of(as_bytes(user_)),
+                                   .iterations = metadata::scram_iterations_min};
+        const std::string password = encode_base64(tokens.hmac_of(user_));
+        metadata::derive_scram_keys(
+            pbkdf2(hash_, {as_bytes(password), credential.salt.view(), credential.iterations}),
+            credential);
+        return credential;
     }
 
     // For an unknown user. It resembles the first credential of the mechanism, and is the same on
     // all brokers. Kafka's tools make salts of digits and small letters. No proof matches its
     // stored key, which is shorter than a hash.
-    ScramCredential invented_credential(const std::string& user) const {
+    ScramCredential invented_credential(const metadata::Security& security) const {
         ScramCredential model{.salt = Bytes::copy_of(as_bytes(blinding_)),
                               .server_key = Bytes::copy_of(as_bytes("none")),
                               .iterations = metadata::scram_iterations_min};
-        credentials_.for_each_from(metadata::ScramName{}, [&](const auto& name, const auto& first) {
-            if (name.mechanism != mechanism_) return true;
-            model = *first;
-            return false;
-        });
+        security.scram_credentials.for_each_from(metadata::ScramName{},
+                                                 [&](const auto& name, const auto& first) {
+                                                     if (name.mechanism != mechanism_) return true;
+                                                     model = *first;
+                                                     return false;
+                                                 });
         Digest salt = hmac(Sha2::sha512,
                            model.server_key.view(),
-                           as_bytes(fmt::format("salt {} {}", mechanism_, user)));
+                           as_bytes(fmt::format("salt {} {}", mechanism_, user_)));
         salt.resize(std::min(salt.size(), model.salt.size()));
         constexpr std::string_view digits = "0123456789abcdefghijklmnopqrstuvwxyz";
         if (as_text(model.salt.view()).find_first_not_of(digits) == digits.npos) {
@@ -161,28 +197,58 @@ private:
 
     std::int8_t mechanism_;
     Sha2 hash_;
-    decltype(metadata::Security::scram_credentials) credentials_;
     std::string nonce_;
     std::string blinding_;
-    ScramCredential credential_;
+    std::string user_;  // or the id of a delegation token
+    bool has_token_ = false;
     std::string header_;  // "n,,"
     std::string said_;    // the start of the AuthMessage
+};
+
+// The first token is "n,a=USER,^Aauth=Bearer TOKEN^AKEY=VALUE^A^A", where the user and further keys
+// are optional. The client must confirm a rejection before the login fails.
+class Bearer {
+public:
+    LoginStep operator()(std::string_view token, const LoginContext& context) {
+        if (rejection_) return failed_login(*rejection_);
+        const auto binding = take_field(token, ',');
+        const auto acts_as = take_field(token, ',');
+        constexpr std::string_view key = "\1auth=Bearer ";
+        const std::size_t start = token.find(key);
+        if (!acts_as || binding != "n" || start == token.npos || !token.ends_with("\1\1"))
+            return failed_login(malformed_token);
+        token.remove_prefix(start + key.size());
+        const auto bearer = take_field(token, '\1');
+        if (!bearer || !context.listener.check_bearer) return failed_login(malformed_token);
+        auto identity = context.listener.check_bearer(*bearer, context.now);
+        if (!identity) {
+            rejection_ = "invalid_token: " + identity.error();
+            return {.token = R"({"status":"invalid_token"})"};
+        }
+        const bool is_self =
+            acts_as->empty() ||
+            decode_name(acts_as->substr(std::min<std::size_t>(2, acts_as->size()))) ==
+                identity->user;
+        return is_self ? LoginStep{.identity = std::move(*identity)} : failed_login(other_user);
+    }
+
+private:
+    std::optional<std::string> rejection_;
 };
 
 }  // namespace
 
 bool is_supported_mechanism(std::string_view name) {
-    return name == "PLAIN" || name == "SCRAM-SHA-256" || name == "SCRAM-SHA-512";
+    return name == "PLAIN" || name == "SCRAM-SHA-256" || name == "SCRAM-SHA-512" ||
+           name == "OAUTHBEARER";
 }
 
-protocol::SaslExchange begin_exchange(std::string_view mechanism,
-                                      const SaslListener& listener,
-                                      const metadata::Security& security,
-                                      runtime::Random& random) {
+LoginExchange begin_exchange(std::string_view mechanism, runtime::Random& random) {
     CHECK(is_supported_mechanism(mechanism));
-    if (mechanism != "PLAIN") return Scram(mechanism.ends_with("256") ? 1 : 2, security, random);
-    return [&listener, blinding = random_text(random)](std::string_view token) {
-        return check_plain(token, listener, blinding);
+    if (mechanism == "OAUTHBEARER") return Bearer();
+    if (mechanism != "PLAIN") return Scram(mechanism.ends_with("256") ? 1 : 2, random);
+    return [blinding = random_text(random)](std::string_view token, const LoginContext& context) {
+        return check_plain(token, context.listener, blinding);
     };
 }
 

@@ -65,7 +65,12 @@ bool is_misspelling(std::string typed, std::string_view key) {
 Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
                                                         const std::string& where) {
     constexpr std::string_view of_listener = "listener.name.";
-    std::vector<std::string_view> protective{"max.connections"};  // only that of a listener
+    // A misspelled max.connections matters only for a listener: the whole broker has a default.
+    std::vector<std::string_view> protective{"authorizer.class.name",
+                                             "max.connection.creation.rate",
+                                             "max.connections.per.ip.overrides",
+                                             "security.inter.broker.protocol",
+                                             "max.connections"};
     for (const metadata::Protection& protection : metadata::unsupported_protections())
         protective.push_back(protection.key);
     for (const auto& [key, value] : properties) {
@@ -74,15 +79,16 @@ Expected<void, InputError> check_misspelled_protections(const broker::Properties
         const std::string typed = key.substr(begin);
         if (metadata::find_broker_config(typed) != nullptr) continue;
         for (const std::string_view candidate : protective) {
-            if (!is_misspelling(typed, candidate)) continue;
-            const auto refusal =
-                metadata::protection_complaint(key.substr(0, begin).append(candidate), value);
-            if (!refusal) continue;
+            if (!is_misspelling(typed, candidate) || value.empty() ||
+                (candidate == "max.connections" && begin == 0))
+                continue;
+            const metadata::ConfigDefinition& definition = *metadata::find_broker_config(candidate);
+            if (definition.default_value == value) continue;
             return Unexpected{
                 InputError{where,
-                           fmt::format("'{}' is probably misspelled, and {}", key, *refusal),
+                           fmt::format("'{}' is probably misspelled, and would be ignored", key),
                            {},
-                           {}}};
+                           fmt::format("did you mean '{}{}'?", key.substr(0, begin), candidate)}};
         }
     }
     return {};

@@ -14,7 +14,6 @@
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/messages.hpp"
 #include "core/cli/security/node_transport.hpp"
-#include "core/cli/security/sasl_settings.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/metadata/service.hpp"
 #include "core/os/os_clock.hpp"
@@ -41,6 +40,7 @@ struct BrokerFlags {
     std::string trace;
     bool is_temporary = false;
     bool logs_json = false;
+    bool requires_logins = false;
 };
 
 constexpr const char* broker_examples =
@@ -158,30 +158,37 @@ bool has_quorum_leader(broker::Broker& node) {
     return service != nullptr && service->log().state().leader != no_node;
 }
 
+// traces: gets the trace of each reactor.
+os::OsNodeConfig node_config(const broker::Config& config,
+                             TraceOutput& output,
+                             std::vector<BrokerTrace*>& traces) {
+    const auto count = static_cast<std::int32_t>(config.reactor_count);
+    return {.node = config.node_id,
+            .reactors = count,
+            // Syncs that run at the same time share one commit of the file system.
+            .worker_threads = 8,
+            .make_trace = [&, count](ReactorId reactor, const runtime::Clock& clock) {
+                auto made = std::make_unique<BrokerTrace>(
+                    clock,
+                    output.feed(),
+                    trace::ReactorTrace::Options{.node = config.node_id,
+                                                 .reactor = reactor,
+                                                 .reactor_count = count},
+                    config.logs_json ? LogFormat::json : LogFormat::text);
+                traces.push_back(made.get());
+                return made;
+            }};
+}
+
 // `parent` is the process that a temporary broker runs for.
 ExitCode serve(broker::Config config,
                const NodeDirectory& directory,
-               const NodeTls& tls,
+               const NodeSecurity& security,
                TraceOutput& output,
                std::optional<int> parent) {
     config.creating_logs_max = creating_logs_max(config);
     std::vector<BrokerTrace*> traces;
-    const auto count = static_cast<std::int32_t>(config.reactor_count);
-    os::OsNode node({.node = config.node_id,
-                     .reactors = count,
-                     // Syncs that run at the same time share one commit of the file system.
-                     .worker_threads = 8,
-                     .make_trace = [&](ReactorId reactor, const runtime::Clock& clock) {
-                         auto made = std::make_unique<BrokerTrace>(
-                             clock,
-                             output.feed(),
-                             trace::ReactorTrace::Options{.node = config.node_id,
-                                                          .reactor = reactor,
-                                                          .reactor_count = count},
-                             config.logs_json ? LogFormat::json : LogFormat::text);
-                         traces.push_back(made.get());
-                         return made;
-                     }});
+    os::OsNode node(node_config(config, output, traces));
     trace::emit(*traces.front(), start_of(config));
     std::optional<IoError> failure;
     {
@@ -189,7 +196,7 @@ ExitCode serve(broker::Config config,
         std::list<NodeTransport> transports;
         std::vector<runtime::Runtime> runtimes;
         for (const runtime::Runtime& plain : node.runtimes())
-            runtimes.push_back(transports.emplace_back(plain, tls).runtime());
+            runtimes.push_back(transports.emplace_back(plain, security).runtime());
         broker::Broker broker(runtimes, config);
         const auto abandon = [&](IoError error) {
             failure = std::move(error);
@@ -213,8 +220,12 @@ ExitCode serve(broker::Config config,
             if (parent) print_address(*started);
             offer(config, *started, output.feed());
             broker.subscribe(dynamic_setting_watch(*traces.front()));
+            broker.subscribe(certificate_watch(security.tls, config.node_id, *traces.front()));
+            broker.subscribe(security_warnings(config, security, *traces.front()));
         };
-        ClusterCheck cluster_check(runtimes.front(), config, directory);
+        ClusterCheck cluster_check(runtimes[0].with(transports.front().to_controllers()),
+                                   config,
+                                   directory);
         cluster_check.start([&](const Expected<void, IoError>& passed) {
             if (!passed) return abandon(passed.error());
             if (is_stopping) return;
@@ -272,11 +283,12 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     os::survive_closed_output();
     auto config = config_of(flags.node);
     if (!config) return complain("broker", config.error());
-    const auto tls = read_node_tls(*config, flags.node.where());
-    if (!tls) return complain("broker", tls.error());
-    auto sasl = read_sasl(*config, flags.node.where());
-    if (!sasl) return complain("broker", sasl.error());
-    config->sasl = std::move(*sasl);
+    if (flags.requires_logins) {
+        const auto guarded = check_requires_logins(*config, flags.node.where());
+        if (!guarded) return complain("broker", guarded.error());
+    }
+    const auto security = read_node_security(*config, flags.node.where());
+    if (!security) return complain("broker", security.error());
     const auto directory = check_node_directory(*config);
     if (!directory) return complain("broker", directory.error());
     const auto reserved_max = plan_broker_id(*config, directory->node_id, flags.node.where());
@@ -295,7 +307,7 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     if (!output) return complain("broker", output.error());
     if ((*output)->is_ring() && config->reactor_count > 1)
         return complain("broker", ring_needs_one);
-    return serve(*config, *directory, *tls, **output, parent);
+    return serve(*config, *directory, *security, **output, parent);
 }
 
 // A broker for the tests of an application: docs/testing-your-application.md.
@@ -344,6 +356,10 @@ void add_broker_verb(CLI::App& app, Action& action) {
                    flags->is_temporary,
                    "For tests: use a free port and print the address, stop when the parent process "
                    "ends, and delete the data at exit");
+    verb->add_flag("--require-logins",
+                   flags->requires_logins,
+                   "Do not start if other machines could use a listener without a login, unless "
+                   "glasslog.anonymous.listeners names it");
     verb->footer(broker_examples);
     verb->callback([flags, &action] {
         action = [flags] {

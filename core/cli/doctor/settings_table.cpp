@@ -56,8 +56,39 @@ constexpr DescribedSetting security_setting_rows[] = {
     {"ssl.client.auth", "none, requested or required: whether a client needs a certificate."},
     {"ssl.enabled.protocols", "Older versions are never used."},
     {"ssl.cipher.suites", "With Java's names; by default those of OpenSSL."},
-    {"sasl.enabled.mechanisms", "Some of PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512.", "none"},
-    {"sasl.jaas.config", "The users of PLAIN, with the prefix listener.name.NAME.plain."},
+    {"ssl.keystore.key", "A PEM key, in place of ssl.keystore.location."},
+    {"ssl.keystore.certificate.chain", "Its certificates."},
+    {"ssl.truststore.certificates", "PEM certificates, in place of ssl.truststore.location."},
+    {"ssl.principal.mapping.rules", "How the subject of a certificate becomes a user name."},
+    {"ssl.allow.dn.changes", "Lets a renewed certificate have another subject."},
+    {"ssl.allow.san.changes", "Lets a renewed certificate have fewer host names."},
+    {"sasl.enabled.mechanisms",
+     "Some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER.",
+     "none"},
+    {"sasl.jaas.config",
+     "The users of PLAIN, and the login of this node; with the prefix "
+     "listener.name.NAME.MECHANISM."},
+    {"sasl.mechanism.inter.broker.protocol", "With which this node logs in at brokers.", "none"},
+    {"sasl.mechanism.controller.protocol", "The same at controllers; not SCRAM.", "none"},
+    {"security.inter.broker.protocol",
+     "The listener of this name, in place of inter.broker.listener.name."},
+    {"sasl.server.max.receive.size", "The largest request before the login.", "16384"},
+    {"sasl.server.callback.handler.class", "Only Kafka's two validators of OAUTHBEARER."},
+    {"sasl.oauthbearer.jwks.endpoint.url",
+     "The keys of signed tokens: a file:, http: or https: address."},
+    {"sasl.oauthbearer.jwks.endpoint.refresh.ms", "How often they are read again."},
+    {"sasl.oauthbearer.expected.audience", "A token must have one of these."},
+    {"sasl.oauthbearer.expected.issuer", "If set, a token must have it."},
+    {"sasl.oauthbearer.sub.claim.name", "The claim with the user name."},
+    {"sasl.oauthbearer.clock.skew.seconds", "The tolerance for the times in a token."},
+    {"sasl.oauthbearer.token.endpoint.url", "A file: address with the token of this node."},
+    {"connections.max.reauth.ms", "How soon a client must log in again; 0: never."},
+    {"delegation.token.secret.key", "Enables delegation tokens; the same on all nodes."},
+    {"delegation.token.expiry.time.ms", "How soon a token must be renewed."},
+    {"delegation.token.max.lifetime.ms", "How long it can be renewed."},
+    {"authorizer.class.name",
+     "Kafka's StandardAuthorizer enables ACLs, with super.users and "
+     "allow.everyone.if.no.acl.found."},
     {"connection.failed.authentication.delay.ms", "How long the response to a failed login waits."},
 };
 
@@ -77,6 +108,9 @@ constexpr DescribedSetting network_setting_rows[] = {
      "Further connections are closed. A dynamic value can only lower it.",
      "10000"},
     {"max.connections.per.ip", "The same for each address. Divided among the reactors."},
+    {"max.connections.per.ip.overrides", "Other limits for some addresses: IP-ADDRESS:COUNT,…"},
+    {"max.connection.creation.rate",
+     "New connections per second; further ones wait. Like max.connections, also for one listener."},
     {"connections.max.idle.ms",
      "Closes a connection without traffic; -1: never. Also the longest wait of a Fetch."},
     {"socket.request.max.bytes", "A larger request closes its connection."},
@@ -216,6 +250,9 @@ constexpr DescribedSetting quorum_setting_rows[] = {
 constexpr DescribedSetting glasslog_setting_rows[] = {
     {"glasslog.reactors", "Threads that serve requests, from 1 to 64.", "1"},
     {"glasslog.metrics.listener", "HOST:PORT for /metrics and /health over HTTP.", "none"},
+    {"glasslog.anonymous.listeners",
+     "Listeners that need no login in spite of --require-logins.",
+     "none"},
     {"glasslog.log.json", "Prints each log line as a JSON object.", "false"},
     {"glasslog.groups.memory.bytes",
      "Memory for the groups of one partition of __consumer_offsets.",
@@ -281,6 +318,8 @@ constexpr SettingSection setting_sections[] = {
 // Besides the defaults of topics.
 constexpr std::string_view dynamic_broker_keys[] = {"max.connections",
                                                     "max.connections.per.ip",
+                                                    "max.connections.per.ip.overrides",
+                                                    "max.connection.creation.rate",
                                                     "log.cleaner.threads",
                                                     "log.cleaner.backoff.ms",
                                                     "log.cleaner.dedupe.buffer.size",
@@ -299,6 +338,10 @@ bool is_default_of_topics(std::string_view key) {
 bool applies_at_once(protocol::ConfigResourceType type, std::string_view key) {
     if (type == protocol::ConfigResourceType::topic)
         return std::ranges::count(topic_setting_rows, key, &DescribedSetting::key) > 0;
+    if (type == protocol::ConfigResourceType::broker && key.starts_with("listener.name."))
+        return has_effect(key) &&
+               (key.find(".ssl.") != key.npos || key.find(".max.connection") != key.npos) &&
+               !key.ends_with(".rules");
     if (type == protocol::ConfigResourceType::broker)
         return is_default_of_topics(key) || std::ranges::count(dynamic_broker_keys, key) > 0;
     return type == protocol::ConfigResourceType::group && key.starts_with("consumer.");
@@ -319,7 +362,8 @@ std::span<const DescribedSetting> described_topic_settings() {
 }
 
 bool has_effect(std::string_view key) {
-    for (const std::string_view family : {".ssl.", ".sasl.", ".connection.failed."}) {
+    for (const std::string_view family :
+         {".ssl.", ".sasl.", ".connection.failed.", ".connections.max.reauth", ".max.connection"}) {
         const std::size_t own = key.rfind(family);
         if (key.starts_with("listener.name.") && own != key.npos) key.remove_prefix(own + 1);
     }

@@ -6,8 +6,7 @@
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/json.hpp"
 #include "core/cli/messages.hpp"
-#include "core/cli/security/sasl_settings.hpp"
-#include "core/cli/security/tls_settings.hpp"
+#include "core/cli/security/node_security.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/os_clock.hpp"
@@ -67,10 +66,9 @@ Diagnoses examine_node(const broker::Config& config) {
     diagnose_limits(config, {os::descriptors_max(), os::processor_count()}, all);
     examine_disk(config, all);
     examine_clock(config, all);
-    if (const auto tls = read_node_tls(config, "TLS"); !tls)
-        all.push_back({Severity::failure, "settings", tls.error().text()});
-    if (const auto sasl = read_sasl(config, "SASL"); !sasl)
-        all.push_back({Severity::failure, "settings", sasl.error().text()});
+    broker::Config secured = config;
+    if (const auto security = read_node_security(secured, "security"); !security)
+        all.push_back({Severity::failure, "settings", security.error().text()});
     for (const std::string& warning : unknown_setting_warnings(config))
         all.push_back({Severity::warning, "settings", warning});
     diagnose_unused_settings(config, all);

@@ -1,28 +1,36 @@
 #pragma once
 
-// NodeTransport: the transport of one reactor of a node, with TLS where its settings ask for it.
+// NodeTransport: the transport of one reactor of a node, with the TLS and logins of its settings.
 
-#include "core/cli/security/tls_settings.hpp"
-#include "core/os/security/tls_transport.hpp"
+#include "core/cli/security/node_security.hpp"
 
 namespace glasslog::cli {
 
 class NodeTransport final : public runtime::Transport {
 public:
-    // `tls` must outlive this object.
-    NodeTransport(const runtime::Runtime& plain, const NodeTls& tls);
+    NodeTransport(const runtime::Runtime& plain, const NodeSecurity& security);
 
     // The plain runtime with this transport.
-    runtime::Runtime runtime();
+    runtime::Runtime runtime() { return plain_.with(*this); }
 
     Expected<std::unique_ptr<runtime::Listener>, IoError> listen(
         const runtime::ListenerConfig& config) override;
-    void connect(const runtime::Endpoint& endpoint, ConnectDone done) override;
+
+    void connect(const runtime::Endpoint& endpoint, ConnectDone done) override {
+        brokers_.connect(endpoint, std::move(done));
+    }
+
+    std::optional<runtime::Credentials> credentials() const override {
+        return brokers_.credentials();
+    }
+
+    runtime::Transport& to_controllers() override { return controllers_; }
 
 private:
     runtime::Runtime plain_;
     std::map<std::string, os::TlsTransport> listeners_;
-    std::optional<os::TlsTransport> connecting_;
+    DialingTransport brokers_;
+    DialingTransport controllers_;
 };
 
 }  // namespace glasslog::cli

@@ -1,13 +1,26 @@
 #pragma once
 
-// Kafka's settings of listeners with SASL. A setting whose protection Glasslog lacks is rejected.
+// Kafka's settings sasl.*, of a listener and of a client. where: for errors.
 
 #include "core/broker/config/config.hpp"
 
+#include <functional>
+
 namespace glasslog::cli {
 
-// For Config::sasl. where: for errors, which contain no password.
-Expected<std::map<std::string, broker::SaslListener>, InputError> read_sasl(
-    const broker::Config& config, const std::string& where);
+// Empty: the client does not log in.
+using CredentialSource = std::function<runtime::Credentials()>;
+
+// settings: from broker::listener_settings(). With signed tokens it reads their keys, which blocks.
+Expected<broker::ListenerSecurity, InputError> read_sasl_listener(broker::Properties settings,
+                                                                  const std::string& where);
+
+// settings: with sasl.mechanism and sasl.jaas.config. librdkafka's sasl.username and sasl.password
+// can replace the latter. A bearer token is read from its file for each login.
+Expected<CredentialSource, InputError> read_credentials(broker::Properties settings,
+                                                        const std::string& where);
+
+// True if OAUTHBEARER takes tokens that anybody can write.
+bool accepts_unsigned_tokens(const broker::Properties& settings);
 
 }  // namespace glasslog::cli

@@ -3,23 +3,28 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
-#include "core/cli/messages.hpp"
-#include "core/os/process.hpp"
 #include "core/os/security/tls_connection.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace glasslog::cli {
 namespace {
 
-constexpr std::size_t client_properties_bytes_max = 1 << 20;
-
-constexpr std::pair<const char*, const char*> unsupported_tls_settings[] = {
-    {"ssl.engine.factory.class", "remove it"},
-    {"ssl.keystore.certificate.chain", "put it into the PEM file of ssl.keystore.location"},
-    {"ssl.keystore.key", "put it into the PEM file of ssl.keystore.location"},
-    {"ssl.truststore.certificates", "put them into the PEM file of ssl.truststore.location"},
-};
+// In a properties file, the line breaks of PEM become blanks or vanish.
+std::string pem_lines(std::string_view text) {
+    constexpr std::string_view dashes = "-----";
+    std::string lines;
+    for (bool is_label = false; !text.empty(); is_label = !is_label) {
+        const std::string_view part = text.substr(0, text.find(dashes));
+        text.remove_prefix(std::min(text.size(), part.size() + dashes.size()));
+        std::string line(part);
+        if (!is_label) std::erase_if(line, [](char c) { return c <= ' '; });
+        if (!line.empty())
+            lines += is_label ? fmt::format("{0}{1}{0}\n", dashes, line) : line + "\n";
+    }
+    return lines;
+}
 
 // The settings of one listener, or of a client.
 class TlsSettings {
@@ -60,15 +65,20 @@ public:
         return os::TlsContext::create(TRY(common()));
     }
 
-    // True if a client with these settings presents and trusts the same certificates.
-    bool has_stores_of(const TlsSettings& other) const {
-        const auto is_same = [&](const char* key) { return text(key) == other.text(key); };
-        return is_same("ssl.keystore.location") && is_same("ssl.truststore.location");
-    }
-
-    bool is_empty() const {
-        return std::ranges::none_of(values_,
-                                    [](const auto& one) { return one.first.starts_with("ssl."); });
+    // A certificate for another subject or fewer names would lock out clients or other nodes.
+    Expected<void, InputError> check_successor(const os::TlsContext& old_one,
+                                               const os::TlsContext& new_one) const {
+        // An old one that has expired, too, must not prevent the renewal of another listener.
+        if (new_one.has_expired() && !old_one.has_expired())
+            return error("the certificate has expired", "renew it");
+        if (old_one.subject() != new_one.subject() && text("ssl.allow.dn.changes") != "true")
+            return error("the new certificate has another subject",
+                         "restart the node, or start it with ssl.allow.dn.changes=true");
+        if (!std::ranges::includes(new_one.names(), old_one.names()) &&
+            text("ssl.allow.san.changes") != "true")
+            return error("the new certificate lacks a host name of the old one",
+                         "restart the node, or start it with ssl.allow.san.changes=true");
+        return {};
     }
 
     Unexpected<InputError> error(std::string what, std::string hint) const {
@@ -77,9 +87,8 @@ public:
 
 private:
     Expected<os::TlsConfig, InputError> common() const {
-        for (const auto& [key, hint] : unsupported_tls_settings) {
-            if (!text(key).empty()) return error(fmt::format("{} is not supported", key), hint);
-        }
+        if (!text("ssl.engine.factory.class").empty())
+            return error("ssl.engine.factory.class is not supported", "remove it");
         os::TlsConfig config{.protocols = list("ssl.enabled.protocols"),
                              .cipher_suites = list("ssl.cipher.suites")};
         const std::string of_store = text("ssl.keystore.password");
@@ -88,11 +97,26 @@ private:
             return error("ssl.key.password differs from ssl.keystore.password",
                          "give the key the password of its store");
         }
-        if (const std::string path = text("ssl.keystore.location"); !path.empty())
-            config.key_store = {path, of_store.empty() ? of_key : of_store};
-        if (const std::string path = text("ssl.truststore.location"); !path.empty())
-            config.trust_store = {path, text("ssl.truststore.password")};
+        const Secret password(of_store.empty() ? of_key : of_store);
+        config.key_store = TRY(store("ssl.keystore", password, {".key", ".certificate.chain"}));
+        config.trust_store = TRY(
+            store("ssl.truststore", Secret(text("ssl.truststore.password")), {".certificates"}));
         return config;
+    }
+
+    // parts: the settings that contain the store as PEM, in place of a file.
+    Expected<std::optional<os::StoreFile>, InputError> store(
+        const std::string& name,
+        const Secret& password,
+        std::initializer_list<const char*> parts) const {
+        std::string content;
+        for (const char* part : parts)
+            content += pem_lines(text(name + part));
+        const std::string path = text(name + ".location");
+        if (!path.empty() && !content.empty())
+            return error(name + " is set both as a file and as text", "remove one of them");
+        if (path.empty() && content.empty()) return {std::nullopt};
+        return {os::StoreFile{path.empty() ? name : path, password, Secret(content)}};
     }
 
     std::string text(const std::string& key) const {
@@ -114,6 +138,12 @@ bool has_tls(const broker::Config& config, const std::string& listener) {
     return broker::has_tls(broker::protocol_of(config, listener));
 }
 
+// Other settings, such as ssl.client.auth, could open a listener.
+bool is_store_setting(const std::string& key) {
+    return key.starts_with("listener.name.") &&
+           (key.find(".ssl.keystore.") != key.npos || key.find(".ssl.truststore.") != key.npos);
+}
+
 // Even a single node connects to itself, for transactions. Others may know a controller by another
 // name than it advertises.
 Expected<void, InputError> check_own_listeners(const broker::Config& config,
@@ -121,10 +151,11 @@ Expected<void, InputError> check_own_listeners(const broker::Config& config,
                                                const std::string& where) {
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
         for (const auto& [bind, advertised] : *group) {
-            if (std::ranges::count(broker::connected_listeners(config), bind.name) == 0) continue;
+            if (!tls.dialing().contains(bind.name)) continue;
             const std::string host = group == &config.listeners ? advertised.host : "";
-            const auto shaken =
-                os::try_handshake(*tls.connecting, tls.listeners.at(bind.name), host);
+            const auto shaken = os::try_handshake(tls.dialing().at(bind.name)->current(),
+                                                  tls.listening().at(bind.name)->current(),
+                                                  host);
             if (shaken) continue;
             return Unexpected{InputError{where,
                                          fmt::format("nodes could not connect to listener {}: {}",
@@ -141,43 +172,78 @@ Expected<void, InputError> check_own_listeners(const broker::Config& config,
 
 }  // namespace
 
-Expected<NodeTls, InputError> read_node_tls(const broker::Config& config,
+std::vector<std::string> dialed_listeners(const broker::Config& config) {
+    std::vector<std::string> names;
+    if (!config.listeners.empty()) names.push_back(config.replication_listener);
+    if (config.properties.contains("controller.listener.names"))
+        names.push_back(config.quorum.listener_name);
+    return names;
+}
+
+Expected<NodeTls, InputError> NodeTls::read(const broker::Config& config,
                                             const std::string& where) {
     NodeTls tls;
+    tls.config_ = std::make_shared<const broker::Config>(config);
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
         for (const broker::ListenerAddress& listener : *group) {
             const std::string& name = listener.bind.name;
-            if (has_tls(config, name))
-                tls.listeners.emplace(name, TRY(TlsSettings(config, name, where).for_listening()));
+            if (!has_tls(config, name)) continue;
+            tls.listening_[name] = std::make_shared<os::RenewableTls>(
+                TRY(TlsSettings(config, name, where).for_listening()));
         }
     }
-    const std::vector<std::string> connected = broker::connected_listeners(config);
-    if (connected.empty() || !has_tls(config, connected.front())) return tls;
-    const TlsSettings first(config, connected.front(), where);
-    const TlsSettings last(config, connected.back(), where);
-    if (!first.has_stores_of(last)) {
-        return first.error(
-            fmt::format("its stores differ from those of {}", connected.back()),
-            "a node connects to brokers and controllers with one key store and one trust store");
+    for (const std::string& name : dialed_listeners(config)) {
+        if (!has_tls(config, name)) continue;
+        tls.dialing_[name] = std::make_shared<os::RenewableTls>(
+            TRY(TlsSettings(config, name, where).for_connecting()));
     }
-    tls.connecting.emplace(TRY(first.for_connecting()));
     TRY(check_own_listeners(config, tls, where));
     return tls;
 }
 
-Expected<std::shared_ptr<const os::TlsContext>, InputError> read_client_tls(
-    const std::string& path) {
-    const auto bytes = os::read_file(path, client_properties_bytes_max);
-    if (!bytes) return Unexpected{unreadable(bytes.error(), "a file with client settings")};
-    broker::Properties properties = TRY(broker::parse_properties(as_text(bytes->view()), path));
-    const TlsSettings settings(properties, path);
-    const std::string protocol = broker::normal_name(properties["security.protocol"]);
-    if (protocol == "SSL")
-        return std::make_shared<const os::TlsContext>(TRY(settings.for_connecting()));
-    if (protocol == "PLAINTEXT" || (protocol.empty() && settings.is_empty())) return {nullptr};
-    return settings.error(protocol.empty() ? "security.protocol is not set"
-                                           : "this security.protocol is not supported",
-                          "set it to SSL or PLAINTEXT");
+Expected<NodeTls, InputError> NodeTls::read_again(const metadata::ConfigValues& dynamic) const {
+    broker::Config changed = *config_;
+    for (const auto& [key, value] : dynamic) {
+        if (!is_store_setting(key)) continue;
+        // Reading a pipe would stop a reactor.
+        std::error_code error;
+        if (key.ends_with(".location") && !std::filesystem::is_regular_file(value, error))
+            return Unexpected{InputError{key, "it is not a file on this node", {}, {}}};
+        changed.properties[key] = value;
+    }
+    NodeTls next = TRY(read(changed, "TLS"));
+    for (const auto& [name, context] : next.listening_) {
+        TRY(TlsSettings(*config_, name, "TLS")
+                .check_successor(listening_.at(name)->current(), context->current()));
+    }
+    return next;
+}
+
+std::optional<std::string> NodeTls::complaint(const metadata::ConfigValues& dynamic) const {
+    for (const auto& [key, value] : dynamic) {
+        if (!key.starts_with("listener.name.") || key.find(".ssl.") == key.npos) continue;
+        const std::string name = broker::normal_name(split_list(key, '.').at(2));
+        if (!listening_.contains(name) && !dialing_.contains(name))
+            return fmt::format("{:.200}: this node has no such listener with TLS", key);
+        if (!is_store_setting(key))
+            return fmt::format("{:.200} cannot change while the node runs; only stores can", key);
+    }
+    const auto next = read_again(dynamic);
+    return next ? std::nullopt : std::optional(next.error().text());
+}
+
+Expected<void, InputError> NodeTls::renew(const metadata::ConfigValues& dynamic) const {
+    const NodeTls next = TRY(read_again(dynamic));
+    for (const auto& [name, context] : listening_)
+        context->renew(next.listening_.at(name)->current());
+    for (const auto& [name, context] : dialing_)
+        context->renew(next.dialing_.at(name)->current());
+    return {};
+}
+
+Expected<os::TlsContext, InputError> read_client_tls(const broker::Properties& settings,
+                                                     const std::string& where) {
+    return TlsSettings(settings, where).for_connecting();
 }
 
 }  // namespace glasslog::cli

@@ -11,16 +11,39 @@
 
 namespace glasslog::cli {
 
-struct NodeTls {
-    std::map<std::string, os::TlsContext> listeners;  // by name; only those with TLS
-    std::optional<os::TlsContext> connecting;         // to other nodes; empty: plain text
+// The names of the listeners at which this node connects to brokers and controllers.
+std::vector<std::string> dialed_listeners(const broker::Config& config);
+
+// The contexts of a node. Copies share them, and any thread can use them.
+class NodeTls {
+public:
+    using Contexts = std::map<std::string, std::shared_ptr<os::RenewableTls>>;  // by listener
+
+    // A setting with the prefix listener.name.NAME. replaces the one without. where: for errors.
+    static Expected<NodeTls, InputError> read(const broker::Config& config,
+                                              const std::string& where);
+
+    // Why renew() would fail. dynamic: the dynamic settings of this broker.
+    std::optional<std::string> complaint(const metadata::ConfigValues& dynamic) const;
+
+    // Reads all stores again, for new connections. On an error nothing changes.
+    Expected<void, InputError> renew(const metadata::ConfigValues& dynamic) const;
+
+    // Only listeners with TLS.
+    const Contexts& listening() const { return listening_; }
+
+    const Contexts& dialing() const { return dialing_; }
+
+private:
+    Expected<NodeTls, InputError> read_again(const metadata::ConfigValues& dynamic) const;
+
+    std::shared_ptr<const broker::Config> config_;  // with the passwords of the stores
+    Contexts listening_;
+    Contexts dialing_;
 };
 
-// A setting with the prefix listener.name.NAME. replaces the one without. where: for errors.
-Expected<NodeTls, InputError> read_node_tls(const broker::Config& config, const std::string& where);
-
-// path: a file like that of --command-config of Kafka's tools. Null for PLAINTEXT.
-Expected<std::shared_ptr<const os::TlsContext>, InputError> read_client_tls(
-    const std::string& path);
+// settings: of a client. where: for errors.
+Expected<os::TlsContext, InputError> read_client_tls(const broker::Properties& settings,
+                                                     const std::string& where);
 
 }  // namespace glasslog::cli

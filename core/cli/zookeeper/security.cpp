@@ -165,11 +165,12 @@ private:
     }
 
     Expected<std::optional<os::StoreFile>, InputError> store(const std::string& prefix) const {
-        os::StoreFile file{text(prefix + ".location"), text(prefix + ".password")};
+        os::StoreFile file{text(prefix + ".location"), Secret(text(prefix + ".password"))};
         if (file.path.empty()) return {std::nullopt};
         if (const std::string path = text(prefix + ".passwordPath"); !path.empty()) {
-            file.password = TRY(read_secrets(path, "a file with the password"));
-            if (file.password.ends_with('\n')) file.password.pop_back();
+            std::string password = TRY(read_secrets(path, "a file with the password"));
+            if (password.ends_with('\n')) password.pop_back();
+            file.password = Secret(std::move(password));
         }
         return {file};
     }

@@ -228,6 +228,14 @@ void Producer::Sender::identified(
         identity_ = {answer->response.producer_id, answer->response.producer_epoch};
         return pump_soon();
     }
+    const ClientError error =
+        answer ? refused(answer->response.error_code, "the user may not write to any topic")
+               : from_rpc(answer.error());
+    if (error.code == protocol::WireError::cluster_authorization_failed ||
+        error.code == protocol::WireError::sasl_authentication_failed) {
+        for (Held& held : std::exchange(held_, {}))
+            fail_held(std::move(held), error);
+    }
     // Retried after the backoff, until the deadline of the records.
     wake_at(runtime_.clock.now() + cluster_.config().retry_backoff);
     is_identity_asked_ = false;

@@ -18,6 +18,7 @@ bool was_sent(const rpc::RpcError& error) {
         case RpcFailure::unreachable:
         case RpcFailure::full:
         case RpcFailure::unsupported:
+        case RpcFailure::rejected:
             return false;
         case RpcFailure::lost:
         case RpcFailure::garbage:

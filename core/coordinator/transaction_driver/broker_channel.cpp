@@ -24,7 +24,7 @@ rpc::Client* BrokerChannel::find_client(const metadata::Image& image, NodeId bro
     const auto* const listener =
         found == nullptr ? nullptr : found->find_endpoint(options_.listener);
     if (listener == nullptr) return nullptr;
-    const runtime::Endpoint endpoint{listener->host, listener->port, runtime::Security::plaintext};
+    const runtime::Endpoint endpoint{listener->host, listener->port};
     std::unique_ptr<rpc::Client>& client = clients_[broker];
     if (client && client->peer() != endpoint) {
         client->disconnect();

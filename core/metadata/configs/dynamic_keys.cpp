@@ -30,4 +30,10 @@ const ConfigDefinition* find_dynamic_broker_config(std::string_view name) {
     return find_broker_config(name);
 }
 
+bool is_secret_setting(std::string_view name) {
+    const ConfigDefinition* const definition = find_dynamic_broker_config(name);
+    return name.ends_with("sasl.jaas.config") ||
+           (definition != nullptr && definition->is_sensitive);
+}
+
 }  // namespace glasslog::metadata

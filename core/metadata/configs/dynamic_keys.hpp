@@ -12,4 +12,7 @@ namespace glasslog::metadata {
 // definition of KEY for listener.name.LISTENER.KEY (KIP-226).
 const ConfigDefinition* find_dynamic_broker_config(std::string_view name);
 
+// True for a password, key or JAAS entry, also with the prefix of a listener or a mechanism.
+bool is_secret_setting(std::string_view name);
+
 }  // namespace glasslog::metadata

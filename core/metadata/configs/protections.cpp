@@ -1,5 +1,7 @@
 #include "core/metadata/configs/protections.hpp"
 
+#include "core/base/text/ip_address.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/metadata/configs/values.hpp"
 
 #include <fmt/format.h>
@@ -9,41 +11,30 @@
 namespace glasslog::metadata {
 namespace {
 
-constexpr std::string_view use_a_firewall = "admit only trusted clients with a firewall";
+constexpr std::string_view use_acls = "admit only trusted clients with ACLs";
 
 constexpr Protection protection_rows[] = {
-    {"alter.config.policy.class.name", "clients could change any setting", use_a_firewall},
-    {"authorizer.class.name", "every client could do everything", use_a_firewall},
+    {"alter.config.policy.class.name", "clients could change any setting", use_acls},
     {"client.quota.callback.class",
      "its quotas would not apply",
      "set quotas with glasslog config"},
     {"cordoned.log.dirs",
      "the directory would still get new replicas",
      "move replicas with glasslog reassign"},
-    {"create.topic.policy.class.name", "clients could create any topic", use_a_firewall},
-    {"max.connection.creation.rate",
-     "clients could connect at any rate",
-     "set the quota connection_creation_rate"},
-    {"max.connections.per.ip.overrides",
-     "these addresses would have the same limit as others",
-     "set max.connections.per.ip"},
+    {"create.topic.policy.class.name", "clients could create any topic", use_acls},
+    {"principal.builder.class",
+     "clients would get other principals",
+     "map certificates to users with ssl.principal.mapping.rules"},
     {"remote.log.storage.system.enable",
      "remote segments would be neither read nor written",
      "keep all records on the local disk"},
-    {"security.inter.broker.protocol",
-     "brokers would replicate in plain text",
-     "name a listener with SSL in inter.broker.listener.name"},
 };
-
-constexpr Protection listener_protection{
-    "max.connections", "the listener would have no limit of its own", "set max.connections"};
 
 const Protection* find_protection(std::string_view key) {
     constexpr std::string_view prefix = "listener.name.";
     if (key.starts_with(prefix)) {
         key.remove_prefix(prefix.size());
         key.remove_prefix(key.find('.') + 1);
-        if (key == listener_protection.key) return &listener_protection;
     }
     const auto* const row = std::ranges::find(protection_rows, key, &Protection::key);
     return row == std::end(protection_rows) ? nullptr : row;
@@ -55,7 +46,21 @@ std::span<const Protection> unsupported_protections() {
     return protection_rows;
 }
 
+std::optional<ConnectionOverrides> parse_connection_overrides(std::string_view value) {
+    ConnectionOverrides overrides;
+    for (const std::string_view entry : split_list(value, ',')) {
+        const std::size_t colon = entry.rfind(':');
+        auto address = parse_ip_address(trim(entry.substr(0, colon)));
+        const auto count = parse_digits<std::int32_t>(trim(entry.substr(colon + 1)));
+        if (!address || !count) return std::nullopt;
+        overrides[ip_address_text(*address)] = *count;
+    }
+    return overrides;
+}
+
 std::optional<std::string> protection_complaint(const std::string& key, std::string_view value) {
+    if (key == "max.connections.per.ip.overrides" && !parse_connection_overrides(value))
+        return fmt::format("{} needs a list of IP-ADDRESS:COUNT; host names are not resolved", key);
     const Protection* const protection = find_protection(key);
     if (protection == nullptr) return std::nullopt;
     const ConfigDefinition& definition = *find_broker_config(protection->key);

@@ -39,6 +39,7 @@ Controller::Controller(ControllerOptions options, Image image)
 
 void Controller::update_indexes(const PartitionsByBroker::Topics& before) {
     by_broker_.update(before, image_.topics_by_id);
+    tokens_.update(options_.tokens, image_.security);
     PartitionsByBroker::Topics::for_each_change(
         before,
         image_.topics_by_id,

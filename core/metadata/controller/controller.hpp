@@ -5,11 +5,12 @@
 // and replies. Only replay() changes the image. Sources: KIP-500, KIP-631; docs/metadata.md.
 //
 // Each family of requests has its own file: topics, alter_configs, brokers, heartbeats, partitions,
-// elect_leaders, reassignment, update_features, client_quotas, scram_credentials. They share pure
-// functions (partition_change.hpp, choose_leader.hpp, elr.hpp, placement.hpp).
+// elect_leaders, reassignment, update_features, client_quotas, and those in security/. They share
+// pure functions (partition_change.hpp, choose_leader.hpp, elr.hpp, placement.hpp).
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/metadata/access/tokens.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/controller/partitions/partition_change.hpp"
 #include "core/metadata/controller/partitions/partitions_by_broker.hpp"
@@ -53,6 +54,8 @@ struct ControllerOptions {
     // True: a restarted broker with the same directories can register as soon as the connection of
     // its previous incarnation has ended. In Kafka it must wait for the end of the session.
     bool notices_disconnects = false;
+    bool has_authorizer = false;  // otherwise ACLs cannot be changed
+    TokenOptions tokens{};
     Rules rules{};
 };
 
@@ -179,6 +182,7 @@ private:
     Image image_;
     PartitionsByBroker by_broker_;  // of image_
     CollidingNames names_;          // of image_
+    TokenIndex tokens_;             // of image_
     SoftState soft_;
 };
 

@@ -7,6 +7,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"
 #include "core/base/strong.hpp"
+#include "core/base/time.hpp"
 #include "core/base/uuid.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/controller_api_list.hpp"
@@ -53,6 +54,21 @@ struct UpdateFeatures {
     protocol::Version version;
 };
 
+// A request that creates or changes a delegation token. requester: the principal of the sender;
+// empty unless it has logged in, and not with a token.
+template <typename Body>
+struct TokenRequest {
+    Body body;
+    std::string requester = {};
+    WallTime now = {};
+    Uuid random_id = {};
+};
+
+template <typename Body>
+concept ChangesToken = std::is_same_v<Body, protocol::CreateDelegationTokenRequest> ||
+                       std::is_same_v<Body, protocol::RenewDelegationTokenRequest> ||
+                       std::is_same_v<Body, protocol::ExpireDelegationTokenRequest>;
+
 // A sign that a broker has stopped, before its session times out. disconnected: the connection with
 // its heartbeats has ended, so another process with the same log directories may register.
 // refusing: its listener also refuses connections, so it is fenced. If it is still running, its
@@ -73,6 +89,11 @@ struct FenceBrokerResponse {
 template <typename Body>
 struct Wrapped {
     using Type = Body;
+};
+
+template <ChangesToken Body>
+struct Wrapped<Body> {
+    using Type = TokenRequest<Body>;
 };
 
 template <>

@@ -13,8 +13,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace glasslog::metadata {
+
+// "alice" of the principal "User:alice".
+inline std::string_view user_of(std::string_view principal) {
+    return principal.substr(principal.find(':') + 1);
+}
 
 // mechanism: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
 struct ScramName {

@@ -72,7 +72,7 @@ Expected<KeyStore, std::string> parse_any(std::string_view bytes, const std::str
 
 Expected<KeyStore, InputError> parse_key_store(std::string_view bytes, const StoreFile& file) {
     ERR_clear_error();
-    auto store = parse_any(bytes, file.password);
+    auto store = parse_any(bytes, file.password.reveal());
     ERR_clear_error();
     if (store) return std::move(*store);
     return Unexpected{InputError{file.path,
@@ -82,6 +82,7 @@ Expected<KeyStore, InputError> parse_key_store(std::string_view bytes, const Sto
 }
 
 Expected<KeyStore, InputError> read_key_store(const StoreFile& file) {
+    if (!file.content.empty()) return parse_key_store(file.content.reveal(), file);
     const auto bytes = read_file(file.path, store_bytes_max);
     if (!bytes) return Unexpected{InputError{file.path, bytes.error().detail, store_formats, {}}};
     return parse_key_store(as_text(bytes->view()), file);

@@ -5,6 +5,7 @@
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
+#include "core/base/security/secret.hpp"
 #include "core/os/security/openssl.hpp"
 
 #include <string>
@@ -23,7 +24,8 @@ struct KeyStore {
 
 struct StoreFile {
     std::string path;
-    std::string password;  // of the store and of its key
+    Secret password = {};  // of the store and of its key
+    Secret content = {};   // if not empty, it replaces the file, and `path` only names it in errors
 };
 
 // InputError::where is the path. No error contains the password.

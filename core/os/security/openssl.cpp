@@ -16,4 +16,18 @@ Bio bio_of(std::string_view bytes) {
     return bio;
 }
 
+std::string text_in(const Bio& memory) {
+    std::string text(BIO_ctrl_pending(memory.get()), '\0');
+    BIO_read(memory.get(), text.data(), static_cast<int>(text.size()));
+    return text;
+}
+
+std::string subject_of(const X509& certificate) {
+    const Bio text(BIO_new(BIO_s_mem()));
+    // Java does not escape the bytes of UTF-8.
+    constexpr unsigned long style = XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB;
+    const int size = X509_NAME_print_ex(text.get(), X509_get_subject_name(&certificate), 0, style);
+    return size > 0 ? text_in(text) : "";
+}
+
 }  // namespace glasslog::os

@@ -34,4 +34,10 @@ std::string take_openssl_error();
 // Reads from `bytes`, which must outlive it.
 Bio bio_of(std::string_view bytes);
 
+// Takes what was written to a BIO in memory.
+std::string text_in(const Bio& memory);
+
+// As in RFC 2253: "CN=alice,O=example".
+std::string subject_of(const X509& certificate);
+
 }  // namespace glasslog::os

@@ -119,13 +119,8 @@ std::size_t TlsConnection::write_queue_bytes() const {
 std::optional<std::string> TlsConnection::peer_subject() const {
     const X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
     if (!is_established_ || certificate == nullptr) return std::nullopt;
-    const Bio text(BIO_new(BIO_s_mem()));
-    // Java does not escape the bytes of UTF-8.
-    constexpr unsigned long style = XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB;
-    if (X509_NAME_print_ex(text.get(), X509_get_subject_name(certificate), 0, style) <= 0)
-        return std::nullopt;
-    std::string subject(BIO_ctrl_pending(text.get()), '\0');
-    BIO_read(text.get(), subject.data(), static_cast<int>(subject.size()));
+    std::string subject = subject_of(*certificate);
+    if (subject.empty()) return std::nullopt;
     return subject;
 }
 
@@ -239,6 +234,11 @@ void TlsConnection::shut_down() {
 // The alert lets the peer report the cause, too.
 void TlsConnection::fail_in_tls(std::string_view what) {
     const std::string reason = failure_of(ssl_.get());
+    // OpenSSL sends none to a peer without TLS, although Kafka's clients recognize it.
+    BIO* const output = SSL_get_wbio(ssl_.get());
+    constexpr std::array<std::uint8_t, 7> internal_error{21, 3, 3, 0, 2, 2, 80};
+    if (SSL_is_server(ssl_.get()) == 1 && BIO_number_written(output) == 0)
+        BIO_write(output, internal_error.data(), internal_error.size());
     send_own_output();
     fail(IoError{IoCode::failed, peer().text(), 0, fmt::format("{}: {}", what, reason)});
 }

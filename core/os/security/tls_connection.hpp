@@ -46,7 +46,9 @@ public:
 
     const runtime::Endpoint& peer() const override { return inner_->peer(); }
 
-    std::optional<std::string> peer_subject() const;
+    bool is_in_handshake() const override { return !is_established_; }
+
+    std::optional<std::string> peer_subject() const override;
 
 private:
     struct Write {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 namespace glasslog::os {
 namespace {
@@ -109,6 +110,30 @@ Expected<TlsContext, InputError> TlsContext::create(const TlsConfig& config) {
         SSL_CTX_set_default_verify_paths(context.get());
     }
     return context;
+}
+
+std::string TlsContext::subject() const {
+    const X509* const certificate = SSL_CTX_get0_certificate(get());
+    return certificate == nullptr ? "" : subject_of(*certificate);
+}
+
+bool TlsContext::has_expired() const {
+    const X509* const certificate = SSL_CTX_get0_certificate(get());
+    return certificate != nullptr && X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0;
+}
+
+std::set<std::string> TlsContext::names() const {
+    const X509* const certificate = SSL_CTX_get0_certificate(get());
+    if (certificate == nullptr) return {};
+    const Owned<GENERAL_NAMES, GENERAL_NAMES_free> all(static_cast<GENERAL_NAMES*>(
+        X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
+    std::set<std::string> found;
+    for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
+        const Bio text(BIO_new(BIO_s_mem()));
+        GENERAL_NAME_print(text.get(), sk_GENERAL_NAME_value(all.get(), i));
+        found.insert(text_in(text));
+    }
+    return found;
 }
 
 }  // namespace glasslog::os

@@ -7,7 +7,9 @@
 #include "core/os/security/key_store.hpp"
 
 #include <cstdint>
+#include <mutex>
 #include <optional>
+#include <set>
 
 namespace glasslog::os {
 
@@ -23,7 +25,7 @@ struct TlsConfig {
     Duration handshake_timeout = Duration::seconds(10);
 };
 
-// Several reactors can share one.
+// Immutable. Copies share the certificates, and several reactors can use them.
 class TlsContext {
 public:
     // Reads the stores, which blocks.
@@ -35,12 +37,37 @@ public:
 
     Duration handshake_timeout() const { return handshake_timeout_; }
 
+    // Of its own certificate; empty without one. The names are those of subjectAltName.
+    std::string subject() const;
+    std::set<std::string> names() const;
+    bool has_expired() const;
+
 private:
     explicit TlsContext(const TlsConfig& config);
 
-    std::unique_ptr<SSL_CTX, void (*)(SSL_CTX*)> context_;
+    std::shared_ptr<SSL_CTX> context_;
     ClientAuth client_auth_;
     Duration handshake_timeout_;
+};
+
+// The context for new connections, which any thread can replace. Open connections keep theirs.
+class RenewableTls {
+public:
+    explicit RenewableTls(TlsContext context) : context_(std::move(context)) {}
+
+    TlsContext current() const {
+        const std::scoped_lock lock(mutex_);
+        return context_;
+    }
+
+    void renew(TlsContext context) {
+        const std::scoped_lock lock(mutex_);
+        context_ = std::move(context);
+    }
+
+private:
+    mutable std::mutex mutex_;
+    TlsContext context_;
 };
 
 }  // namespace glasslog::os

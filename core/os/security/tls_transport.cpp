@@ -30,30 +30,15 @@ void TlsTransport::connect(const runtime::Endpoint& endpoint, ConnectDone done) 
     runtime_.transport.connect(endpoint, securing(endpoint.host, std::move(done)));
 }
 
-std::optional<std::string> TlsTransport::peer_subject(const runtime::Connection& connection) const {
-    const auto* const own = dynamic_cast<const TlsConnection*>(&connection);
-    return own == nullptr ? std::nullopt : own->peer_subject();
-}
-
-runtime::Runtime TlsTransport::secured_runtime() {
-    return {.reactor = runtime_.reactor,
-            .reactor_count = runtime_.reactor_count,
-            .clock = runtime_.clock,
-            .executor = runtime_.executor,
-            .mailbox = runtime_.mailbox,
-            .transport = *this,
-            .disk = runtime_.disk,
-            .random = runtime_.random,
-            .trace = runtime_.trace};
-}
-
 TlsTransport::ConnectDone TlsTransport::securing(std::optional<std::string> server_name,
                                                  ConnectDone done) {
     return gate_.wrap([this, server_name = std::move(server_name), done = std::move(done)](
                           Expected<std::unique_ptr<runtime::Connection>, IoError> inner) mutable {
         if (inner)
-            *inner =
-                std::make_unique<TlsConnection>(runtime_, context_, std::move(*inner), server_name);
+            *inner = std::make_unique<TlsConnection>(runtime_,
+                                                     context_->current(),
+                                                     std::move(*inner),
+                                                     server_name);
         done(std::move(inner));
     });
 }

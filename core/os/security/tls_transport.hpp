@@ -6,23 +6,24 @@
 #include "core/os/security/tls_context.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
-#include "core/runtime/secure_transport.hpp"
 
 namespace glasslog::os {
 
-// Must outlive its listeners, and `context` must outlive it.
-class TlsTransport final : public runtime::SecureTransport {
+// Must outlive its listeners.
+class TlsTransport final : public runtime::Transport {
 public:
+    TlsTransport(const runtime::Runtime& runtime, std::shared_ptr<const RenewableTls> context)
+        : runtime_(runtime), context_(std::move(context)) {}
+
     TlsTransport(const runtime::Runtime& runtime, const TlsContext& context)
-        : runtime_(runtime), context_(context) {}
+        : TlsTransport(runtime, std::make_shared<const RenewableTls>(context)) {}
 
     Expected<std::unique_ptr<runtime::Listener>, IoError> listen(
         const runtime::ListenerConfig& config) override;
     void connect(const runtime::Endpoint& endpoint, ConnectDone done) override;
-    std::optional<std::string> peer_subject(const runtime::Connection& connection) const override;
 
     // The runtime with this transport in place of its own: a client that gets it uses TLS.
-    runtime::Runtime secured_runtime();
+    runtime::Runtime secured_runtime() { return runtime_.with(*this); }
 
 private:
     class TlsListener;
@@ -30,7 +31,7 @@ private:
     ConnectDone securing(std::optional<std::string> server_name, ConnectDone done);
 
     runtime::Runtime runtime_;
-    const TlsContext& context_;
+    std::shared_ptr<const RenewableTls> context_;
     runtime::Gate gate_;
 };
 

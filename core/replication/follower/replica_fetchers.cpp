@@ -102,7 +102,7 @@ ReplicaFetcher* ReplicaFetchers::fetcher_to(NodeId leader) {
     const auto* const listener =
         broker == nullptr ? nullptr : broker->find_endpoint(options_.listener);
     if (listener == nullptr || own == nullptr) return nullptr;
-    const runtime::Endpoint endpoint{listener->host, listener->port, runtime::Security::plaintext};
+    const runtime::Endpoint endpoint{listener->host, listener->port};
     const auto known = fetchers_.find(leader);
     if (known != fetchers_.end()) {
         const ReplicaFetcher::Peers& peers = known->second->peers();

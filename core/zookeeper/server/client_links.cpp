@@ -67,10 +67,10 @@ ClientLinks::Link* ClientLinks::find(ConnectionId id) {
 // ------------------------------------------------------------------------------------ accepting
 
 Expected<runtime::Endpoint, IoError> ClientLinks::listen(const runtime::Endpoint& endpoint,
-                                                         runtime::SecureTransport* secure) {
+                                                         runtime::Transport* secure) {
     runtime::Transport& transport = secure ? *secure : runtime_.transport;
     auto listener = TRY(transport.listen({secure ? "SECURE_CLIENT" : "CLIENT", endpoint}));
-    Port& port = ports_.emplace_back(Port{std::move(listener), secure});
+    Port& port = ports_.emplace_back(Port{std::move(listener)});
     accept(port);
     return port.listener->endpoint();
 }
@@ -83,13 +83,12 @@ void ClientLinks::accept(Port& port) {
                                               [this, &port] { accept(port); });
             return;
         }
-        admit(std::move(*accepted), port.secure);
+        admit(std::move(*accepted));
         accept(port);
     }));
 }
 
-void ClientLinks::admit(std::unique_ptr<runtime::Connection> connection,
-                        runtime::SecureTransport* secure) {
+void ClientLinks::admit(std::unique_ptr<runtime::Connection> connection) {
     const std::string host = connection->peer().host;
     const std::size_t host_max = config_.host_connection_count_max;
     const bool is_full = links_.size() >= config_.connection_count_max;
@@ -104,7 +103,7 @@ void ClientLinks::admit(std::unique_ptr<runtime::Connection> connection,
     }
     ++count_by_host_[host];
     const ConnectionId id(runtime_.random.draw("zookeeper-connection", "") | 1);
-    Link made{id, std::move(connection), secure, rpc::FrameBuffer(config_.frame_bytes_max)};
+    Link made{id, std::move(connection), rpc::FrameBuffer(config_.frame_bytes_max)};
     Link& link = links_.emplace(id, std::move(made)).first->second;
     link.timer = runtime_.executor.at(runtime_.clock.now() + config_.member.greeting_timeout,
                                       gate_.wrap([this, id] { drop(id, ""); }));
@@ -145,7 +144,7 @@ void ClientLinks::begin(Link& link, const Bytes& chunk) {
     if (bytes.size() < word_bytes) return;
     const runtime::Endpoint& from = link.connection->peer();
     Peer peer{from.host, from.port};
-    if (link.secure) peer.certificate = link.secure->peer_subject(*link.connection);
+    peer.certificate = link.connection->peer_subject();
     member_.open(runtime_.clock.now(), link.id, std::move(peer));
     const std::string_view word = as_text(bytes).substr(0, word_bytes);
     if (is_four_letter_word(word)) {

@@ -7,7 +7,6 @@
 #include "core/rpc/frame_buffer.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
-#include "core/runtime/secure_transport.hpp"
 #include "core/zookeeper/member/member.hpp"
 #include "core/zookeeper/server/config.hpp"
 
@@ -27,7 +26,7 @@ public:
 
     // secure: null for plain TCP. Returns the bound endpoint.
     Expected<runtime::Endpoint, IoError> listen(const runtime::Endpoint& endpoint,
-                                                runtime::SecureTransport* secure);
+                                                runtime::Transport* secure);
 
     // Executes the outputs and the closings. The reply to a reconfig, and all that follows it on
     // its connection, is held until release().
@@ -44,7 +43,6 @@ public:
 private:
     struct Port {
         std::unique_ptr<runtime::Listener> listener;
-        runtime::SecureTransport* secure = nullptr;
         runtime::Timer retry = {};
     };
 
@@ -53,7 +51,6 @@ private:
     struct Link {
         ConnectionId id;
         std::unique_ptr<runtime::Connection> connection;
-        runtime::SecureTransport* secure = nullptr;
         rpc::FrameBuffer frames;
         Phase phase = Phase::first_bytes;
         std::vector<std::uint8_t> first_bytes = {};
@@ -66,7 +63,7 @@ private:
     };
 
     void accept(Port& port);
-    void admit(std::unique_ptr<runtime::Connection> connection, runtime::SecureTransport* secure);
+    void admit(std::unique_ptr<runtime::Connection> connection);
     Link* find(ConnectionId id);
     void read(Link& link);
     void received(ConnectionId id, Expected<Bytes, IoError> chunk);

@@ -73,7 +73,7 @@ public:
     Core(const runtime::Runtime& runtime,
          Config config,
          ServerRules rules,
-         runtime::SecureTransport* secure)
+         runtime::Transport* secure)
         : runtime_(runtime),
           config_(std::move(config)),
           rules_(std::move(rules)),
@@ -451,7 +451,7 @@ private:
     runtime::Runtime runtime_;
     Config config_;
     ServerRules rules_;
-    runtime::SecureTransport* secure_;
+    runtime::Transport* secure_;
     Member member_;
     storage::LogDirectory directory_;
     std::unique_ptr<raft::ReplicatedLog> log_;  // set when the directory is open
@@ -481,7 +481,7 @@ private:
 Server::Server(const runtime::Runtime& runtime,
                Config config,
                ServerRules rules,
-               runtime::SecureTransport* secure)
+               runtime::Transport* secure)
     : core_(std::make_unique<Core>(runtime, std::move(config), std::move(rules), secure)) {}
 
 Server::~Server() = default;

@@ -7,7 +7,6 @@
 #include "core/raft/machine/step_observer.hpp"
 #include "core/raft/replicated_log.hpp"
 #include "core/runtime/runtime.hpp"
-#include "core/runtime/secure_transport.hpp"
 #include "core/zookeeper/member/member.hpp"
 #include "core/zookeeper/server/config.hpp"
 
@@ -36,7 +35,7 @@ public:
     Server(const runtime::Runtime& runtime,
            Config config,
            ServerRules rules = {},
-           runtime::SecureTransport* secure = nullptr);
+           runtime::Transport* secure = nullptr);
     ~Server();
     Server(const Server&) = delete;
     Server& operator=(const Server&) = delete;

@@ -100,7 +100,11 @@ TEST(AlterConfigsAtABrokerTest, ValidatesEveryValueThatHasADefinition) {
                                     broker("", "log.retention.ms", "0"),
                                     broker("1", "leader.replication.throttled.rate", "10M"),
                                     broker("", "follower.replication.throttled.rate", "-5"),
-                                    broker("1", "listener.name.a.num.network.threads", "x")}) {
+                                    broker("1", "listener.name.a.num.network.threads", "x"),
+                                    broker("1", "listener.name.a.ssl.key.password", "x"),
+                                    broker("1", "listener.name.a.plain.sasl.jaas.config", "x"),
+                                    broker("1", "ssl.keystore.location", "x"),
+                                    broker("", "listener.name.a.ssl.keystore.location", "x")}) {
         EXPECT_THAT(alter(lab, {invalid}), ElementsAre(WireError::invalid_request))
             << invalid.configs[0].name;
     }
@@ -111,7 +115,6 @@ TEST(AlterConfigsAtABrokerTest, DescribesAllDynamicKeysAndHidesPossibleSecrets) 
         BrokerLab lab;
         const std::vector<std::string> keys{"leader.replication.throttled.rate",
                                             "listener.name.a.num.network.threads",
-                                            "listener.name.a.ssl.key.password",
                                             "unknown.key"};
         for (const std::string& key : keys)
             ASSERT_THAT(alter(lab, {broker(name, key, "4")}), ElementsAre(WireError::none)) << key;
@@ -124,7 +127,7 @@ TEST(AlterConfigsAtABrokerTest, DescribesAllDynamicKeysAndHidesPossibleSecrets) 
         std::vector<std::string> values;
         for (const auto& config : answer.value().results.at(0).configs)
             values.push_back(config.value.value_or("hidden"));
-        EXPECT_THAT(values, ElementsAre("4", "4", "hidden", "hidden"));
+        EXPECT_THAT(values, ElementsAre("4", "4", "hidden"));
     }
 }
 

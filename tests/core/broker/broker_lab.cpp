@@ -11,17 +11,41 @@ public:
     void start() override {}
 };
 
+class LoginTransport final : public runtime::Transport {
+public:
+    LoginTransport(runtime::Transport& inner, runtime::Credentials credentials)
+        : inner_(inner), credentials_(std::move(credentials)) {}
+
+    Expected<std::unique_ptr<runtime::Listener>, IoError> listen(
+        const runtime::ListenerConfig& config) override {
+        return inner_.listen(config);
+    }
+
+    void connect(const runtime::Endpoint& endpoint, ConnectDone done) override {
+        inner_.connect(endpoint, std::move(done));
+    }
+
+    std::optional<runtime::Credentials> credentials() const override { return credentials_; }
+
+private:
+    runtime::Transport& inner_;
+    runtime::Credentials credentials_;
+};
+
 }  // namespace
 
-BrokerLab::BrokerLab(std::int32_t reactors, Properties properties)
+BrokerLab::BrokerLab(std::int32_t reactors,
+                     Properties properties,
+                     std::optional<ListenerSecurity> sasl)
     : world_({.seed = 7}), reactor_count_(static_cast<std::size_t>(reactors)) {
     const NodeId node = add_node("broker", reactors, brokers_);
     const NodeId client = add_node("client", 1, clients_);
-    properties["listeners"] = "PLAINTEXT://broker:9092";
+    properties["listeners"] = sasl ? "SASL_PLAINTEXT://broker:9092" : "PLAINTEXT://broker:9092";
     properties["log.dirs"] = "data";
     properties["glasslog.reactors"] = std::to_string(reactors);
     auto config = config_from(std::move(properties), "lab");
     CHECK(config.has_value());
+    if (sasl) config->security.listeners["SASL_PLAINTEXT"] = std::move(*sasl);
     world_.start(node);
     world_.start(client);
     world_.run_for(Duration::milliseconds(1));
@@ -53,6 +77,16 @@ rpc::Client& BrokerLab::connect() {
     const runtime::Endpoint peer{.host = "broker", .port = 9092};
     connections_.push_back(
         std::make_unique<rpc::Client>(clients_.front(), peer, rpc::ClientConfig{}));
+    return *connections_.back();
+}
+
+rpc::Client& BrokerLab::connect_as(runtime::Credentials credentials) {
+    const runtime::Runtime& plain = clients_.front();
+    transports_.push_back(
+        std::make_unique<LoginTransport>(plain.transport, std::move(credentials)));
+    connections_.push_back(std::make_unique<rpc::Client>(plain.with(*transports_.back()),
+                                                         runtime::Endpoint{"broker", 9092},
+                                                         rpc::ClientConfig{}));
     return *connections_.back();
 }
 

@@ -27,11 +27,15 @@ public:
     static constexpr Duration patience = Duration::seconds(60);
 
     // Starts a broker on `reactors` reactors with the default configuration and these properties.
-    explicit BrokerLab(std::int32_t reactors = 1, Properties properties = {});
+    // sasl: of its listener.
+    explicit BrokerLab(std::int32_t reactors = 1,
+                       Properties properties = {},
+                       std::optional<ListenerSecurity> sasl = {});
     ~BrokerLab();
 
     // Opens a new connection.
     rpc::Client& connect();
+    rpc::Client& connect_as(runtime::Credentials credentials);
 
     // True if the broker closes a new connection without a response after it has received `frame`.
     bool closes_after(Payload frame);
@@ -105,6 +109,7 @@ private:
     std::vector<runtime::Runtime> brokers_;
     std::vector<runtime::Runtime> clients_;
     std::unique_ptr<Broker> broker_;
+    std::vector<std::unique_ptr<runtime::Transport>> transports_;
     std::vector<std::unique_ptr<rpc::Client>> connections_;
     std::size_t reactor_count_;
 };

@@ -16,7 +16,8 @@ using testing::ElementsAre;
 
 class ControllerApisTest : public testing::Test {
 protected:
-    ControllerApisTest() : started_(lab_.start()), apis_(lab_.service(), config_, "cluster") {
+    ControllerApisTest()
+        : started_(lab_.start()), apis_(lab_.runtime(), lab_.service(), config_, "cluster") {
         EXPECT_TRUE(started_);
     }
 
@@ -42,9 +43,7 @@ protected:
         request.endpoint_type = 2;
         std::vector<std::pair<NodeId, std::int32_t>> nodes;
         const bool is_taken = apis_.serve(
-            listener,
-            protocol::DescribeClusterRequest::key,
-            version,
+            {request.key, version, {}, listener},
             protocol::encode(request, version).flatten(),
             [&](const Payload& body) {
                 const auto answer =

@@ -75,11 +75,11 @@ MISTAKES = [
     ("single", {"zookeeper.conect": "zoo:2181"}, {}, "did you mean 'zookeeper.connect'"),
     # Protection that is not implemented.
     *[("single", {key: value}, {}, f"{key} is not supported, so .*; remove the setting, and ")
-      for key, value in [("authorizer.class.name", "Standard"), ("cordoned.log.dirs", "*"),
-                         ("max.connections.per.ip.overrides", "b:1"),
-                         ("listener.name.a.max.connections", 5),
-                         ("listener.name.a.max.connection.creation.rate", 5)]],
-    *[("single", {key: 5}, {}, f"'{key}' is probably misspelled, and .* is not supported, so ")
+      for key, value in [("cordoned.log.dirs", "*"), ("principal.builder.class", "Own")]],
+    ("single", {"authorizer.class.name": "Own"}, {}, "is not supported; use .*StandardAuthorizer"),
+    *[("single", {key: "User:a"}, {}, f"{key} would be ignored") for key in ["super.users", "authorizer.class"]],
+    ("single", {"max.connections.per.ip.overrides": "b:1"}, {}, "host names are not resolved"),
+    *[("single", {key: 5}, {}, f"'{key}' is probably misspelled, and would be ignored")
       for key in ["authoriser.class.name", "AUTHORIZER_CLASS_NAME", "max.conection.creation.rates",
                   "listener.name.a.max.connection"]],
 ]

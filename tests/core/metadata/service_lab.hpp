@@ -188,6 +188,8 @@ public:
         ASSERT_TRUE(image.sync_directory("data").has_value());
     }
 
+    const runtime::Runtime& runtime() const { return *runtime_; }
+
     Service& service() { return *service_; }
 
     const std::optional<IoError>& failure() const { return failure_; }

@@ -55,7 +55,7 @@ TEST(ApiTest, AdvertisesTheVersionsOfAKafkaController) {
 TEST(ApiTest, ServesAllApisOfAKafkaBrokerExceptThoseOfMissingFeatures) {
     for (const std::string& line : golden_lines("wire/advertised_by_brokers.txt")) {
         bool is_missing = false;
-        for (const char* word : {"Token", "Share", "Streams"})
+        for (const char* word : {"Share", "Streams"})
             is_missing = is_missing || line.find(word) != std::string::npos;
 
         const Api* api = find_api(ApiKey{static_cast<std::int16_t>(std::stoi(line))});

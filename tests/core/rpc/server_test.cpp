@@ -3,6 +3,7 @@
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/transactions/add_partitions_to_txn.hpp"
 #include "core/protocol/messages/transactions/write_txn_markers.hpp"
+#include "core/rpc/strangers.hpp"
 #include "tests/core/rpc/rig.hpp"
 
 namespace glasslog::rpc {
@@ -166,6 +167,33 @@ TEST_F(ServerTest, NewStrangersReplaceOldOnesButNotThoseWhoHaveLoggedIn) {
 
     EXPECT_FALSE(member.is_ended);
     EXPECT_EQ(server_->connection_count(), 1U);
+}
+
+TEST_F(ServerTest, AStrangerAtAProtectedListenerReplacesNobody) {
+    serve({.connection_count_max = 1,
+           .protected_listeners = {"PLAINTEXT"},
+           .login_listeners = {"PLAINTEXT"}});
+    RawPeer& member = connect();
+    member.read_all();
+    member.send_request(1);
+    ASSERT_TRUE(run_until([&] { return handler_.requests.size() == 1; }));
+    handler_.requests[0].responder.respond({}, Responder::Login::accepted);
+
+    connect();
+    world_.run_for(Duration::seconds(1));
+
+    EXPECT_FALSE(member.is_ended);
+}
+
+TEST(StrangersTest, TheAddressWithMostLosesItsOldest) {
+    Strangers strangers;
+    strangers.add("z", 1);
+    strangers.add("a", 2);
+    EXPECT_EQ(strangers.next_to_close(), 1U);
+
+    strangers.add("a", 3);
+
+    EXPECT_EQ(strangers.next_to_close(), 2U);
 }
 
 TEST_F(ServerTest, KeepsAConnectionWithAnUnansweredRequest) {

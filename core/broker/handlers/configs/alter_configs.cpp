@@ -26,9 +26,38 @@ using protocol::ConfigResourceType;
 using protocol::WireError;
 using ResourceKey = std::pair<ConfigResourceType, std::string>;
 
-std::optional<std::string> complaint_of(const metadata::ConfigLayers& layers,
-                                        const auto& resource) {
+// The stores of a listener are read now, so that a wrong path or certificate changes nothing.
+std::optional<std::string> tls_complaint_of(const Reactor& reactor, const auto& resource) {
+    constexpr bool is_incremental = requires { resource.configs[0].config_operation; };
+    metadata::ConfigValues values;
+    if (is_incremental)
+        values = reactor.image().configs_of({resource.resource_type, resource.resource_name});
+    bool changes_tls = false;
+    for (const auto& change : resource.configs) {
+        bool removes = !change.value;
+        if constexpr (is_incremental)
+            removes = removes || change.config_operation == protocol::ConfigOperation::remove;
+        const bool is_of_listener = change.name.starts_with("listener.name.") &&
+                                    change.name.find(".ssl.") != std::string::npos;
+        if (!is_of_listener && !change.name.starts_with("ssl.")) continue;
+        if (!removes && (!is_of_listener || resource.resource_name.empty())) {
+            return fmt::format(
+                "{:.200} can only be set for one broker, with the prefix listener.name.NAME.",
+                change.name);
+        }
+        changes_tls = changes_tls || is_of_listener;
+        values.erase(change.name);
+        if (!removes) values[change.name] = *change.value;
+    }
+    const auto& complaint = reactor.config().security.tls_complaint;
+    return changes_tls && complaint ? complaint(values) : std::nullopt;
+}
+
+std::optional<std::string> complaint_of(const Reactor& reactor, const auto& resource) {
     if (resource.resource_type != ConfigResourceType::broker) return std::nullopt;
+    const metadata::ConfigLayers layers{reactor.image(),
+                                        reactor.config().properties,
+                                        reactor.config().node_id};
     const bool is_this = resource.resource_name == std::to_string(layers.broker.value());
     if (!is_this && !resource.resource_name.empty()) {
         return fmt::format("Unexpected broker id, expected {}, but received {}",
@@ -48,7 +77,7 @@ std::optional<std::string> complaint_of(const metadata::ConfigLayers& layers,
         if (auto sentence = metadata::pool_complaint(layers, change.name, *change.value))
             return sentence;
     }
-    return std::nullopt;
+    return tls_complaint_of(reactor, resource);
 }
 
 // A request with results from this broker and from the controller.
@@ -59,14 +88,14 @@ public:
     using Resource = typename Body::Resource;
     using Answer = typename Response::Resource;
 
-    SplitRequest(const metadata::ConfigLayers& layers, Body request) : whole_(std::move(request)) {
+    SplitRequest(const Reactor& reactor, Body request) : whole_(std::move(request)) {
         std::map<ResourceKey, int> times;
         for (const Resource& resource : whole_.resources)
             ++times[key_of(resource)];
         for (const Resource& resource : whole_.resources) {
             // Both go to the controller, which rejects a resource that is listed twice.
             if (times[key_of(resource)] > 1) continue;
-            if (auto sentence = complaint_of(layers, resource)) {
+            if (auto sentence = complaint_of(reactor, resource)) {
                 answers_.emplace(
                     key_of(resource),
                     answer_to(resource, WireError::invalid_request, std::move(*sentence)));
@@ -124,16 +153,15 @@ private:
 
 template <typename Body>
 void handle_alter_configs(Reactor& reactor, Call<Body> call) {
-    const metadata::ConfigLayers layers{reactor.image(),
-                                        reactor.config().properties,
-                                        reactor.config().node_id};
-    SplitRequest<Body> split(layers, std::move(call.body));
+    SplitRequest<Body> split(reactor, std::move(call.body));
     auto left = split.left();
     if (!left) return call.answer(split.joined({}));
     const protocol::Version version = call.version;
+    Requester requester = call.access.requester();
     ask_controller(reactor,
                    std::move(*left),
                    version,
+                   std::move(requester),
                    [split = std::move(split),
                     call = std::move(call)](typename Body::Response decided) mutable {
                        call.answer(split.joined(std::move(decided)));

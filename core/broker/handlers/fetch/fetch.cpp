@@ -99,13 +99,18 @@ private:
         const metadata::Image& image = reactor_.image();
         const metadata::Topic* topic =
             by_id ? image.find_topic(asked.topic_id) : image.find_topic(asked.topic);
+        const AclResource resource =
+            AclResource::topic(topic == nullptr ? asked.topic : topic->name);
+        const bool is_denied = (topic != nullptr || !by_id) && follower_of(call_).value() < 0 &&
+                               !call_.access.require(AclOperation::read, resource);
         FetchResponse::Topic& out = plan_.response.responses.emplace_back();
         out.topic = asked.topic;
         out.topic_id = asked.topic_id;
         for (const FetchRequest::Partition& partition : asked.partitions) {
             const std::size_t number = next_++;
             if (repeats_.first(number) != number) continue;
-            const WireError error = refusal(topic, partition.partition);
+            const WireError error =
+                is_denied ? resource.denial() : refusal(topic, partition.partition);
             out.partitions.push_back(blank(partition.partition, error));
             // If a partition is listed several times, the last entry counts, as in Kafka.
             if (error == WireError::none) add_read(*topic, *asked_[repeats_.last(number)]);
@@ -352,7 +357,7 @@ private:
             }
         }
         call_.responder.throttle(
-            reactor_.quotas().charge(QuotaKind::fetched_bytes, call_.client_id, bytes_));
+            reactor_.quotas().charge(QuotaKind::fetched_bytes, call_.quota_client(), bytes_));
     }
 
     // The active brokers in the rack of the consumer, if replica.selector.class asks for them.
@@ -536,16 +541,31 @@ void wait_for_any(FetchPtr fetch) {
 void limit_to_quota(Reactor& reactor, Call<FetchRequest>& call) {
     constexpr QuotaKind kind = QuotaKind::fetched_bytes;
     const ClientQuotas& quotas = reactor.quotas();
-    call.body.max_bytes = std::min(call.body.max_bytes, quotas.burst_amount(kind, call.client_id));
-    const Duration delay = quotas.delay(kind, call.client_id);
+    call.body.max_bytes =
+        std::min(call.body.max_bytes, quotas.burst_amount(kind, call.quota_client()));
+    const Duration delay = quotas.delay(kind, call.quota_client());
     if (delay == Duration()) return;
     call.responder.throttle(delay);
     call.body.topics.clear();
     if (!is_incremental(call.body)) reactor.consumer_sessions().end(call.connection);
 }
 
+// As in Kafka, each partition reports it, with the error of a topic.
+FetchResponse denied_replication(const FetchRequest& request) {
+    constexpr WireError error = WireError::topic_authorization_failed;
+    FetchResponse response{.error_code = request.topics.empty() ? error : WireError::none};
+    for (const FetchRequest::Topic& topic : request.topics) {
+        response.responses.push_back({topic.topic, topic.topic_id});
+        for (const FetchRequest::Partition& partition : topic.partitions)
+            response.responses.back().partitions.push_back(blank(partition.partition, error));
+    }
+    return response;
+}
+
 void handle_fetch(Reactor& reactor, Call<FetchRequest> call) {
     const bool is_follower = follower_of(call).value() >= 0;
+    if (is_follower && !call.access.require(AclOperation::cluster_action, AclResource::cluster()))
+        return call.answer(denied_replication(call.body));
     if (is_follower && call.version >= fetch_with_topic_ids) {
         return fetch_as_follower(reactor, std::move(call));
     }

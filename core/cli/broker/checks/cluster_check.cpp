@@ -166,6 +166,17 @@ void ClusterCheck::begin_round() {
 
 void ClusterCheck::receive(const runtime::Endpoint& at, const Described& response) {
     if (has_found_controller_) return;
+    if (response && response->error_code == protocol::WireError::cluster_authorization_failed) {
+        has_found_controller_ = true;
+        trace::log(runtime_.trace,
+                   trace::LogLevel::warning,
+                   "broker",
+                   fmt::format("the controller at {} denies the requests of this node, and logs "
+                               "its principal; add that to super.users on all nodes",
+                               at.text()));
+        if (!has_leader_) finish(std::nullopt);
+        return;
+    }
     if (response && response->error_code == protocol::WireError::mismatched_endpoint_type) {
         mistakes_.push_back(client_port_mistake(at));
     } else if (response && response->error_code == protocol::WireError::none &&

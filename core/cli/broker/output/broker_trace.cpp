@@ -87,8 +87,7 @@ void BrokerTrace::log(std::uint16_t kind, ByteView bytes) {
     const LogEntry line = line_of(kind, Bytes::copy_of(bytes));
     if (line.level < trace::LogLevel::info) return;
     if (line.level >= trace::LogLevel::error) return print(line);
-    const bool is_line = kind == trace::kinds::LogLine::kind.number;
-    const auto suppressed = (is_line ? line_limit_ : event_limit_).admit(clock_.now());
+    const auto suppressed = limits_[std::string(line.component)].admit(clock_.now());
     if (suppressed.value_or(0) > 0) {
         print({trace::LogLevel::warning,
                "log",

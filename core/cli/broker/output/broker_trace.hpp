@@ -9,6 +9,8 @@
 #include "core/runtime/clock.hpp"
 #include "core/trace/reactor_trace.hpp"
 
+#include <map>
+
 namespace glasslog::cli {
 
 class BrokerTrace final : public runtime::Trace {
@@ -46,8 +48,7 @@ private:
     bool is_write_error_logged_ = false;
     // Two, so that the events of a start with many partitions do not suppress other lines, such as
     // "listening on".
-    LogRateLimit event_limit_;
-    LogRateLimit line_limit_;
+    std::map<std::string, LogRateLimit> limits_;  // by component, so that one hides no other
 };
 
 }  // namespace glasslog::cli

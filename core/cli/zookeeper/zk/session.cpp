@@ -92,8 +92,9 @@ Result<runtime::Runtime> Session::runtime() {
     const runtime::Runtime plain = node_.runtimes().front();
     if (!flags_.has_tls && !flags_.key_store && !flags_.trust_store) return plain;
     os::TlsConfig config;
-    if (flags_.key_store) config.key_store = {*flags_.key_store, flags_.store_password};
-    if (flags_.trust_store) config.trust_store = {*flags_.trust_store, flags_.store_password};
+    if (flags_.key_store) config.key_store = {*flags_.key_store, Secret(flags_.store_password)};
+    if (flags_.trust_store)
+        config.trust_store = {*flags_.trust_store, Secret(flags_.store_password)};
     auto context = os::TlsContext::create(config);
     if (!context) return Unexpected{unusable_input(context.error())};
     return tls_.emplace(plain, tls_context_.emplace(std::move(*context))).secured_runtime();

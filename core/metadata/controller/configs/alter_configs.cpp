@@ -165,6 +165,12 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
     const auto refuse = [](std::string message) {
         return Refusal{WireError::invalid_request, std::move(message)};
     };
+    if (change.config_operation != ConfigOperation::remove && is_secret_setting(change.name)) {
+        return refuse(fmt::format(
+            "cannot update {} dynamically: the metadata log is not encrypted; keep secrets in "
+            "server.properties",
+            change.name));
+    }
     // Like Kafka, accept unknown keys: they can belong to a plug-in.
     const ConfigDefinition* definition = find_broker_config(change.name);
     if (definition == nullptr) return std::nullopt;
@@ -210,7 +216,10 @@ public:
         : layers_(layers),
           resource_(resource),
           before_(layers.image.configs_of({resource.resource_type, resource.resource_name})),
-          after_(unlisted == Unlisted::kept ? before_ : ConfigValues()) {}
+          after_(unlisted == Unlisted::kept ? before_ : ConfigValues()) {
+        for (const Change& change : resource.configs)
+            listed_.insert(change.name);
+    }
 
     std::optional<Refusal> decide() {
         if (auto refusal = shape_refusal(resource_)) return refusal;
@@ -249,13 +258,19 @@ public:
     }
 
 private:
+    // A broker reads a key store or trust store again when its path is set, also to the same value.
+    bool rereads_store(const std::string& name) const {
+        return name.ends_with("store.location") && listed_.contains(name);
+    }
+
     void add_changes(std::vector<Record>& records) const {
         for (const auto& [name, value] : before_) {
             if (!after_.contains(name)) add(records, name, std::nullopt);
         }
         for (const auto& [name, value] : after_) {
             const std::string* present = find_value(before_, name);
-            if (present == nullptr || *present != value) add(records, name, value);
+            if (present == nullptr || *present != value || rereads_store(name))
+                add(records, name, value);
         }
     }
 
@@ -330,6 +345,7 @@ private:
     const Resource& resource_;
     const ConfigValues& before_;
     ConfigValues after_;
+    std::set<std::string_view> listed_;  // the names in resource_
 };
 
 template <typename Answered>

@@ -1,5 +1,6 @@
 // AlterClientQuotas (KIP-546). The controller only stores quotas; each broker enforces them.
 
+#include "core/base/text/ip_address.hpp"
 #include "core/metadata/controller/controller.hpp"
 
 #include <fmt/format.h>
@@ -49,21 +50,6 @@ bool has_fraction(protocol::Float64 number) {
     return exponent < 0 || (exponent < 52 && (number.value() << (12 + exponent)) != 0);
 }
 
-// Four numbers from 0 to 255, or the characters of an IPv6 address.
-bool is_ip_address(std::string_view text) {
-    if (std::ranges::count(text, ':') >= 2)
-        return text.find_first_not_of("0123456789abcdefABCDEF:.") == std::string_view::npos;
-    if (std::ranges::count(text, '.') != 3) return false;
-    for (std::size_t begin = 0; begin <= text.size();) {
-        const std::size_t end = std::min(text.find('.', begin), text.size());
-        std::uint8_t number = 0;
-        const auto parsed = std::from_chars(text.data() + begin, text.data() + end, number);
-        if (parsed.ec != std::errc() || parsed.ptr != text.data() + end) return false;
-        begin = end + 1;
-    }
-    return true;
-}
-
 QuotaEntity entity_of(const QuotaEntry& entry) {
     QuotaEntity entity;
     for (const protocol::QuotaEntityPart& part : entry.entity)
@@ -79,7 +65,8 @@ std::optional<std::string> entity_complaint(const QuotaEntity& entity) {
         if (name && name->empty()) return fmt::format("the name of the {} is empty", type);
         if (type != "ip") continue;
         if (entity.size() > 1) return "ip cannot be combined with user or client-id";
-        if (name && !is_ip_address(*name)) return fmt::format("'{}' is not an IP address", *name);
+        if (name && !parse_ip_address(*name))
+            return fmt::format("'{}' is not an IP address", *name);
     }
     return std::nullopt;
 }

@@ -14,7 +14,7 @@ struct CreateAclsRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{30};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on = on_brokers;
+    static constexpr bool is_forwarded = true;
     using Response = struct CreateAclsResponse;
     static constexpr VersionRange versions{1, 3};
     static constexpr Version flexible_from{2};
@@ -44,6 +44,8 @@ struct CreateAclsRequest {
     std::vector<Creation> creations;
 
     static void walk(auto& self, auto& w) { w.array("creations", self.creations); }
+
+    CreateAclsResponse error_response(WireError error, std::string_view message) const;
 
     friend bool operator==(const CreateAclsRequest&, const CreateAclsRequest&) = default;
 };
@@ -78,5 +80,12 @@ struct CreateAclsResponse {
 
     friend bool operator==(const CreateAclsResponse&, const CreateAclsResponse&) = default;
 };
+
+inline CreateAclsResponse CreateAclsRequest::error_response(WireError error,
+                                                            std::string_view message) const {
+    CreateAclsResponse response;
+    response.results.assign(creations.size(), {error, std::string(message)});
+    return response;
+}
 
 }  // namespace glasslog::protocol

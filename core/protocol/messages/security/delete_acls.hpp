@@ -14,7 +14,7 @@ struct DeleteAclsRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{31};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on = on_brokers;
+    static constexpr bool is_forwarded = true;
     using Response = struct DeleteAclsResponse;
     static constexpr VersionRange versions{1, 3};
     static constexpr Version flexible_from{2};
@@ -44,6 +44,8 @@ struct DeleteAclsRequest {
     std::vector<Filter> filters;
 
     static void walk(auto& self, auto& w) { w.array("filters", self.filters); }
+
+    DeleteAclsResponse error_response(WireError error, std::string_view message) const;
 
     friend bool operator==(const DeleteAclsRequest&, const DeleteAclsRequest&) = default;
 };
@@ -106,5 +108,12 @@ struct DeleteAclsResponse {
 
     friend bool operator==(const DeleteAclsResponse&, const DeleteAclsResponse&) = default;
 };
+
+inline DeleteAclsResponse DeleteAclsRequest::error_response(WireError error,
+                                                            std::string_view message) const {
+    DeleteAclsResponse response;
+    response.filter_results.assign(filters.size(), {error, std::string(message), {}});
+    return response;
+}
 
 }  // namespace glasslog::protocol

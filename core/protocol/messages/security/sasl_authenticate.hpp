@@ -14,7 +14,6 @@ struct SaslAuthenticateRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{36};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on = on_brokers;
     using Response = struct SaslAuthenticateResponse;
     static constexpr VersionRange versions{0, 2};
     static constexpr Version flexible_from{2};

@@ -15,7 +15,6 @@ struct SaslHandshakeRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{17};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on = on_brokers;
     using Response = struct SaslHandshakeResponse;
     static constexpr VersionRange versions{0, 1};
     static constexpr Version flexible_from = never_flexible;

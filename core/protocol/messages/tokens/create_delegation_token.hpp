@@ -15,7 +15,7 @@ struct CreateDelegationTokenRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{38};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on{};
+    static constexpr bool is_forwarded = true;
     using Response = struct CreateDelegationTokenResponse;
     static constexpr VersionRange versions{1, 3};
     static constexpr Version flexible_from{2};

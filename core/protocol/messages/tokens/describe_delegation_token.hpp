@@ -14,7 +14,7 @@ struct DescribeDelegationTokenRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{41};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on{};
+    static constexpr ListenerKinds served_on = on_brokers;
     using Response = struct DescribeDelegationTokenResponse;
     static constexpr VersionRange versions{1, 3};
     static constexpr Version flexible_from{2};

@@ -14,7 +14,7 @@ struct ExpireDelegationTokenRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{40};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on{};
+    static constexpr bool is_forwarded = true;
     using Response = struct ExpireDelegationTokenResponse;
     static constexpr VersionRange versions{1, 2};
     static constexpr Version flexible_from{2};

@@ -184,7 +184,7 @@ BrokerLinks::Link* BrokerLinks::open(const metadata::Broker& broker) {
     config.client_id = fmt::format("{}", options_.controller.node);
     auto link = std::make_unique<Link>();
     link->epoch = broker.epoch;
-    const runtime::Endpoint endpoint{listener->host, listener->port, runtime::Security::plaintext};
+    const runtime::Endpoint endpoint{listener->host, listener->port};
     link->client = std::make_unique<rpc::Client>(runtime_, endpoint, config);
     return links_.emplace(broker.id, std::move(link)).first->second.get();
 }

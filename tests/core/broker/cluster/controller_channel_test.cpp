@@ -135,7 +135,7 @@ protected:
         service_ = std::make_unique<metadata::Service>(runtime,
                                                        *directory_,
                                                        service_options(config_, *opened, {}));
-        apis_ = std::make_unique<ControllerApis>(*service_, config_, "cluster");
+        apis_ = std::make_unique<ControllerApis>(runtime, *service_, config_, "cluster");
         channel_ = std::make_unique<ControllerChannel>(runtime, *service_, *apis_, config_);
         service_->start(
             [](const Expected<void, IoError>& started) { EXPECT_TRUE(started.has_value()); });
@@ -151,6 +151,7 @@ protected:
         const Instant begin = world_.now();
         channel_->forward(std::move(request),
                           protocol::Version(7),
+                          {},
                           [&](const protocol::CreateTopicsResponse& response) {
                               got = response.topics.at(0).error_code;
                           });
@@ -212,7 +213,8 @@ TEST_F(ControllerChannelTest, LeavesAConnectionToAWrongNode) {
 
 TEST_F(ControllerChannelTest, ASlowForwardedRequestDoesNotDelayThoseOfTheBroker) {
     controller_.is_slow = true;
-    channel_->forward(protocol::CreateTopicsRequest(), protocol::Version(7), [](const auto&) {});
+    channel_->forward(protocol::CreateTopicsRequest(), protocol::Version(7), {}, [](const auto&) {
+    });
     bool is_answered = false;
 
     channel_->ask(protocol::ApiVersionsRequest(),

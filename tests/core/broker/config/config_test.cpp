@@ -182,14 +182,13 @@ TEST(ConfigTest, NeverUsesPlainTextForAListenerThatMayBeMeantAsSecure) {
     const std::string broker =
         "process.roles=broker\ncontroller.listener.names=C\ncontroller.quorum.voters=2@h:1";
     const std::pair<std::string, const char*> refusals[] = {
-        {"listeners=Sasl_Plaintext://:1", "cannot use SASL among themselves"},
-        {"listeners=A://:1" + map + "A : sasl_ssl", "cannot use SASL among themselves"},
         {"listeners=A://:1" + map + "A:TLS", "protocol TLS"},
         {"listeners=A://:1" + map + "A:SSL,A:PLAINTEXT", "two security protocols"},
         {"listeners=A://:1" + map + "B:SSL", "add A:PLAINTEXT"},
         {"listeners=A://:1" + map + "A=SSL", "add A:PLAINTEXT"},
-        {broker + map + "C:SSL", "only one of the listeners PLAINTEXT and C has TLS"},
-        {"zookeeper.connect=h:1\nlisteners=SSL://:1", "cannot use TLS among themselves"}};
+        {broker + map + "D:SSL", "add C:PLAINTEXT"},
+        {"security.inter.broker.protocol=SSL", "listeners does not contain SSL"},
+        {"zookeeper.connect=h:1\nlisteners=SSL://:1", "cannot use TLS or SASL among themselves"}};
 
     for (const auto& [text, words] : refusals) {
         const auto config = config_of(text);

@@ -45,7 +45,7 @@ protected:
 
     // As if another connection of the client had used it.
     void use(QuotaKind kind, std::int64_t amount, std::size_t reactor = 0) {
-        lab_.reactor(reactor).quotas().charge(kind, "glasslog", amount);
+        lab_.reactor(reactor).quotas().charge(kind, {"glasslog"}, amount);
         lab_.run_for(Duration::milliseconds(50));
     }
 
@@ -69,8 +69,8 @@ TEST_F(ClientQuotasTest, AddsUpTheUsageOfAllReactors) {
 
     for (const std::size_t reactor : {0U, 1U}) {
         const ClientQuotas& quotas = lab_.reactor(reactor).quotas();
-        EXPECT_EQ(quotas.delay(QuotaKind::produced_bytes, "glasslog").milliseconds() / 100, 48);
-        EXPECT_EQ(quotas.delay(QuotaKind::produced_bytes, "other"), Duration());
+        EXPECT_EQ(quotas.delay(QuotaKind::produced_bytes, {"glasslog"}).milliseconds() / 100, 48);
+        EXPECT_EQ(quotas.delay(QuotaKind::produced_bytes, {"other"}), Duration());
     }
 }
 

@@ -18,7 +18,7 @@ protected:
     }
 
     std::optional<QuotaAccount> of(std::string_view client) const {
-        return rules_.find(QuotaKind::produced_bytes, client);
+        return rules_.find(QuotaKind::produced_bytes, {client});
     }
 
     QuotaRules rules_;
@@ -48,6 +48,21 @@ TEST_F(QuotaRulesTest, FollowsThePrecedenceOfKafka) {
     }
 
     EXPECT_FALSE(rules_.has(QuotaKind::produced_bytes));
+}
+
+TEST_F(QuotaRulesTest, EachUserHasItsOwnAccountUnlessTheQuotaIsOnlyForAClientId) {
+    const auto of_user = [this](std::string_view user) {
+        return rules_.find(QuotaKind::produced_bytes, {"shop", user}).value();
+    };
+    set({{"client-id", "shop"}}, 1);
+    EXPECT_EQ(of_user("alice"), of_user("bob"));
+
+    set({{"user", std::nullopt}}, 2);
+    set({{"user", "carol"}}, 3);
+
+    EXPECT_NE(of_user("alice"), of_user("bob"));
+    EXPECT_EQ(of_user("alice").rate, 2'000);
+    EXPECT_EQ(of_user("carol").rate, 3'000);
 }
 
 TEST_F(QuotaRulesTest, IgnoresTheQuotasOfOthers) {

@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
-"""session.py GLASSLOG: nodes and clients with TLS and SASL, as docs/security.md describes them."""
+"""session.py GLASSLOG: nodes and clients with TLS, SASL and ACLs, as docs/security.md describes them."""
+import base64
+import functools
+import http.server
+import json
 import shutil
 import socket
 import ssl
@@ -7,8 +11,10 @@ import struct
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
+import urllib.request
 from pathlib import Path
 
 PROGRAM = sys.argv.pop(1)
@@ -155,14 +161,14 @@ class TlsTest(NodeTest):
                              (OWN_STORES + "listener.name.ssl.client.auth=required", "client.auth is not a setting"),
                              (OWN_STORES + "listener.name.ssl.plain.sasl.jaas.config=x", "SSL does not have SASL"),
                              (OWN_STORES + "listeners=OUTSIDE://:0\nssl.client.auth=required", "no listener has TLS"),
-                             (OWN_STORES + "ssl.truststore.certificates=x", "is not supported"),
+                             (OWN_STORES + "ssl.truststore.certificates=x", "both as a file and as text"),
                              (OWN_STORES + "ssl.endpoint.identification.algorithm=", "cannot be disabled")):
             config = self.configure(1, f"listeners=SSL://127.0.0.1:0\n{text}\n")
             self.assertIn(reason, self.glasslog("broker", config, code=2))
             self.assertFalse((self.place / "data1").exists())
 
     def test_a_client_does_not_fall_back_to_plain_text(self):
-        for text in ("security.protocol=SASL_SSL", f"ssl.truststore.location={STORES}/ca.pem"):
+        for text in ("security.protocol=TLS", "sasl.mechanism=PLAIN", f"ssl.truststore.location={STORES}/ca.pem"):
             said = self.glasslog("topic", "list", "--command-config", self.write("client.properties", text), code=2)
             self.assertIn("security.protocol", said)
 
@@ -253,10 +259,171 @@ class SaslTest(NodeTest):
                              (plain + self.USERS.replace('";', ""), "plain.sasl.jaas.config"),
                              (plain + self.USERS.replace("marked-1", "marked-\\user"), "malformed"),
                              (plain + self.USERS.replace("alice=", "alice=\n"), "is not a setting"),
-                             (plain + self.USERS + "connections.max.reauth.ms=5000", "is not supported")):
+                             (plain + self.USERS + "sasl.server.callback.handler.class=Own", "is not supported"),
+                             (plain + self.USERS + "inter.broker.listener.name=SASL_SSL", "sasl.mechanism.inter.broker.protocol"),
+                             ("sasl.enabled.mechanisms=OAUTHBEARER", "OAUTHBEARER has no keys")):
             said = self.glasslog("broker", self.configure(1, self.LISTENERS.format(0, 0) + text), code=2)
             self.assertIn(reason, said)
             self.assertNotIn("marked-", said)
+
+
+def openssl(*words, **more):
+    return subprocess.run(["openssl", *words], capture_output=True, check=True, **more).stdout
+
+
+def base64url(data):
+    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
+
+
+def jaas(module, **options):
+    pairs = " ".join(f'{key}="{value}"' for key, value in options.items())
+    return f"org.apache.kafka.common.security.{module}LoginModule required {pairs};"
+
+
+class ProtectedTest(NodeTest):
+    """Every secret begins with "marked"."""
+
+    def login(self, port, user, password, mechanism="SCRAM-SHA-512"):
+        text = (f"security.protocol=SASL_SSL\nssl.truststore.location={self.place}/trusted.pem\nsasl.mechanism={mechanism}\n"
+                f"sasl.jaas.config={jaas('scram.Scram', username=user, password=password)}\n"
+                f"sasl.oauthbearer.token.endpoint.url=file:{self.write('token.secret', password)}\n")
+        return ["-b", f"127.0.0.1:{port}", "--request-timeout", "30000", "--command-config", self.write(f"{user}.properties", text)]
+
+    def certificate(self, name, subject="/CN=node"):
+        """Signed by itself. Returns its store."""
+        key, own = self.place / f"{name}.secret", self.place / f"{name}.crt"
+        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-subj", subject, "-passout", "pass:marked-key",
+                "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", own)
+        with open(self.place / "trusted.pem", "a", encoding="utf-8") as trusted:
+            trusted.write(own.read_text())
+        return self.write(f"{name}.secret", key.read_text() + own.read_text())
+
+    def bearer(self, key, **claims):
+        now = int(time.time())
+        parts = ({"alg": "RS256", "kid": "one"}, {"sub": "alice", "aud": "log", "iat": now, "exp": now + 600, **claims})
+        signed = ".".join(base64url(json.dumps(part).encode()) for part in parts)
+        return f"{signed}.{base64url(openssl('dgst', '-sha256', '-sign', key, input=signed.encode()))}"
+
+    def serve_keys(self):
+        self.issuer, self.forger = (self.write(f"{name}.secret", openssl("genrsa", "2048").decode()) for name in ("issuer", "forger"))
+        modulus = openssl("rsa", "-in", self.issuer, "-noout", "-modulus").decode().split("=")[1].strip()
+        self.write("keys.json", json.dumps({"keys": [{"kty": "RSA", "kid": "one", "e": "AQAB", "n": base64url(bytes.fromhex(modulus))}]}))
+        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=self.place))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}/keys.json"
+
+    def start_cluster(self):
+        """Controller 0, and brokers 1 and 2, which log in at each other with SCRAM. Sessions last a second."""
+        controller, *self.ports, self.metrics = free_ports(4)
+        self.certificate("old")
+        self.certificate("new")
+        self.certificate("other", "/CN=other")
+        common = (f"controller.quorum.voters=0@127.0.0.1:{controller}\ncontroller.listener.names=CONTROLLER\n"
+                  "listener.security.protocol.map=CONTROLLER:SASL_PLAINTEXT\nconnections.max.reauth.ms=1000\n"
+                  "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\nsuper.users=User:node\n"
+                  "sasl.mechanism.controller.protocol=PLAIN\nlistener.name.controller.sasl.enabled.mechanisms=PLAIN\n"
+                  "listener.name.controller.plain.sasl.jaas.config="
+                  f"{jaas('plain.Plain', username='node', password='marked-plain', user_node='marked-plain')}\n"
+                  "delegation.token.secret.key=marked-token-key\n")
+        broker = (f"process.roles=broker\nssl.keystore.location={self.place}/old.secret\nssl.key.password=marked-key\n"
+                  f"ssl.truststore.certificates={' '.join((self.place / 'trusted.pem').read_text().split())}\n"
+                  "sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER\nsasl.mechanism.inter.broker.protocol=SCRAM-SHA-512\n"
+                  f"listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config={jaas('scram.Scram', username='node', password='marked-node')}\n"
+                  f"sasl.oauthbearer.jwks.endpoint.url={self.serve_keys()}\nsasl.oauthbearer.expected.audience=log\n"
+                  "transaction.state.log.num.partitions=1\ntransaction.state.log.replication.factor=2\n")
+        own = [f"process.roles=controller\nlisteners=CONTROLLER://127.0.0.1:{controller}\n",
+               *(f"{broker}listeners=SASL_SSL://127.0.0.1:{port}\n" for port in self.ports)]
+        self.said = ""
+        for node, text in enumerate(own):
+            self.said += self.glasslog("storage", "format", "-t", "MDEyMzQ1Njc4OWFiY2RlZg", "-c", self.configure(node, common + text),
+                                       "--add-scram=SCRAM-SHA-512=[name=node,password=marked-node]")
+        nodes = [self.start(node, "--trace", self.place / f"{node}.trace", "--metrics", f"127.0.0.1:{self.metrics if node == 1 else 0}")
+                 for node in range(3)]
+        for node in range(3):
+            self.assertNotIn("without effect", self.wait_for_log(node, "listening on"))
+        return nodes
+
+    def check_rights(self, admin):
+        self.glasslog("user", "add", "alice", *admin, input="marked-alice\n")
+        self.glasslog("topic", "create", "orders", "--partitions", "2", "--replication-factor", "2", *admin)
+        alice = self.login(self.ports[0], "alice", "marked-alice")
+        self.assertIn("glasslog acl add", self.glasslog("produce", "orders", *alice, input="x\n", code=1))
+        self.assertIn("CLUSTER_AUTHORIZATION_FAILED", self.glasslog("acl", "add", "--user", "alice", "--producer", "--topic", "*", *alice, code=1))
+        self.wait_for_log(1, "denying User:alice from 127.0.0.1 Describe on Topic:orders for Metadata: no ACL allows it")
+
+        self.assertIn("--prefixed", self.glasslog("acl", "add", "--user", "alice", "--consumer", "--topic", "ord*", *admin, code=2))
+        self.glasslog("acl", "add", "--user", "alice", "--consumer", "--topic", "orders", *admin)
+        self.assertIn("may not write to any topic", self.glasslog("produce", "orders", *alice, input="x\n", code=1))
+        self.glasslog("acl", "remove", "--user", "alice", "--consumer", "--topic", "orders", *admin)
+        self.assertIn("--command-config", self.glasslog("topic", "list", *admin[:2], "--request-timeout", "1000", code=1))
+        self.glasslog("config", "set", "--user", "bob", "producer_byte_rate=1000", *admin)
+        self.assertRegex(self.glasslog("config", "describe", "--user", "bob", *admin), "1000 +user")
+
+        self.glasslog("acl", "add", "--user", "alice", "--producer", "--transactional-id", "import", *admin)
+        self.glasslog("acl", "add", "--user", "alice", "--operation", "all", "--topic", "ord", "--prefixed", *admin)
+        self.glasslog("topic", "create", "ordinary", *alice)
+        self.glasslog("produce", "orders", "--transactional-id", "import", *alice, input=RECORDS)
+        self.assertEqual(self.glasslog("acl", "list", "--topic", "orders", *admin), "allow User:alice All on Topic:ord*\n")
+        self.assertEqual(self.glasslog("topic", "list", *alice).split(), ["orders", "ordinary"])
+
+    def check_tokens(self):
+        """Returns the tokens."""
+        good = self.bearer(self.issuer)
+        read = self.glasslog("consume", "orders", "--from-beginning", "--exit-at-end", *self.login(self.ports[1], "x", good, "OAUTHBEARER"))
+        self.assertEqual(len(read), len(RECORDS))
+        unsigned = base64url(b'{"alg":"none"}') + "." + good.split(".")[1] + "."
+        bad = [unsigned, self.bearer(self.forger),
+               *(self.bearer(self.issuer, **claims) for claims in ({"aud": ["other"]}, {"exp": 1.5}, {"nbf": 1e11}, {"sub": 1}))]
+        for token in bad:
+            self.said += self.glasslog("topic", "list", *self.login(self.ports[1], "x", token, "OAUTHBEARER"), code=1)
+        self.assertEqual(self.said.count("SASL_AUTHENTICATION_FAILED"), len(bad))
+        return [good, *bad]
+
+    def check_renewal(self, admin):
+        def renew(setting, code=0):
+            return self.glasslog("config", "set", "--broker", "1", f"listener.name.sasl_ssl.ssl.{setting}", *admin, code=code)
+
+        self.assertIn("another subject", renew(f"keystore.location={self.place}/other.secret", 1))
+        self.assertIn("not a file", renew("keystore.location=/dev/stdin", 1))
+        self.assertIn("only stores can", renew("client.auth=none", 1))
+        self.assertIn("no such listener", self.glasslog("config", "set", "--broker", "1", "listener.name.a.ssl.keystore.location=a", *admin, code=1))
+        self.said += renew("keystore.password=marked-dynamic", 1)
+        (self.place / "new.secret").replace(self.place / "old.secret")
+        renew(f"keystore.location={self.place}/old.secret")
+        self.wait_for_log(1, "read the key stores and trust stores again")
+        shown = [ssl.get_server_certificate(("127.0.0.1", port)) for port in self.ports]
+        self.assertEqual(shown, [(self.place / f"{name}.crt").read_text() for name in ("new", "old")])
+
+    def test_a_cluster_with_logins_and_acls_works_and_writes_no_secret(self):
+        nodes = self.start_cluster()
+        admin = self.login(self.ports[0], "node", "marked-node")
+
+        self.check_rights(admin)
+        tokens = self.check_tokens()
+        self.check_renewal(admin)
+        self.said += self.glasslog("topic", "list", *self.login(self.ports[0], "marked-as-name", "marked-wrong"), code=1)
+        self.said += self.glasslog("config", "describe", "--broker", "1", "--all", *admin) + self.glasslog("doctor", self.place / "0.properties", code=1)
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.metrics}/metrics") as metrics:
+            self.said += metrics.read().decode()
+        for node in reversed(nodes):
+            node.terminate()
+            self.assertEqual(node.wait(), 0)
+
+        self.said += "".join(self.glasslog("sim", "trace", "export", self.place / f"{node}.trace") for node in range(3))
+        self.assertIn("User:alice", self.said)
+        written = {path: path.read_bytes() for path in self.place.rglob("*") if path.is_file() and path.suffix not in (".properties", ".secret")}
+        for name, content in {**written, "output": self.said.encode()}.items():
+            for secret in ("marked", *(token.split(".")[1] for token in tokens)):
+                self.assertNotIn(secret.encode(), content, name)
+
+    def test_an_installed_node_does_not_open_a_listener_without_logins(self):
+        config = self.configure(1, f"listeners=PLAINTEXT://127.0.0.1:0,SSL://192.0.2.1:1\n{OWN_STORES}")
+
+        self.assertIn("glasslog.anonymous.listeners=SSL", self.glasslog("broker", "--require-logins", config, code=2))
+        for setting in ("glasslog.anonymous.listeners=SSL", "ssl.client.auth=required"):
+            self.assertIn("192.0.2.1", self.glasslog("broker", "--require-logins", config, "--set", setting, code=1))
 
 
 if __name__ == "__main__":

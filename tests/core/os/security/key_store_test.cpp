@@ -36,7 +36,7 @@ TEST(KeyStoreTest, ReadsTheSameTrustedCertificateFromAllFormats) {
 
 TEST(KeyStoreTest, ReportsAWrongPasswordWithoutPrintingIt) {
     for (const char* name : {"server.pem", "server.p12", "server.jks", "trust.p12", "trust.jks"}) {
-        const auto store = read_key_store({golden_store(name).path, "hunter2"});
+        const auto store = read_key_store({golden_store(name).path, Secret("hunter2")});
 
         ASSERT_FALSE(store) << name;
         EXPECT_THAT(store.error().text(),
@@ -46,8 +46,8 @@ TEST(KeyStoreTest, ReportsAWrongPasswordWithoutPrintingIt) {
 }
 
 TEST(KeyStoreTest, JksNeedsNoPasswordForCertificatesButForAKey) {
-    EXPECT_TRUE(read_key_store({golden_store("trust.jks").path, ""}));
-    EXPECT_EQ(read_key_store({golden_store("server.jks").path, ""}).error().what,
+    EXPECT_TRUE(read_key_store({golden_store("trust.jks").path}));
+    EXPECT_EQ(read_key_store({golden_store("server.jks").path}).error().what,
               "wrong password for the key");
 }
 
@@ -64,7 +64,7 @@ TEST(KeyStoreTest, RejectsEveryTruncationAndEveryChangedByteOfJks) {
 }
 
 TEST(KeyStoreTest, RejectsEveryTruncationOfJksWithoutTheChecksum) {
-    const StoreFile file{golden_store("trust.jks").path, ""};
+    const StoreFile file{golden_store("trust.jks").path};
     const std::string whole(as_text(read_file(file.path)->view()));
     for (std::size_t size = 0; size < whole.size(); ++size)
         EXPECT_FALSE(parse_key_store(whole.substr(0, size), file)) << size;

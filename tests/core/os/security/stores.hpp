@@ -8,7 +8,7 @@ namespace glasslog::os {
 
 inline StoreFile golden_store(const std::string& name) {
     return {GLASSLOG_SOURCE_DIR "/tests/golden/security/" + name,
-            name.ends_with(".jks") ? "senha-é" : "secret"};
+            Secret(name.ends_with(".jks") ? "senha-é" : "secret")};
 }
 
 }  // namespace glasslog::os

@@ -82,8 +82,8 @@ TEST_F(TlsTransportTest, BothVersionsTransferBytesAndReportTheSubjects) {
         EXPECT_EQ(greeting(), "hello");
         EXPECT_EQ(read(client_, 3), "wel");
         EXPECT_EQ(read(client_), "come");
-        EXPECT_EQ(server_tls_->peer_subject(*server_), "CN=alice,O=example");
-        EXPECT_EQ(client_tls_->peer_subject(*client_), "CN=localhost");
+        EXPECT_EQ(server_->peer_subject(), "CN=alice,O=example");
+        EXPECT_EQ(client_->peer_subject(), "CN=localhost");
     }
 }
 
@@ -101,7 +101,7 @@ TEST_F(TlsTransportTest, WantAcceptsAClientWithoutCertificate) {
     connect();
 
     EXPECT_EQ(greeting(), "hello");
-    EXPECT_EQ(server_tls_->peer_subject(*server_), std::nullopt);
+    EXPECT_EQ(server_->peer_subject(), std::nullopt);
 }
 
 TEST_F(TlsTransportTest, WantRejectsAnInvalidCertificate) {
@@ -112,7 +112,7 @@ TEST_F(TlsTransportTest, WantRejectsAnInvalidCertificate) {
         connect();
 
         EXPECT_THAT(greeting(), HasSubstr(reason));
-        EXPECT_EQ(server_tls_->peer_subject(*server_), std::nullopt);
+        EXPECT_EQ(server_->peer_subject(), std::nullopt);
     }
 }
 
@@ -121,7 +121,7 @@ TEST_F(TlsTransportTest, NoneDoesNotAskForACertificate) {
     connect();
 
     EXPECT_EQ(greeting(), "hello");
-    EXPECT_EQ(server_tls_->peer_subject(*server_), std::nullopt);
+    EXPECT_EQ(server_->peer_subject(), std::nullopt);
 }
 
 TEST_F(TlsTransportTest, AClientRejectsAnUntrustedServer) {

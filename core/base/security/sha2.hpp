@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace glasslog::metadata {
+namespace glasslog {
 
 enum class Sha2 : std::uint8_t { sha256, sha512 };
 
@@ -28,4 +28,4 @@ struct Stretching {
 // One block of PBKDF2, with the size of a digest.
 Digest pbkdf2(Sha2 kind, const Stretching& how);
 
-}  // namespace glasslog::metadata
+}  // namespace glasslog

@@ -2,14 +2,14 @@
 // simulator only needs the same results.
 
 #include "core/base/check.hpp"
-#include "core/metadata/sha2.hpp"
+#include "core/base/security/sha2.hpp"
 
 #include <algorithm>
 #include <array>
 #include <bit>
 #include <functional>
 
-namespace glasslog::metadata {
+namespace glasslog {
 namespace {
 
 // FIPS 180-4, section 4.2.3. The constants of SHA-256 are the upper halves of the first 64.
@@ -165,4 +165,4 @@ Digest pbkdf2(Sha2 kind, const Stretching& how) {
     return digest;
 }
 
-}  // namespace glasslog::metadata
+}  // namespace glasslog

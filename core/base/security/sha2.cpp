@@ -1,11 +1,11 @@
-#include "core/metadata/sha2.hpp"
+#include "core/base/security/sha2.hpp"
 
 #include "core/base/check.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-namespace glasslog::metadata {
+namespace glasslog {
 
 namespace {
 
@@ -56,4 +56,4 @@ Digest pbkdf2(Sha2 kind, const Stretching& how) {
     return digest;
 }
 
-}  // namespace glasslog::metadata
+}  // namespace glasslog

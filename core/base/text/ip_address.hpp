@@ -1,0 +1,24 @@
+#pragma once
+
+// IP addresses in text, which has several forms for one address: "::1" and "0:0:0:0:0:0:0:1".
+
+#include "core/base/bytes.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace glasslog {
+
+// 4 or 16 bytes in network order. The zone after '%' is ignored. Empty for a host name, and for an
+// IPv6 address that ends with dotted numbers. Source: RFC 4291, section 2.2.
+std::optional<std::vector<std::uint8_t>> parse_ip_address(std::string_view text);
+
+// As Java prints it, without "::". Empty unless there are 4 or 16 bytes.
+std::string ip_address_text(ByteView address);
+
+// True for equal texts, and for two forms of one address.
+bool is_same_address(std::string_view one, std::string_view other);
+
+}  // namespace glasslog

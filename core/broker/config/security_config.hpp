@@ -1,0 +1,53 @@
+#pragma once
+
+// The settings of a node for logins and ACLs. What needs files or a library for TLS is filled in by
+// core/cli/security, or by the simulator. Reactors call the functions at the same time.
+
+#include "core/base/expected.hpp"
+#include "core/base/security/secret.hpp"
+#include "core/base/time.hpp"
+#include "core/metadata/access/authorizer.hpp"
+#include "core/metadata/access/tokens.hpp"
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::broker {
+
+// Who has proved what in a login.
+struct Identity {
+    std::string user;
+    std::optional<WallTime> expires_at = {};  // of a token
+    bool has_delegation_token = false;
+};
+
+// A listener with SASL or TLS.
+struct ListenerSecurity {
+    std::vector<std::string> mechanisms = {};                   // sasl.enabled.mechanisms
+    std::map<std::string, Secret, std::less<>> passwords = {};  // for PLAIN, by user
+    Duration failure_delay = Duration::milliseconds(100);  // connection.failed.authentication.…
+    Duration session_max = {};                             // connections.max.reauth.ms; 0: none
+
+    // For OAUTHBEARER. The error is for the log, and does not quote the token.
+    std::function<Expected<Identity, std::string>(std::string_view token, WallTime now)>
+        check_bearer = {};
+
+    // ssl.principal.mapping.rules; empty if no rule matches. Without it, the user is the subject.
+    std::function<std::optional<std::string>(const std::string& subject)> user_of_subject = {};
+};
+
+struct SecurityConfig {
+    // By name. Nobody can log in with SASL at one that is missing.
+    std::map<std::string, ListenerSecurity> listeners;
+    std::int64_t login_bytes_max = 16 * 1024;               // sasl.server.max.receive.size
+    std::optional<metadata::AuthorizerOptions> authorizer;  // empty: everything is allowed
+    metadata::TokenOptions tokens;
+
+    // Why the listeners could not use TLS with these dynamic settings of this broker.
+    std::function<std::optional<std::string>(const metadata::ConfigValues&)> tls_complaint;
+};
+
+}  // namespace glasslog::broker
