@@ -5,13 +5,14 @@
 #include "core/broker/cluster/directory_assignments.hpp"
 #include "core/broker/cluster/isr_changes.hpp"
 #include "core/broker/cluster/registrar.hpp"
+#include "core/broker/config/node_directories.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
+#include "core/replication/directories/directory_set.hpp"
 #include "core/replication/follower/fetch_proof.hpp"
-#include "core/replication/maintenance/directory_host.hpp"
-#include "core/storage/log_directory.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper/kafka/coordination.hpp"
 
@@ -24,17 +25,6 @@ namespace {
 
 constexpr ReactorId first_reactor(0);
 
-Uuid random_id(runtime::Random& random, std::string_view entity) {
-    const std::uint64_t high = random.draw("uuid", entity);
-    const std::uint64_t low = random.draw("uuid", entity);
-    return Uuid::version_4(high, low);
-}
-
-std::string_view state_text(const storage::OpenedDirectory& opened) {
-    if (opened.clean_shutdown) return "clean shutdown";
-    return opened.partitions.empty() ? "new directory" : "unclean shutdown, recovering";
-}
-
 }  // namespace
 
 // The steps of start() and stop(), in their order. On reactor 0.
@@ -45,7 +35,7 @@ public:
           rules_(std::move(rules)),
           runtimes_(std::move(runtimes)),
           control_(runtimes_.front().with(runtimes_.front().transport.to_controllers())),
-          directory_(runtimes_.front(), config_.log_directory) {
+          directories_(runtimes_.front(), log_directories(config_)) {
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
         config_.groups.rules = rules_.groups;
         config_.transactions.rules = rules_.transactions;
@@ -134,31 +124,21 @@ private:
 
     // cluster_id: in ZooKeeper mode.
     void open_directory(std::optional<std::string> cluster_id) {
-        storage::OpenDirectory how;
-        how.owner = {cluster_id, config_.node_id};
-        // The directory of a node in a KRaft cluster is formatted before; others format their own.
-        if (!is_part_of_cluster(config_))
-            how.format = storage::MetaProperties{
-                .cluster_id = cluster_id ? *cluster_id : random_id(random(), "cluster").text(),
-                .node_id = config_.node_id,
-                .directory_id = random_id(random(), "directory"),
-                .is_of_zookeeper_mode = cluster_id.has_value()};
-        directory_.open(how, gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
-            if (!opened) return fail(std::move(opened).error());
-            take_directory(std::move(*opened));
-        }));
+        const storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
+        directories_.open(how,
+                          gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
+                              if (!opened) return fail(std::move(opened).error());
+                              take_directory(std::move(*opened));
+                          }));
     }
 
     void take_directory(storage::OpenedDirectory opened) {
         opened_ = std::make_shared<const storage::OpenedDirectory>(std::move(opened));
-        host_.emplace(runtimes_.front(), directory_, *opened_);
-        log(trace::LogLevel::info,
-            fmt::format("opened {}: cluster {}, node {}, {} partitions, {}",
-                        config_.log_directory,
-                        opened_->meta.cluster_id,
-                        config_.node_id,
-                        opened_->partitions.size(),
-                        state_text(*opened_)));
+        replication::DirectorySet::Hooks hooks{
+            .placed = [this](const auto& id, const Uuid& in) { assignments_->report(id, in); },
+            .failed = [this](const Uuid& directory) { report_failed(directory); }};
+        places_.emplace(runtimes_.front(), directories_, std::move(hooks));
+        log(trace::LogLevel::info, opened_text(config_, *opened_));
         listen_here();
     }
 
@@ -208,7 +188,8 @@ private:
         options.quorum.answer_bytes_left = [this] {
             return reactor0().server().answer_bytes_left();
         };
-        service_ = std::make_unique<metadata::Service>(control_, directory_, std::move(options));
+        service_ =
+            std::make_unique<metadata::Service>(control_, directories_.at(0), std::move(options));
         apis_ = std::make_unique<ControllerApis>(control_,
                                                  *service_,
                                                  config_,
@@ -363,7 +344,7 @@ private:
         request.cluster_id = opened_->meta.cluster_id;
         request.incarnation_id =
             replication::proving_incarnation(random_id(random(), "incarnation"));
-        request.log_dirs = {opened_->meta.directory_id};
+        request.log_dirs = directory_ids(directories_);
         request.previous_broker_epoch = epoch_of_complete_logs(*opened_, runtimes_.front().trace);
         for (std::size_t i = 0; i < config_.listeners.size(); ++i) {
             runtime::Endpoint advertised = config_.listeners[i].advertised;
@@ -392,7 +373,7 @@ private:
                                  *channel_,
                                  *registrar_,
                                  *service_,
-                                 opened_->meta);
+                                 directories_);
             open_logs();
         }
         if (stage != LifeStage::running) return;
@@ -434,7 +415,7 @@ private:
         replication::ReplicaOptions options = replica_options(config_, rules_);
         options.opened = std::move(opened);
         there.set_image(image);
-        there.open_replicas(*host_, std::move(options));
+        there.open_replicas(*places_, std::move(options));
         there.replicas().on_failure([this, &there](IoError error) {
             there.tell(first_reactor, [this, error = std::move(error)](Reactor&) mutable {
                 lose(std::move(error));
@@ -455,6 +436,16 @@ private:
                 zookeeper_ ? join_zookeeper() : registrar_->logs_ready();
             });
         });
+    }
+
+    void report_failed(const Uuid& directory) {
+        const metadata::ImagePtr now = image();
+        const metadata::Broker* const self = now->find_broker(config_.node_id);
+        if (metadata::has_directory_ids(*now) && self != nullptr && !self->log_directories.empty())
+            return registrar_->report_failed(directory);
+        lose({.subject = "log.dirs",
+              .detail = "the broker has registered with a metadata.version below 3.7, so only its "
+                        "end moves the leadership; remove the cause, then restart the broker"});
     }
 
     void report_lost(const replication::PartitionId& id) {
@@ -481,7 +472,7 @@ private:
         const std::int64_t delay_ms =
             metadata::broker_number({image, config_.properties, config_.node_id},
                                     "log.segment.delete.delay.ms");
-        directory_.set_file_delete_delay(
+        directories_.set_file_delete_delay(
             Duration::milliseconds(std::min<std::int64_t>(delay_ms, INT32_MAX)));
     }
 
@@ -511,7 +502,7 @@ private:
         }
         BrokerEpoch epoch = registrar_ ? registrar_->epoch() : BrokerEpoch(-1);
         if (zookeeper_) epoch = zookeeper_->epoch();
-        directory_.close_clean(epoch, gate_.wrap([this](Expected<void, IoError> closed) {
+        directories_.close_clean(epoch, gate_.wrap([this](Expected<void, IoError> closed) {
             if (!closed) log(trace::LogLevel::error, closed.error().text());
             finish();
         }));
@@ -527,8 +518,8 @@ private:
     std::vector<runtime::Runtime> runtimes_;
     runtime::Runtime control_;  // of reactor 0, for connections to controllers
     ReactorTable table_;
-    storage::LogDirectory directory_;
-    std::optional<replication::DirectoryHost> host_;          // set when the directory is open
+    storage::LogDirectories directories_;
+    std::optional<replication::DirectorySet> places_;         // set when the directories are open
     std::shared_ptr<const storage::OpenedDirectory> opened_;  // read by all reactors, never changed
     std::optional<zookeeper::kafka::Coordination> zookeeper_;  // instead of service_ and registrar_
     std::unique_ptr<metadata::Service> service_;

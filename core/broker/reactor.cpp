@@ -86,8 +86,10 @@ Reactor::Reactor(const runtime::Runtime& runtime, const Config& config, ReactorT
 
 Reactor::~Reactor() = default;
 
-void Reactor::open_replicas(replication::DirectoryHost& host, replication::ReplicaOptions options) {
-    replicas_ = std::make_unique<replication::ReplicaManager>(runtime_, host, std::move(options));
+void Reactor::open_replicas(replication::DirectorySet& directories,
+                            replication::ReplicaOptions options) {
+    replicas_ =
+        std::make_unique<replication::ReplicaManager>(runtime_, directories, std::move(options));
     verifier_ = std::make_unique<Verifier>(*this);
     groups_ = std::make_unique<coordinator::Service>(runtime_,
                                                      config_.node_id,

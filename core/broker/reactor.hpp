@@ -60,7 +60,7 @@ public:
 
     // --- start and stop, called by broker.cpp on this reactor
 
-    void open_replicas(replication::DirectoryHost& host, replication::ReplicaOptions options);
+    void open_replicas(replication::DirectorySet& directories, replication::ReplicaOptions options);
     void set_image(metadata::ImagePtr image);
 
     // Starts to handle requests, beginning with those that have already arrived.

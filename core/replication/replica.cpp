@@ -73,12 +73,6 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
     if (opened_) std::exchange(opened_, {})();
 }
 
-void Replica::fail(const IoError& error) {
-    if (std::exchange(has_failed_, true)) return;
-    if (partition_) run({LogFailed{}});
-    listener_.on_partition_failure(setup_.name, error);
-}
-
 void Replica::release_waiting() {
     for (auto& ready : std::exchange(waiting_for_log_, {}))
         ready();
@@ -369,6 +363,7 @@ void Replica::read(const storage::ReadRequest& request, runtime::IoDone<storage:
     const std::uint64_t ticket = ++last_token_;
     reads_.emplace(ticket, std::move(done));
     log_.read(request, gate_.wrap([this, ticket](Expected<storage::ReadResult, IoError> result) {
+        if (!result) note_read_error(result.error());
         auto waiting = reads_.extract(ticket);
         if (!waiting.empty()) waiting.mapped()(std::move(result));
     }));
@@ -529,7 +524,7 @@ void Replica::truncate(const Truncate& how) {
     if (end >= log_.log_start()) return truncate_log(how);
     lowered_start_ = end;
     listener_.save_log_starts(gate_.wrap([this, how] {
-        if (!is_closing_) truncate_log(how);
+        if (!is_closing_ && !has_failed_) truncate_log(how);
     }));
 }
 
@@ -581,7 +576,7 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
     for (auto& [token, answer] : std::exchange(deletes_, {}))
         answer({.error = WireError::not_leader_or_follower});
     for (auto& [ticket, answer] : std::exchange(reads_, {}))
-        answer(Unexpected{IoError{.code = IoCode::closed, .subject = setup_.path}});
+        answer(Unexpected{IoError{.code = IoCode::closed, .subject = log_.directory()}});
     if (!partition_) {  // the log could not be opened
         runtime_.executor.post(gate_.wrap([done = std::move(done)]() mutable { done(false); }));
         return;

@@ -14,6 +14,7 @@
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/replication/options.hpp"
 #include "core/replication/partition/partition.hpp"
+#include "core/replication/replica_listener.hpp"
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
@@ -30,43 +31,6 @@
 
 namespace glasslog::replication {
 
-class Replica;
-
-// Notifications of a replica to its manager. The calls happen during a step: they must not call the
-// replica before they return.
-class ReplicaListener {
-public:
-    virtual ~ReplicaListener() = default;
-
-    // For a Fetch that waits.
-    virtual void on_notify(const Notify& notify) = 0;
-
-    // The log directory cannot be used any longer, for example because a checkpoint could not be
-    // written. May be called more than once.
-    virtual void on_failure(const IoError& error) = 0;
-
-    // The files of one partition cannot be created, written or deleted. The listener decides if the
-    // reason concerns the others, too.
-    virtual void on_partition_failure(const storage::PartitionName& partition,
-                                      const IoError& error) = 0;
-
-    // Asks the controller to change the ISR. The answer goes to Replica::isr_altered.
-    virtual void on_alter_isr(const Replica& replica, AlterIsr change) = 0;
-
-    // What followers can read from this replica has changed: new records, the log start, its role.
-    virtual void on_readable(const Replica& replica) = 0;
-
-    // The settings of the topic were applied again, or the ISR of a leader may have changed.
-    virtual void on_reconfigured(const Replica& replica) = 0;
-
-    // The replica follows another leader, or can fetch again, or neither leads nor follows.
-    virtual void on_following(const Replica& replica) = 0;
-
-    // Writes the checkpoint of the log starts. If that fails, on_failure is called instead of
-    // `done`.
-    virtual void save_log_starts(UniqueFunction<void()> done) = 0;
-};
-
 struct ReplicaSetup {
     PartitionId id;
     storage::PartitionName name;
@@ -79,17 +43,40 @@ struct ReplicaSetup {
 
 class Replica {
 public:
+    // Log directories, by their position in log.dirs.
+    struct Place {
+        std::size_t directory = 0;
+        std::size_t wanted = 0;                  // another one until a requested move has ended
+        std::optional<std::size_t> future = {};  // during a move
+    };
+
     Replica(const runtime::Runtime& runtime, ReplicaListener& listener, ReplicaSetup setup);
 
     Replica(const Replica&) = delete;
     Replica& operator=(const Replica&) = delete;
 
+    // Called before open(). path: of the replica's folder.
+    void set_directory(std::size_t directory, std::string path);
+
     // The directory must exist. If the log cannot be opened, every request fails with
     // KAFKA_STORAGE_ERROR.
     void open(UniqueFunction<void()> done);
 
-    // Instead of open(), if the directory could not be created.
+    // Instead of open(), if the directory could not be created, or after it.
     void fail(const IoError& error);
+
+    bool has_failed() const { return has_failed_; }
+
+    // For ReplicaMoves. want_directory() cancels the running copy.
+    void want_directory(std::size_t directory);
+
+    void begin_move() { place_.future = place_.wanted; }
+
+    void move(const storage::MovePlan& plan, runtime::IoDone<void> done);
+
+    void end_move(std::size_t wanted) { place_ = {place_.directory, wanted}; }
+
+    const Place& place() const { return place_; }
 
     bool is_open() const { return partition_.has_value() || has_failed_; }
 
@@ -228,6 +215,7 @@ private:
     };
 
     void opened(Expected<storage::Loaded, IoError> loaded);
+    void note_read_error(const IoError& error);
     void take_due_role();
     WireError error_before_batch(const AppendRequest& request) const;
     void run(Input&& input);
@@ -257,6 +245,7 @@ private:
     ReplicaSetup setup_;
     storage::PartitionLog log_;
     std::optional<Partition> partition_;  // when the log is open
+    Place place_;
     bool has_failed_ = false;
     bool is_closing_ = false;
 

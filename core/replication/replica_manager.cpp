@@ -1,6 +1,8 @@
 #include "core/replication/replica_manager.hpp"
 
 #include "core/base/random.hpp"
+#include "core/metadata/image/directories.hpp"
+#include "core/replication/directories/replica_moves.hpp"
 #include "core/replication/fetch/fetch_join.hpp"
 #include "core/replication/fetch/fetch_waits.hpp"
 #include "core/replication/fetch/follower_feeds.hpp"
@@ -26,6 +28,19 @@ bool differ(const Map& before, const Map& after) {
     return has_change;
 }
 
+LogSize size_of(const Replica& replica) {
+    const Replica::Place& place = replica.place();
+    LogSize size{replica.id(), replica.name(), replica.size_bytes(), place.directory, place.wanted};
+    if (place.wanted == place.directory) return size;
+    size.moved_bytes = replica.log().moved_bytes();
+    std::uint64_t bytes = 0;
+    for (const storage::SegmentSummary& segment : replica.log().segments()) {
+        bytes += segment.size_bytes;
+        if (bytes > size.moved_bytes) size.unmoved_count += segment.end - segment.base;
+    }
+    return size;
+}
+
 }  // namespace
 
 ReactorId reactor_of(const PartitionId& partition, std::int32_t reactor_count) {
@@ -41,10 +56,10 @@ ReactorId reactor_of(const PartitionId& partition, std::int32_t reactor_count) {
 
 class ReplicaManager::Core final : public ReplicaListener {
 public:
-    Core(const runtime::Runtime& runtime, DirectoryHost& host, ReplicaOptions options)
+    Core(const runtime::Runtime& runtime, DirectorySet& directories, ReplicaOptions options)
         : runtime_(runtime),
           options_(std::move(options)),
-          directory_(runtime, host),
+          directory_(runtime, directories),
           fetches_(runtime,
                    {[this](const PartitionId& id) { return replicas_.find(id); },
                     [this](const PartitionId& id) { return missing(id); }}),
@@ -63,11 +78,13 @@ public:
                     throttles_.follower,
                     [this](const PartitionId& id) { return replicas_.find(id); }),
           replicas_(runtime, *this, directory_, options_),
-          maintenance_(runtime, directory_, replicas_, *this) {
+          maintenance_(runtime, directory_, replicas_, *this),
+          moves_(runtime, directory_, replicas_, maintenance_) {
         options_.tail_budget = std::make_shared<storage::TailBudget>();
     }
 
     void start(metadata::ImagePtr image, UniqueFunction<void()> done) {
+        if (directory_.paths().size() > 1) subscribe_to_failures();
         set_throttles(*image);
         fetchers_.apply(image);
         replicas_.start(std::move(image), [this, done = std::move(done)]() mutable {
@@ -93,6 +110,7 @@ public:
         end_waits();
         fetchers_.stop();
         maintenance_.stop();
+        moves_.stop();
         replicas_.close_all([this, done = std::move(done)]() mutable {
             maintenance_.write_all([this, done = std::move(done)](bool is_written) mutable {
                 done(is_written && replicas_.is_clean());
@@ -156,6 +174,10 @@ public:
 
     FollowerFeeds& feeds() { return feeds_; }
 
+    ReplicaMoves& moves() { return moves_; }
+
+    bool has_failed(std::size_t directory) const { return replicas_.has_failed(directory); }
+
     std::unique_ptr<ShardLog> shard_log(const PartitionId& id, ShardLogListener* listener) {
         shards_.erase(id);
         if (listener != nullptr) shards_[id].listener = listener;
@@ -208,7 +230,7 @@ public:
         std::vector<LogSize> sizes;
         replicas_.for_each([&](const Replica& replica) {
             if (replica.state() == nullptr) return;
-            sizes.push_back({replica.id(), replica.name(), replica.size_bytes()});
+            sizes.push_back(size_of(replica));
         });
         return sizes;
     }
@@ -250,6 +272,11 @@ public:
         later([report = std::exchange(failed_, {}), error]() mutable { report(error); });
     }
 
+    void on_directory_failure(std::size_t directory, const IoError& error) override {
+        if (has_failed(directory)) return;
+        directory_.send([directory, error](DirectorySet& set) { set.fail(directory, error); });
+    }
+
     // Without space or file descriptors only this partition fails. After any other error, such as a
     // failed sync, earlier writes to other files may be lost, too.
     void on_partition_failure(const storage::PartitionName& partition,
@@ -279,6 +306,15 @@ private:
     template <typename Reply>
     void reject(WireError error, UniqueFunction<void(Reply)> done) {
         later([error, done = std::move(done)]() mutable { done(Reply{.error = error}); });
+    }
+
+    void subscribe_to_failures() {
+        const auto failed = gate_.wrap([this](std::size_t directory, const IoError& error) {
+            replicas_.fail_directory(directory, error);
+        });
+        directory_.send([reactor = runtime_.reactor, failed](DirectorySet& set) {
+            set.subscribe(reactor, failed);
+        });
     }
 
     void append_now(AppendRequest request, Answer<AppendResult> done) {
@@ -320,13 +356,19 @@ private:
         Brokers::for_each_change(
             before.brokers,
             after.brokers,
-            [this](NodeId node, const auto* /*was*/, const auto* is) {
+            [this, &after](NodeId node, const auto* /*was*/, const auto* is) {
                 BrokerChanged change{.node = node};
                 if (is != nullptr) {
                     change.epoch = (*is)->epoch;
                     change.is_active = !(*is)->is_fenced && !(*is)->is_in_controlled_shutdown;
                 }
-                replicas_.for_each_mutable([&](Replica& one) { one.broker_changed(change); });
+                replicas_.for_each_mutable([&](Replica& one) {
+                    const auto* const partition =
+                        after.find_partition(one.id().topic, one.id().index);
+                    change.is_offline = partition != nullptr &&
+                                        metadata::is_in_offline_directory(after, *partition, node);
+                    one.broker_changed(change);
+                });
             });
     }
 
@@ -399,6 +441,7 @@ private:
     ReplicaFetchers fetchers_;
     ReplicaSet replicas_;
     LogMaintenance maintenance_;
+    ReplicaMoves moves_;
     UniqueFunction<void(IoError)> failed_;
     UniqueFunction<void(const PartitionId&)> offline_;
     UniqueFunction<void(const PartitionId&, AlterIsr)> alter_isr_;
@@ -409,9 +452,9 @@ private:
 };
 
 ReplicaManager::ReplicaManager(const runtime::Runtime& runtime,
-                               DirectoryHost& host,
+                               DirectorySet& directories,
                                ReplicaOptions options)
-    : core_(std::make_unique<Core>(runtime, host, std::move(options))) {}
+    : core_(std::make_unique<Core>(runtime, directories, std::move(options))) {}
 
 ReplicaManager::~ReplicaManager() = default;
 
@@ -503,6 +546,14 @@ void ReplicaManager::close_feed(FeedId id) {
 
 void ReplicaManager::end_of_epoch(const EpochRequest& request, Answer<EndOfEpochReply> done) {
     core_->end_of_epoch(request, std::move(done));
+}
+
+WireError ReplicaManager::move(const PartitionId& partition, std::size_t directory) {
+    return core_->moves().request(partition, directory);
+}
+
+bool ReplicaManager::has_failed(std::size_t directory) const {
+    return core_->has_failed(directory);
 }
 
 std::vector<LogSize> ReplicaManager::log_sizes() const {

@@ -7,7 +7,7 @@
 
 #include "core/base/unique_function.hpp"
 #include "core/metadata/image/image.hpp"
-#include "core/replication/maintenance/directory_host.hpp"
+#include "core/replication/directories/directory_set.hpp"
 #include "core/replication/options.hpp"
 #include "core/replication/requests.hpp"
 #include "core/replication/shard_log.hpp"
@@ -20,8 +20,10 @@ namespace glasslog::replication {
 
 class ReplicaManager {
 public:
-    // host: on reactor 0, shared by the managers of all reactors.
-    ReplicaManager(const runtime::Runtime& runtime, DirectoryHost& host, ReplicaOptions options);
+    // directories: on reactor 0, shared by the managers of all reactors.
+    ReplicaManager(const runtime::Runtime& runtime,
+                   DirectorySet& directories,
+                   ReplicaOptions options);
     ~ReplicaManager();
 
     ReplicaManager(const ReplicaManager&) = delete;
@@ -67,7 +69,8 @@ public:
     // the manager, or be removed with nullptr.
     std::unique_ptr<ShardLog> shard_log(const PartitionId& partition, ShardLogListener* listener);
 
-    // `report` is called once, if a log or checkpoint cannot be written. The node must then stop.
+    // `report` is called once, if a log or checkpoint in the first log directory cannot be written.
+    // The node must then stop.
     void on_failure(UniqueFunction<void(IoError)> report);
 
     // `report` is called for a partition that has failed alone, for lack of space or of file
@@ -93,6 +96,14 @@ public:
                         Duration timeout,
                         Answer<DeleteRecordsReply> done);
     void end_of_epoch(const EpochRequest& request, Answer<EndOfEpochReply> done);
+
+    // Begins to move a replica to the log directory at this position of log.dirs; its present one
+    // cancels a move. REPLICA_NOT_AVAILABLE: it is being opened, or does not exist and will be
+    // created there. KAFKA_STORAGE_ERROR: one of the directories has failed.
+    // INVALID_TOPIC_EXCEPTION: the name of the topic is too long for the folder of the copy.
+    WireError move(const PartitionId& partition, std::size_t directory);
+
+    bool has_failed(std::size_t directory) const;
 
     // The sizes of all partitions on this reactor, sorted by topic id.
     std::vector<LogSize> log_sizes() const;

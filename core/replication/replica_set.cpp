@@ -1,7 +1,9 @@
 #include "core/replication/replica_set.hpp"
 
+#include "core/metadata/image/directories.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/trace/event.hpp"
+#include "core/trace/kinds/fencing.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -97,6 +99,7 @@ void ReplicaSet::change_topic(TopicChange before, TopicChange after) {
         const PartitionState* was = partition_of(before, at);
         const PartitionState* is = partition_of(after, at);
         if (was != nullptr && is != nullptr && *was == *is) continue;
+        if (is == nullptr) wishes_.erase(id);
         const bool is_here = is != nullptr && is_mine(id, *is);
         Replica* replica = find(id);
         if (!is_here) {
@@ -137,12 +140,17 @@ void ReplicaSet::configure_topic(const Topic& topic) {
 
 void ReplicaSet::assign_role(Replica& replica, const PartitionState& partition) {
     if (partition.leader == options_.node) {
+        std::vector<NodeId> offline = partition.replicas;
+        std::erase_if(offline, [&](NodeId node) {
+            return !metadata::is_in_offline_directory(*image_, partition, node);
+        });
         return replica.lead({.epoch = partition.leader_epoch,
                              .replicas = partition.replicas,
                              .isr = partition.isr,
                              .self = options_.node,
                              .partition_epoch = partition.partition_epoch,
-                             .is_recovering = partition.leader_recovery_state != 0});
+                             .is_recovering = partition.leader_recovery_state != 0,
+                             .offline = std::move(offline)});
     }
     replica.follow({.leader = partition.leader,
                     .epoch = partition.leader_epoch,
@@ -158,13 +166,19 @@ const storage::FoundPartition* ReplicaSet::find_folder(const PartitionId& id,
     if (options_.opened == nullptr) return nullptr;
     const storage::PartitionName name{topic, id.index};
     const auto& found = options_.opened->partitions;
-    const auto at = std::lower_bound(
+    auto at = std::lower_bound(
         found.begin(),
         found.end(),
         name,
         [](const auto& one, const storage::PartitionName& key) { return one.name < key; });
-    if (at == found.end() || at->name != name) return nullptr;
-    return is_folder_of(*image_->find_topic(id.topic), *at, options_.node) ? &*at : nullptr;
+    // Each log directory can have a folder with this name.
+    const storage::FoundPartition* best = nullptr;
+    for (; at != found.end() && at->name == name; ++at) {
+        const bool is_better = best == nullptr || at->topic_id;
+        if (is_better && is_folder_of(*image_->find_topic(id.topic), *at, options_.node))
+            best = &*at;
+    }
+    return best;
 }
 
 void ReplicaSet::add(const Topic& topic,
@@ -174,7 +188,7 @@ void ReplicaSet::add(const Topic& topic,
     const storage::PartitionName name{topic.name, index};
     ReplicaSetup setup{.id = id,
                        .name = name,
-                       .path = directory_.partition_path(name),
+                       .path = directory_.path_of(0, name),
                        // A new folder needs no recovery.
                        .how = {.shutdown = storage::Shutdown::clean},
                        .high_watermark = {},
@@ -189,6 +203,7 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.is_compacted = settings.is_compacting;
         setup.how.clean_end = folder->clean_end;
         setup.high_watermark = folder->high_watermark;
+        wishes_[id] = folder->directory;
     }
     auto replica = std::make_unique<Replica>(runtime_, listener_, std::move(setup));
     assign_role(*replica, *topic.find(index));
@@ -209,21 +224,48 @@ void ReplicaSet::open_more() {
 }
 
 void ReplicaSet::make_folder(const PartitionId& id) {
-    directory_.create(find(id)->name(),
-                      id.topic,
-                      gate_.wrap([this, id](Expected<void, IoError> made) {
-                          Replica* const replica = find(id);
-                          if (made || replica == nullptr) return open_log(id);
-                          replica->fail(made.error());
-                          replica->release_waiting();
-                          opened_one();
-                      }));
+    ReplicaFolder folder{id, find(id)->name()};
+    if (const auto wish = wishes_.extract(id)) folder.directory = wish.mapped();
+    auto made = [this, id](const DirectoryReply& reply) {
+        Replica* const replica = find(id);
+        if (replica == nullptr) return opened_one();
+        replica->set_directory(reply.directory,
+                               directory_.path_of(reply.directory, replica->name()));
+        if (reply.outcome) return open_log(*replica);
+        replica->fail(reply.outcome.error());
+        replica->release_waiting();
+        opened_one();
+    };
+    directory_.ask(&DirectorySet::create, std::move(folder), gate_.wrap(made));
 }
 
-void ReplicaSet::open_log(const PartitionId& id) {
-    Replica* replica = find(id);
-    if (replica == nullptr || is_closing_) return opened_one();
-    replica->open([this] { opened_one(); });
+void ReplicaSet::open_log(Replica& replica) {
+    if (is_closing_) return opened_one();
+    replica.open([this, &replica] {
+        placed(replica);
+        opened_one();
+    });
+}
+
+// The directory can have failed before the replica was in it.
+void ReplicaSet::placed(Replica& replica) {
+    if (directory_.paths().size() == 1 || replica.has_failed()) return;
+    const std::size_t directory = replica.place().directory;
+    if (has_failed(directory)) return replica.fail(failures_.at(directory));
+    const auto& [topic, index] = replica.name();
+    trace::emit(runtime_.trace, kinds::ReplicaPlaced{topic, index, directory_.paths()[directory]});
+}
+
+void ReplicaSet::fail_directory(std::size_t directory, const IoError& error) {
+    failures_.emplace(directory, error);
+    is_clean_ = false;
+    if (!started_)
+        std::erase_if(wishes_, [&](const auto& wish) { return wish.second == directory; });
+    for (const auto& [id, replica] : replicas_) {
+        const Replica::Place place = replica->place();
+        if (place.wanted == directory) replica->want_directory(place.directory);
+        if (place.directory == directory && replica->state() != nullptr) replica->fail(error);
+    }
 }
 
 void ReplicaSet::opened_one() {
@@ -241,16 +283,19 @@ void ReplicaSet::discard_old_folders() {
         const Topic* topic = image_->find_topic(found.name.topic);
         const PartitionId id{topic == nullptr ? Uuid{} : topic->id, found.name.index};
         if (reactor_of(id, runtime_.reactor_count) != runtime_.reactor) continue;
-        if (topic != nullptr && is_folder_of(*topic, found, options_.node)) {
+        if (topic != nullptr && find_folder(id, topic->name) == &found) {
             if (find(id) != nullptr) continue;
             removing_.insert(id);
             remove_folder(id, found.name);
             continue;
         }
-        const auto moved = [this, name = found.name](const Expected<void, IoError>& result) {
-            if (!result) listener_.on_partition_failure(name, result.error());
+        const auto moved = [this, name = found.name](const DirectoryReply& reply) {
+            if (!reply.outcome) listener_.on_partition_failure(name, reply.outcome.error());
         };
-        directory_.mark_stray(found.name, gate_.wrap(moved));
+        const PartitionId old_id{found.topic_id.value_or(Uuid{}), id.index};
+        directory_.ask(&DirectorySet::mark_stray,
+                       {old_id, found.name, found.directory},
+                       gate_.wrap(moved));
     }
 }
 
@@ -287,7 +332,8 @@ void ReplicaSet::closed(const Replica& replica) {
 }
 
 void ReplicaSet::remove_folder(const PartitionId& id, const storage::PartitionName& name) {
-    directory_.remove(name, id.topic, gate_.wrap([this, id, name](Expected<void, IoError> gone) {
+    auto removed = gate_.wrap([this, id, name](const DirectoryReply& reply) {
+        const Expected<void, IoError>& gone = reply.outcome;
         removing_.erase(id);
         if (gone) {
             trace::emit(runtime_.trace, kinds::PartitionDeleted{name.topic, name.index});
@@ -296,7 +342,8 @@ void ReplicaSet::remove_folder(const PartitionId& id, const storage::PartitionNa
         }
         if (is_closing_) return closed_one(gone.has_value());
         add_returned(id);
-    }));
+    });
+    directory_.ask(&DirectorySet::remove, {id, name}, std::move(removed));
 }
 
 // Adds a partition that was assigned to this broker again while its folder was being deleted.

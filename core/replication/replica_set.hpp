@@ -6,7 +6,7 @@
 
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/image/image.hpp"
-#include "core/replication/maintenance/directory_host.hpp"
+#include "core/replication/directories/directory_set.hpp"
 #include "core/replication/replica.hpp"
 #include "core/replication/replica_manager.hpp"
 
@@ -37,6 +37,17 @@ public:
     bool is_clean() const { return is_clean_; }
 
     Replica* find(const PartitionId& id) const;
+
+    // If this broker gets a replica of the partition, it is created in this log directory.
+    void create_in(const PartitionId& id, std::size_t directory) { wishes_[id] = directory; }
+
+    // Takes the replicas in this log directory offline, and cancels the moves to it.
+    void fail_directory(std::size_t directory, const IoError& error);
+
+    bool has_failed(std::size_t directory) const { return failures_.contains(directory); }
+
+    // Called when the log of a replica was opened, or a move has ended.
+    void placed(Replica& replica);
 
     const metadata::ImagePtr& image() const { return image_; }
 
@@ -74,7 +85,7 @@ private:
                                                const std::string& topic) const;
     void open_more();
     void make_folder(const PartitionId& id);
-    void open_log(const PartitionId& id);
+    void open_log(Replica& replica);
     void opened_one();
     void discard_old_folders();
     void closed(const Replica& replica);
@@ -90,7 +101,9 @@ private:
     std::map<PartitionId, std::unique_ptr<Replica>> replicas_;
     std::map<PartitionId, std::unique_ptr<Replica>> closing_;
     std::deque<PartitionId> to_open_;
-    std::set<PartitionId> removing_;  // from remove() until the folder is deleted
+    std::set<PartitionId> removing_;             // from remove() until the folder is deleted
+    std::map<PartitionId, std::size_t> wishes_;  // log directories, until the folder is created
+    std::map<std::size_t, IoError> failures_;    // by log directory
     std::size_t opening_count_ = 0;
     std::size_t closing_count_ = 0;
     bool has_started_ = false;

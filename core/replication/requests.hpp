@@ -169,6 +169,10 @@ struct LogSize {
     PartitionId partition;
     storage::PartitionName name;
     std::uint64_t size_bytes = 0;
+    std::size_t directory = 0;  // the position in log.dirs
+    std::size_t wanted = 0;     // another one while the replica moves, or waits for that
+    std::uint64_t moved_bytes = 0;
+    std::int64_t unmoved_count = 0;  // offsets of the segments that are not completely copied
 };
 
 }  // namespace glasslog::replication

@@ -33,6 +33,9 @@ public:
 
     bool is_idle() const { return !runner_.is_running(); }
 
+    // Called while is_idle(), when the file's directory was moved.
+    void set_path(std::string path) { path_ = std::move(path); }
+
 private:
     void start();
     void finished(Expected<void, IoError> outcome);

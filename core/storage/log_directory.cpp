@@ -71,6 +71,8 @@ public:
                           runtime::IoDone<std::string> done);
     void delete_partition(const PartitionName& name, runtime::IoDone<void> done);
     void mark_stray(const PartitionName& name, runtime::IoDone<void> done);
+    void remove_later(const std::string& folder);
+    void discard_copy(const std::string& folder, runtime::IoDone<void> done);
     void write_checkpoint(CheckpointKind kind,
                           const OffsetCheckpoint& offsets,
                           runtime::IoDone<void> done);
@@ -128,7 +130,6 @@ private:
     IoError unusable(std::string_view file, std::string detail) const;
     void remove_folder(const std::string& folder);
     void remove_listed(const std::string& folder, std::vector<runtime::DirectoryEntry> entries);
-    void remove_later(const std::string& folder);
     void arm_remover();
     Uuid draw_unique();
     Job rename_folder(const PartitionName& name, const std::string& to) const;
@@ -314,12 +315,6 @@ void LogDirectory::State::read_checkpoint(CheckpointKind kind) {
 }
 
 void LogDirectory::State::sort_folders() {
-    const auto at = [&](CheckpointKind kind, const PartitionName& name) -> std::optional<Offset> {
-        const OffsetCheckpoint& offsets =
-            opening_->result.checkpoints[static_cast<std::size_t>(kind)];
-        const auto found = offsets.find(name);
-        return found == offsets.end() ? std::nullopt : std::optional(found->second);
-    };
     for (const runtime::DirectoryEntry& entry : opening_->entries) {
         if (!entry.is_directory) continue;
         auto folder = parse_partition_directory_name(entry.name);
@@ -330,15 +325,8 @@ void LogDirectory::State::sort_folders() {
         } else if (folder->kind != DirectoryKind::partition) {
             opening_->result.stray.push_back(in(entry.name));
         } else {
-            FoundPartition found;
-            found.name = folder->name;
-            found.path = in(entry.name);
-            found.recovery_point =
-                at(CheckpointKind::recovery_point, found.name).value_or(Offset(0));
-            found.log_start = at(CheckpointKind::log_start, found.name).value_or(Offset(0));
-            found.high_watermark = at(CheckpointKind::high_watermark, found.name);
-            found.clean_end = at(CheckpointKind::clean_end, found.name).value_or(Offset(0));
-            opening_->result.partitions.push_back(std::move(found));
+            OpenedDirectory& result = opening_->result;
+            result.partitions.push_back(result.partition_in(folder->name, in(entry.name)));
         }
     }
     std::sort(opening_->result.partitions.begin(),
@@ -469,6 +457,15 @@ void LogDirectory::State::delete_partition(const PartitionName& name, runtime::I
         });
 }
 
+void LogDirectory::State::discard_copy(const std::string& folder, runtime::IoDone<void> done) {
+    const std::string to = folder.substr(0, folder.rfind('-')) + "-delete";
+    run(run_in_order({RenamePath{folder, to, IfMissing::go_on}, SyncDirectory{path_}}),
+        [this, to, done = std::move(done)](Expected<void, IoError> renamed) mutable {
+            if (renamed) remove_folder(to);
+            done(std::move(renamed));
+        });
+}
+
 void LogDirectory::State::remove_later(const std::string& folder) {
     to_remove_.push_back({runtime_.clock.now(), folder});
     if (to_remove_.size() == 1) arm_remover();
@@ -546,6 +543,14 @@ void LogDirectory::create_partition(const PartitionName& name,
 
 void LogDirectory::delete_partition(const PartitionName& name, runtime::IoDone<void> done) {
     state_->delete_partition(name, std::move(done));
+}
+
+void LogDirectory::remove_later(const std::string& folder) {
+    state_->remove_later(folder);
+}
+
+void LogDirectory::discard_copy(const std::string& folder, runtime::IoDone<void> done) {
+    state_->discard_copy(folder, std::move(done));
 }
 
 void LogDirectory::set_file_delete_delay(Duration delay) {

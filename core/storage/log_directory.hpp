@@ -48,6 +48,7 @@ struct FoundPartition {
     Offset log_start{0};
     std::optional<Offset> high_watermark;
     Offset clean_end{0};
+    std::size_t directory = 0;  // the position of its log directory in log.dirs
 };
 
 enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_watermark, clean_end };
@@ -65,6 +66,9 @@ struct OpenedDirectory {
     std::vector<std::string> stray;             // folders that belong to no partition
     // Contents of the files, by CheckpointKind; they may name deleted partitions.
     std::array<OffsetCheckpoint, checkpoint_kind_count> checkpoints;
+
+    // The folder `path` of this directory, with the offsets of its partition in the checkpoints.
+    FoundPartition partition_in(const PartitionName& name, std::string path) const;
 };
 
 class LogDirectory {
@@ -88,6 +92,12 @@ public:
     // Renames the directory, durably, and removes it after file_delete_delay. The partition's log
     // must be closed. Succeeds if the directory does not exist.
     void delete_partition(const PartitionName& name, runtime::IoDone<void> done);
+
+    // Removes a folder with a name `…-delete` after file_delete_delay.
+    void remove_later(const std::string& folder);
+
+    // Renames the unused copy `…-future` of a partition, durably, and then removes it.
+    void discard_copy(const std::string& folder, runtime::IoDone<void> done);
 
     // Also applies to the directories that already wait for their removal.
     void set_file_delete_delay(Duration delay);

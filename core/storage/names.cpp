@@ -83,6 +83,10 @@ std::string deleted_directory_name(const PartitionName& name, const Uuid& unique
     return unique_directory_name(name, unique, "-delete");
 }
 
+std::string future_directory_name(const PartitionName& name, const Uuid& unique) {
+    return unique_directory_name(name, unique, "-future");
+}
+
 std::string stray_directory_name(const PartitionName& name, const Uuid& unique) {
     return unique_directory_name(name, unique, "-stray");
 }

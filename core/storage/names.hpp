@@ -47,6 +47,9 @@ enum class DirectoryKind : std::uint8_t { partition, deleted, future, stray };
 // result has at most 255 bytes.
 std::string deleted_directory_name(const PartitionName& name, const Uuid& unique);
 
+// The same with "-future", for the copy of a partition that moves to this log directory.
+std::string future_directory_name(const PartitionName& name, const Uuid& unique);
+
 // The same with "-stray", for a partition whose topic is not in the metadata. An operator can
 // remove it.
 std::string stray_directory_name(const PartitionName& name, const Uuid& unique);

@@ -15,6 +15,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/payload.hpp"
 #include "core/base/time.hpp"
+#include "core/base/uuid.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/log/epoch_cache.hpp"
 #include "core/log/producer_state.hpp"
@@ -114,6 +115,14 @@ struct RetentionResult {
     Offset log_start;  // after it
 };
 
+// The paths of a move to another log directory.
+struct MovePlan {
+    std::string future;   // of the copy, while it is made
+    std::string target;   // of the log afterwards
+    std::string deleted;  // of the original afterwards
+    Uuid topic_id;
+};
+
 class PartitionLog {
 public:
     // directory: an existing path, "data/orders-0".
@@ -124,6 +133,9 @@ public:
     ~PartitionLog();
     PartitionLog(const PartitionLog&) = delete;
     PartitionLog& operator=(const PartitionLog&) = delete;
+
+    // Replaces the directory of the constructor. Only before open().
+    void set_directory(std::string directory);
 
     // The first call. Called once.
     void open(OpenLog how, runtime::IoDone<Loaded> done);
@@ -202,6 +214,17 @@ public:
 
     void set_config(const LogConfig& config);
 
+    // Copies the files while all other calls are served, except compaction, and then continues in
+    // the copy (partition_log/mover.hpp). One move at a time. If the copy fails or is cancelled,
+    // also by close(), the log stays where it is; only an error of a rename makes it fail.
+    void move(MovePlan plan, runtime::IoDone<void> done);
+
+    // Has no effect on a move that is copying its last bytes.
+    void cancel_move();
+
+    // Of the running move: the bytes of batches that are in the copy.
+    std::uint64_t moved_bytes() const;
+
     // Writes indexes, producer snapshot and epochs, and syncs all files. No call afterwards.
     void close(runtime::IoDone<void> done);
 
@@ -225,6 +248,7 @@ public:
 private:
     class Cleaner;
     class Flusher;
+    class Mover;
     class Search;
     class State;
     std::unique_ptr<State> state_;

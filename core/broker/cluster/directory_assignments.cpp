@@ -60,12 +60,13 @@ DirectoryAssignments::DirectoryAssignments(const runtime::Runtime& runtime,
                                            ControllerChannel& channel,
                                            const Registrar& registrar,
                                            const metadata::Service& service,
-                                           storage::MetaProperties own)
+                                           const storage::LogDirectories& directories)
     : runtime_(runtime),
       channel_(channel),
       registrar_(registrar),
       service_(service),
-      own_(std::move(own)) {
+      own_(directories.opened(0).meta) {
+    if (directories.size() > 1) return;
     const metadata::ImagePtr image = service_.image();
     image->topics_by_id.for_each([&](const Uuid& id, const metadata::TopicPtr& topic) {
         PartitionIndex index(0);
@@ -76,6 +77,15 @@ DirectoryAssignments::DirectoryAssignments(const runtime::Runtime& runtime,
         }
     });
     send();
+}
+
+// In a later task, so that the replicas of a new topic share one request.
+void DirectoryAssignments::report(const replication::PartitionId& partition,
+                                  const Uuid& directory) {
+    if (!metadata::has_directory_ids(*service_.image())) return;
+    const auto [at, is_new] = wanted_.try_emplace(partition, directory);
+    if (std::exchange(at->second, directory) != directory) corrected_.insert(partition);
+    if (is_new && wanted_.size() == 1) runtime_.executor.post(gate_.wrap([this] { send(); }));
 }
 
 void DirectoryAssignments::report_lost(const replication::PartitionId& partition) {
@@ -94,6 +104,7 @@ void DirectoryAssignments::send() {
     std::erase_if(wanted_, [&](const auto& entry) {
         const auto& [id, wanted] = entry;
         const PartitionState* const state = image->find_partition(id.topic, id.index);
+        if (state != nullptr && corrected_.contains(id)) return false;
         return state == nullptr ||
                metadata::directory_of(*state, own_.node_id).value_or(wanted) == wanted;
     });
@@ -102,6 +113,7 @@ void DirectoryAssignments::send() {
         if (must_stay_offline(*image, *image->find_partition(id.topic, id.index), own_.node_id))
             continue;
         add_assignment(request, id, directory);
+        corrected_.erase(id);
         if (++count == replicas_per_request_max) break;
     }
     if (count == 0) return send_later();

@@ -2,17 +2,18 @@
 
 // DirectoryAssignments: reports to the controller in which log directory the replicas of this
 // broker are. A replica whose log has failed is reported as lost, so that another one leads. After
-// a restart, also with a new disk, all replicas are reported in the present directory, so that they
-// can lead again. On reactor 0. Source: KIP-858.
+// a restart, also with a new disk, all replicas are reported in their present directory, so that
+// they can lead again. On reactor 0. Source: KIP-858.
 
 #include "core/broker/cluster/controller_channel.hpp"
 #include "core/broker/cluster/registrar.hpp"
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/storage/checkpoints.hpp"
-#include "core/storage/log_directory.hpp"
+#include "core/storage/log_directories.hpp"
 
 #include <map>
+#include <set>
 
 namespace glasslog::broker {
 
@@ -22,13 +23,15 @@ BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runti
 
 class DirectoryAssignments {
 public:
-    // Construct it when the image contains the registration of this process. own: the ids of this
-    // broker and of its directory.
+    // Construct it when the image contains the registration of this process. The replicas of a
+    // broker with one directory are reported at once.
     DirectoryAssignments(const runtime::Runtime& runtime,
                          ControllerChannel& channel,
                          const Registrar& registrar,
                          const metadata::Service& service,
-                         storage::MetaProperties own);
+                         const storage::LogDirectories& directories);
+
+    void report(const replication::PartitionId& partition, const Uuid& directory);
 
     // Has no effect on a partition without other replicas.
     void report_lost(const replication::PartitionId& partition);
@@ -46,6 +49,8 @@ private:
     const metadata::Service& service_;
     storage::MetaProperties own_;
     std::map<replication::PartitionId, Uuid> wanted_;  // until the image has this directory
+    // The image can show the wanted directory and then an earlier one that is still on its way.
+    std::set<replication::PartitionId> corrected_;
     bool is_asking_ = false;
     runtime::Timer retry_timer_;
     runtime::Gate gate_;

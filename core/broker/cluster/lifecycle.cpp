@@ -132,6 +132,8 @@ struct Lifecycle::Stepper {
         state.next_ask = now;
     }
 
+    void on(const DirectoryLost&) { state.has_news = true; }
+
     void on(const LeaveAsked&) {
         if (is_over() || state.stage == LifeStage::leaving) return;
         // Without a registration there is nothing to shut down.
@@ -151,7 +153,8 @@ struct Lifecycle::Stepper {
     }
 
     void finish() {
-        if (!is_over() && !state.is_asking && now >= state.next_ask) {
+        if (!is_over() && !state.is_asking && (now >= state.next_ask || state.has_news)) {
+            state.has_news = false;
             state.is_asking = true;
             state.next_ask = Instant::never();
             if (state.epoch == BrokerEpoch(-1)) {

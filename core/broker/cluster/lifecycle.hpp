@@ -65,6 +65,9 @@ struct ControllerFound {};
 // All logs are open.
 struct LogsReady {};
 
+// A log directory has failed: the next heartbeat is sent at once.
+struct DirectoryLost {};
+
 struct LeaveAsked {};
 
 struct LifeTick {};
@@ -75,6 +78,7 @@ using LifeEvent = std::variant<LifeBegins,
                                ControllerSilent,
                                ControllerFound,
                                LogsReady,
+                               DirectoryLost,
                                LeaveAsked,
                                LifeTick>;
 
@@ -106,6 +110,7 @@ struct LifeState {
     bool is_fenced = true;
     bool are_logs_ready = false;
     bool is_asking = false;
+    bool has_news = false;                                    // that the last request did not have
     std::uint32_t failure_count = 0;                          // consecutive
     protocol::WireError refusal = protocol::WireError::none;  // of the last registration
     Instant deadline = Instant::never();                      // of the registration or the shutdown

@@ -28,6 +28,11 @@ void Registrar::start(UniqueFunction<void(LifeStage)> entered,
     tell(LifeBegins{});
 }
 
+void Registrar::report_failed(const Uuid& directory) {
+    offline_directories_.push_back(directory);
+    tell(DirectoryLost{});
+}
+
 void Registrar::tell(const LifeEvent& event) {
     carry_out(life_.step(runtime_.clock.now(), event));
 }
@@ -78,6 +83,7 @@ void Registrar::beat(const Heartbeat& heartbeat) {
     request.broker_id = registration_.broker_id;
     request.broker_epoch = heartbeat.epoch;
     request.current_metadata_offset = service_.image()->offset;
+    request.offline_log_dirs = offline_directories_;
     request.want_fence = heartbeat.wants_fence;
     request.want_shut_down = heartbeat.wants_shut_down;
     channel_.ask(std::move(request), gate_.wrap([this](Expected<Response, std::string> got) {

@@ -29,6 +29,9 @@ public:
 
     void logs_ready() { tell(LogsReady{}); }
 
+    // All later heartbeats report this log directory as offline.
+    void report_failed(const Uuid& directory);
+
     void leave() { tell(LeaveAsked{}); }
 
     void controller_changed() { tell(ControllerFound{}); }
@@ -48,6 +51,7 @@ private:
     ControllerChannel& channel_;
     metadata::Service& service_;
     protocol::BrokerRegistrationRequest registration_;
+    std::vector<Uuid> offline_directories_;
     Lifecycle life_;
     UniqueFunction<void(LifeStage)> entered_;
     UniqueFunction<void(protocol::WireError)> failed_;

@@ -216,22 +216,25 @@ Expected<void, InputError> read_identity(const std::string& where, Config& confi
         const std::string* text = find(config.properties, key);
         if (text == nullptr) continue;
         const auto directories = split_list(*text, ',');
-        if (directories.size() != 1) {
+        const bool has_zookeeper = find(config.properties, "zookeeper.connect") != nullptr;
+        if (directories.empty() || (has_zookeeper && directories.size() > 1)) {
             return Unexpected{InputError{where,
                                          fmt::format("{}={} is not valid", key, *text),
-                                         "one directory",
-                                         "more than one log directory is not supported yet"}};
+                                         has_zookeeper ? "one directory in ZooKeeper mode"
+                                                       : "directories, separated by commas",
+                                         {}}};
         }
         config.log_directory = std::string(directories.front());
+        config.further_log_directories = {directories.begin() + 1, directories.end()};
     }
     const std::string* metadata = find(config.properties, "metadata.log.dir");
     if (metadata != nullptr && *metadata != config.log_directory) {
         return Unexpected{InputError{
             where,
-            fmt::format("metadata.log.dir={} differs from log.dirs", *metadata),
+            fmt::format("metadata.log.dir={} is not the first of log.dirs", *metadata),
             {},
             "a separate directory for the metadata log is not supported yet; move its folder "
-            "__cluster_metadata-0 to log.dirs, and remove the setting"}};
+            "__cluster_metadata-0 there, and remove the setting"}};
     }
     return {};
 }

@@ -85,7 +85,8 @@ struct Config {
     bool fences_fast = true;
     std::vector<ListenerAddress> listeners;
     SecurityConfig security;
-    std::string log_directory = "/tmp/glasslog";
+    std::string log_directory = "/tmp/glasslog";       // the first; it has the metadata log
+    std::vector<std::string> further_log_directories;  // the others of log.dirs
     std::int64_t reactor_count = 1;
 
     std::int64_t request_bytes_max = 104'857'600;         // socket.request.max.bytes

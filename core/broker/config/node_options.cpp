@@ -162,4 +162,10 @@ zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const Brok
     return options;
 }
 
+std::vector<std::string> log_directories(const Config& config) {
+    std::vector<std::string> all = config.further_log_directories;
+    all.insert(all.begin(), config.log_directory);
+    return all;
+}
+
 }  // namespace glasslog::broker

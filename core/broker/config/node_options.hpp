@@ -24,4 +24,7 @@ metadata::ServiceOptions service_options(const Config& config,
 // Requires config.zookeeper.
 zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const BrokerRules& rules);
 
+// All of log.dirs.
+std::vector<std::string> log_directories(const Config& config);
+
 }  // namespace glasslog::broker

@@ -1,6 +1,7 @@
 // DescribeLogDirs: the size of each partition, collected from all reactors.
-// AlterReplicaLogDirs: a broker has one log directory, so no replica ever moves.
+// AlterReplicaLogDirs: begins to move replicas between the log directories of this broker.
 
+#include "core/broker/config/node_options.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/scatter.hpp"
 #include "core/protocol/messages/partitions/alter_replica_log_dirs.hpp"
@@ -17,6 +18,7 @@ namespace {
 
 using protocol::DescribeLogDirsRequest;
 using protocol::DescribeLogDirsResponse;
+using protocol::WireError;
 using replication::LogSize;
 using Sizes = std::vector<LogSize>;
 
@@ -41,14 +43,18 @@ bool is_wanted(const Wanted& wanted, const storage::PartitionName& name) {
 }
 
 DescribeLogDirsResponse::Directory directory_of(const std::vector<Sizes>& reactors,
-                                                const Wanted& wanted) {
+                                                const Wanted& wanted,
+                                                std::size_t index) {
     std::map<std::string, std::vector<DescribeLogDirsResponse::Partition>> topics;
     for (const Sizes& sizes : reactors) {
         for (const LogSize& log : sizes) {
-            if (!is_wanted(wanted, log.name)) continue;
-            topics[log.name.topic].push_back(
-                {.partition_index = log.name.index,
-                 .partition_size = static_cast<std::int64_t>(log.size_bytes)});
+            const bool is_future = log.directory != index;
+            if ((is_future && log.wanted != index) || !is_wanted(wanted, log.name)) continue;
+            const std::uint64_t bytes = is_future ? log.moved_bytes : log.size_bytes;
+            topics[log.name.topic].push_back({.partition_index = log.name.index,
+                                              .partition_size = static_cast<std::int64_t>(bytes),
+                                              .offset_lag = is_future ? log.unmoved_count : 0,
+                                              .is_future_key = is_future});
         }
     }
     DescribeLogDirsResponse::Directory directory;
@@ -57,22 +63,26 @@ DescribeLogDirsResponse::Directory directory_of(const std::vector<Sizes>& reacto
     return directory;
 }
 
-// Adds the size of the volume. It stays unknown if the disk does not report it.
-void answer_with_space(Reactor& reactor,
+// Adds the sizes of the volumes from `index` on. They stay unknown if a disk does not report them.
+void answer_with_space(runtime::Disk& disk,
                        Call<DescribeLogDirsRequest> call,
-                       DescribeLogDirsResponse response) {
-    const std::string path = reactor.config().log_directory;
-    reactor.runtime().disk.space(path,
-                                 [call = std::move(call), response = std::move(response)](
-                                     Expected<runtime::Disk::Space, IoError> space) mutable {
-                                     if (space) {
-                                         response.results.front().total_bytes =
-                                             static_cast<std::int64_t>(space->total_bytes);
-                                         response.results.front().usable_bytes =
-                                             static_cast<std::int64_t>(space->free_bytes);
-                                     }
-                                     call.answer(response);
-                                 });
+                       DescribeLogDirsResponse response,
+                       std::size_t index) {
+    const auto& all = response.results;
+    while (index < all.size() && all[index].error_code != WireError::none)
+        ++index;
+    if (index == all.size()) return call.answer(response);
+    const std::string path = all[index].log_dir;
+    disk.space(path,
+               [&disk, index, call = std::move(call), response = std::move(response)](
+                   Expected<runtime::Disk::Space, IoError> space) mutable {
+                   if (space) {
+                       auto& one = response.results[index];
+                       one.total_bytes = static_cast<std::int64_t>(space->total_bytes);
+                       one.usable_bytes = static_cast<std::int64_t>(space->free_bytes);
+                   }
+                   answer_with_space(disk, std::move(call), std::move(response), index + 1);
+               });
 }
 
 void handle_describe_log_dirs(Reactor& reactor, Call<DescribeLogDirsRequest> call) {
@@ -87,40 +97,73 @@ void handle_describe_log_dirs(Reactor& reactor, Call<DescribeLogDirsRequest> cal
         },
         [&reactor, call = std::move(call)](const std::vector<Sizes>& sizes) mutable {
             DescribeLogDirsResponse response;
-            response.results.push_back(directory_of(sizes, wanted_of(call.body)));
-            response.results.front().log_dir = reactor.config().log_directory;
-            answer_with_space(reactor, std::move(call), std::move(response));
+            const Wanted wanted = wanted_of(call.body);
+            for (const std::string& path : log_directories(reactor.config())) {
+                const std::size_t index = response.results.size();
+                auto& result = response.results.emplace_back();
+                result.error_code = WireError::kafka_storage_error;
+                if (!reactor.replicas().has_failed(index))
+                    result = directory_of(sizes, wanted, index);
+                result.log_dir = path;
+            }
+            answer_with_space(reactor.runtime().disk, std::move(call), std::move(response), 0);
         });
 }
 
-// No error if the replica is already in the directory `path`. topic: null if unknown.
-protocol::WireError move_error(const Config& config,
-                               const std::string& path,
-                               const metadata::Topic* topic,
-                               PartitionIndex index) {
-    using protocol::WireError;
-    if (path != config.log_directory) return WireError::log_dir_not_found;
-    const metadata::PartitionState* partition = topic == nullptr ? nullptr : topic->find(index);
-    if (partition == nullptr) return WireError::unknown_topic_or_partition;
-    const bool is_here = std::ranges::count(partition->replicas, config.node_id) > 0;
-    return is_here ? WireError::none : WireError::replica_not_available;
+struct WantedMove {
+    replication::PartitionId partition;
+    std::size_t directory = 0;
+};
+
+// Responds with the errors of the moves, which belong to the entries without an error.
+void move_and_answer(Reactor& reactor,
+                     Call<protocol::AlterReplicaLogDirsRequest> call,
+                     protocol::AlterReplicaLogDirsResponse response,
+                     std::vector<Owned<WantedMove>> moves) {
+    scatter<WantedMove, WireError>(
+        reactor,
+        std::move(moves),
+        [](Reactor& there, WantedMove move, AnswerDone<WireError> done) {
+            done(there.replicas().move(move.partition, move.directory));
+        },
+        [call = std::move(call),
+         response = std::move(response)](const std::vector<WireError>& errors) mutable {
+            auto next = errors.begin();
+            for (auto& topic : response.results) {
+                for (auto& partition : topic.partitions) {
+                    if (partition.error_code == WireError::none) partition.error_code = *next++;
+                }
+            }
+            call.answer(response);
+        });
 }
 
 void handle_alter_replica_log_dirs(Reactor& reactor,
                                    Call<protocol::AlterReplicaLogDirsRequest> call) {
+    const std::vector<std::string> paths = log_directories(reactor.config());
     protocol::AlterReplicaLogDirsResponse response;
+    std::vector<Owned<WantedMove>> moves;
+    const auto take =
+        [&](std::size_t directory, const metadata::Topic* topic, PartitionIndex index) {
+            if (directory == paths.size()) return WireError::log_dir_not_found;
+            if (topic == nullptr || topic->find(index) == nullptr)
+                return WireError::unknown_topic_or_partition;
+            const replication::PartitionId id{topic->id, index};
+            moves.push_back({reactor_of(id, reactor.runtime().reactor_count), {id, directory}});
+            return WireError::none;
+        };
     for (const auto& directory : call.body.dirs) {
+        const auto at = std::ranges::find(paths, directory.path) - paths.begin();
         for (const auto& wanted : directory.topics) {
             const metadata::Topic* topic = reactor.image().find_topic(wanted.name);
             auto& result = response.results.emplace_back();
             result.topic_name = wanted.name;
-            for (const PartitionIndex index : wanted.partitions) {
-                const auto error = move_error(reactor.config(), directory.path, topic, index);
-                result.partitions.push_back({index, error});
-            }
+            for (const PartitionIndex index : wanted.partitions)
+                result.partitions.push_back(
+                    {index, take(static_cast<std::size_t>(at), topic, index)});
         }
     }
-    call.answer(response);
+    move_and_answer(reactor, std::move(call), std::move(response), std::move(moves));
 }
 
 }  // namespace

@@ -14,9 +14,9 @@ constexpr DescribedSetting node_setting_rows[] = {
     {"broker.id", "The older name of node.id. ZooKeeper mode can generate it.", "none"},
     {"process.roles", "broker, controller, or both. Without it the node is a cluster by itself."},
     {"broker.rack", "The replicas of a partition are placed on different racks."},
-    {"log.dirs", "The data directory; only one is supported."},
+    {"log.dirs", "The data directories, separated by commas; the first has the metadata log."},
     {"log.dir", "The data directory, if log.dirs is not set.", "none"},
-    {"metadata.log.dir", "If set, it must be the data directory."},
+    {"metadata.log.dir", "If set, it must be the first data directory."},
 };
 
 constexpr DescribedSetting zookeeper_setting_rows[] = {

@@ -22,7 +22,7 @@ namespace glasslog::cli {
 using Assignment = std::map<client::TopicPartition, std::vector<NodeId>>;
 
 // {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}
-// where: the file, for errors. Refuses log_dirs other than "any": a node has one log directory.
+// where: the file, for errors. Refuses log_dirs other than "any".
 Expected<Assignment, InputError> parse_assignment(std::string_view text, const std::string& where);
 Json json_of(const Assignment& assignment);
 

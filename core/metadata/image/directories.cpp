@@ -33,6 +33,12 @@ bool is_replica_offline(const Image& image, const PartitionState& partition, Nod
     return found != nullptr && directory && !is_directory_online(*found, *directory);
 }
 
+bool is_in_offline_directory(const Image& image, const PartitionState& partition, NodeId broker) {
+    return is_replica_offline(image, partition, broker) &&
+           (directory_of(partition, broker) != lost_directory ||
+            image.find_broker(broker)->log_directories.size() > 1);
+}
+
 Uuid default_directory(const Image& image, NodeId broker) {
     if (!has_directory_ids(image)) return migrating_directory;
     const Broker* found = image.find_broker(broker);

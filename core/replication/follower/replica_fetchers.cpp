@@ -66,8 +66,9 @@ void ReplicaFetchers::apply(metadata::ImagePtr image) {
 void ReplicaFetchers::place(const PartitionId& id) {
     const Replica* const replica = find_(id);
     const State* const state = replica == nullptr ? nullptr : replica->state();
+    const bool is_offline = state != nullptr && state->is_failed && replica->place().directory > 0;
     const bool follows = state != nullptr && state->role == Role::follower &&
-                         state->leader != no_node && state->leader != self_;
+                         state->leader != no_node && state->leader != self_ && !is_offline;
     const auto known = leaders_.find(id);
     if (known != leaders_.end() && (!follows || known->second != state->leader)) leave(id);
     homeless_.erase(id);

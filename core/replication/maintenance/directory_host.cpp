@@ -12,10 +12,9 @@ constexpr ReactorId at_start{INT32_MAX};
 
 }  // namespace
 
-DirectoryHost::DirectoryHost(const runtime::Runtime& runtime,
-                             storage::LogDirectory& directory,
+DirectoryHost::DirectoryHost(storage::LogDirectory& directory,
                              const storage::OpenedDirectory& opened)
-    : directory_(directory), path_(directory.path()), outbox_(runtime) {
+    : directory_(directory) {
     for (const storage::FoundPartition& found : opened.partitions) {
         Folder& folder = folders_[found.name];
         folder.topic_id = found.topic_id;
@@ -183,66 +182,10 @@ void DirectoryHost::write(storage::CheckpointKind kind, runtime::IoDone<void> do
         }));
 }
 
-std::string DirectoryHost::partition_path(const storage::PartitionName& name) const {
-    return path_ + "/" + storage::partition_directory_name(name);
-}
-
-void DirectoryClient::create(const storage::PartitionName& name,
-                             const Uuid& topic_id,
-                             runtime::IoDone<void> done) {
-    ask(
-        [name, topic_id](DirectoryHost& host, runtime::IoDone<void> answer) {
-            host.create(name, topic_id, std::move(answer));
-        },
-        std::move(done));
-}
-
-void DirectoryClient::remove(const storage::PartitionName& name,
-                             const Uuid& topic_id,
-                             runtime::IoDone<void> done) {
-    ask(
-        [name, topic_id](DirectoryHost& host, runtime::IoDone<void> answer) {
-            host.remove(name, topic_id, std::move(answer));
-        },
-        std::move(done));
-}
-
-void DirectoryClient::mark_stray(const storage::PartitionName& name, runtime::IoDone<void> done) {
-    ask([name](DirectoryHost& host,
-               runtime::IoDone<void> answer) { host.mark_stray(name, std::move(answer)); },
-        std::move(done));
-}
-
-void DirectoryClient::checkpoint(storage::CheckpointKind kind,
-                                 storage::OffsetCheckpoint offsets,
-                                 runtime::IoDone<void> done) {
-    const ReactorId reactor = runtime_.reactor;
-    ask(
-        [reactor, kind, offsets = std::move(offsets)](DirectoryHost& host,
-                                                      runtime::IoDone<void> answer) mutable {
-            host.checkpoint(reactor, kind, std::move(offsets), std::move(answer));
-        },
-        std::move(done));
-}
-
-void DirectoryClient::ask(Call call, runtime::IoDone<void> done) {
-    const std::uint64_t ticket = ++last_ticket_;
-    waiting_.emplace(ticket, std::move(done));
-    // The message to the other reactor holds a ticket and a gate, and no object of this reactor.
-    auto answer = gate_.wrap([this, ticket](Expected<void, IoError> result) {
-        auto waiting = waiting_.extract(ticket);
-        waiting.mapped()(std::move(result));
-    });
-    const ReactorId home = runtime_.reactor;
-    outbox_.send(
-        ReactorId(0),
-        [&host = host_, home, call = std::move(call), answer = std::move(answer)]() mutable {
-            call(host, [&host, home, answer = std::move(answer)](Expected<void, IoError> result) {
-                host.outbox().send(home, [answer, result = std::move(result)]() mutable {
-                    answer(std::move(result));
-                });
-            });
-        });
+bool DirectoryHost::reserve(const storage::PartitionName& name, const Uuid& topic_id) {
+    if (folders_.contains(name)) return false;
+    folders_[name].topic_id = topic_id;
+    return true;
 }
 
 }  // namespace glasslog::replication

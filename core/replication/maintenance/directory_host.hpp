@@ -1,13 +1,10 @@
 #pragma once
 
-// DirectoryHost: creates and deletes partition directories, and writes the checkpoint files, which
-// contain all partitions of the broker. It runs on reactor 0. Each other reactor sends it requests
-// through its own DirectoryClient.
+// DirectoryHost: creates and deletes the partition directories of one log directory, and writes its
+// checkpoint files, which contain the partitions of all reactors. It runs on reactor 0.
 
 #include "core/base/unique_function.hpp"
-#include "core/replication/outbox.hpp"
 #include "core/runtime/gate.hpp"
-#include "core/runtime/runtime.hpp"
 #include "core/storage/log_directory.hpp"
 
 #include <array>
@@ -21,15 +18,11 @@ namespace glasslog::replication {
 
 class DirectoryHost {
 public:
-    // directory: already open. The host must outlive every ReplicaManager.
-    DirectoryHost(const runtime::Runtime& runtime,
-                  storage::LogDirectory& directory,
-                  const storage::OpenedDirectory& opened);
+    // directory: already open.
+    DirectoryHost(storage::LogDirectory& directory, const storage::OpenedDirectory& opened);
 
     DirectoryHost(const DirectoryHost&) = delete;
     DirectoryHost& operator=(const DirectoryHost&) = delete;
-
-    // The following functions are called on reactor 0.
 
     // Creates the directory of a partition, or keeps an existing one. If a deleted topic had the
     // same name, its directory and its lines in the checkpoint files are removed first. Otherwise,
@@ -53,10 +46,11 @@ public:
                     storage::OffsetCheckpoint offsets,
                     runtime::IoDone<void> done);
 
-    Outbox& outbox() { return outbox_; }
+    // Reserves the name for a replica that moves here. False if another topic has it.
+    bool reserve(const storage::PartitionName& name, const Uuid& topic_id);
 
-    // Can be called on any reactor.
-    std::string partition_path(const storage::PartitionName& name) const;
+    // Frees the name after a move, from or to this directory, which has left no such folder.
+    void release(const storage::PartitionName& name) { removed(name, {}); }
 
 private:
     using ByReactor = std::map<ReactorId, storage::OffsetCheckpoint>;
@@ -82,7 +76,6 @@ private:
     ByReactor& of(storage::CheckpointKind kind);
 
     storage::LogDirectory& directory_;
-    const std::string path_;
     std::map<storage::PartitionName, Folder> folders_;
     std::array<ByReactor, storage::checkpoint_kind_count> reported_;
     // Possible contents of the files: last written, and being written.
@@ -90,43 +83,6 @@ private:
     bool is_cleaning_ = false;                 // lines of a deleted topic are being removed
     std::deque<UniqueFunction<void()>> held_;  // calls that wait for that, in order
     std::optional<IoError> failure_;           // of the cleaning: every create() returns it
-    Outbox outbox_;
-    runtime::Gate gate_;
-};
-
-// Sends the requests of one reactor to the DirectoryHost, in order. `done` is called on the reactor
-// that sent the request.
-class DirectoryClient {
-public:
-    DirectoryClient(const runtime::Runtime& runtime, DirectoryHost& host)
-        : runtime_(runtime), host_(host), outbox_(runtime) {}
-
-    void create(const storage::PartitionName& name,
-                const Uuid& topic_id,
-                runtime::IoDone<void> done);
-    void remove(const storage::PartitionName& name,
-                const Uuid& topic_id,
-                runtime::IoDone<void> done);
-    void mark_stray(const storage::PartitionName& name, runtime::IoDone<void> done);
-    void checkpoint(storage::CheckpointKind kind,
-                    storage::OffsetCheckpoint offsets,
-                    runtime::IoDone<void> done);
-
-    std::string partition_path(const storage::PartitionName& name) const {
-        return host_.partition_path(name);
-    }
-
-private:
-    using Call = UniqueFunction<void(DirectoryHost&, runtime::IoDone<void>)>;
-
-    void ask(Call call, runtime::IoDone<void> done);
-
-    const runtime::Runtime& runtime_;
-    DirectoryHost& host_;
-    Outbox outbox_;
-    // The callbacks, by number. Only the number is sent to reactor 0.
-    std::map<std::uint64_t, runtime::IoDone<void>> waiting_;
-    std::uint64_t last_ticket_ = 0;
     runtime::Gate gate_;
 };
 

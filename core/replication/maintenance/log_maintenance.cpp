@@ -137,17 +137,35 @@ storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
     return offsets;
 }
 
+// By log directory. A replica that moves is in both.
+std::vector<storage::OffsetCheckpoint> LogMaintenance::split(
+    storage::OffsetCheckpoint offsets) const {
+    std::vector<storage::OffsetCheckpoint> parts(directory_.paths().size());
+    if (parts.size() == 1) {
+        parts.front() = std::move(offsets);
+        return parts;
+    }
+    replicas_.for_each([&](const Replica& replica) {
+        const auto at = offsets.find(replica.name());
+        if (at == offsets.end() || replica.state() == nullptr) return;
+        parts[replica.place().directory].insert(*at);
+        if (replica.place().future) parts[*replica.place().future].insert(*at);
+    });
+    return parts;
+}
+
 void LogMaintenance::write(CheckpointKind kind, UniqueFunction<void()> done) {
     storage::OffsetCheckpoint offsets = collect(kind);
     storage::OffsetCheckpoint recovery_points;
     if (kind == CheckpointKind::recovery_point) recovery_points = offsets;
     directory_.checkpoint(kind,
-                          std::move(offsets),
+                          split(std::move(offsets)),
                           [this, kind, points = std::move(recovery_points), done = std::move(done)](
-                              Expected<void, IoError> saved) mutable {
+                              const DirectoryReply& saved) mutable {
                               // Not retried: without the checkpoint, deleted records would come
                               // back after a restart.
-                              if (!saved) return listener_.on_failure(saved.error());
+                              if (!saved.outcome)
+                                  return listener_.on_failure(saved.outcome.error());
                               if (kind == CheckpointKind::recovery_point) note_saved(points);
                               done();
                           });
@@ -163,8 +181,8 @@ void LogMaintenance::write_all(UniqueFunction<void(bool is_written)> done) {
     const auto progress = std::make_shared<Progress>();
     progress->done = std::move(done);
     for (const CheckpointKind kind : storage::checkpoint_kinds) {
-        directory_.checkpoint(kind, collect(kind), [progress](Expected<void, IoError> saved) {
-            progress->is_written = progress->is_written && saved;
+        directory_.checkpoint(kind, split(collect(kind)), [progress](const DirectoryReply& saved) {
+            progress->is_written = progress->is_written && saved.outcome;
             if (--progress->left == 0) progress->done(progress->is_written);
         });
     }

@@ -5,8 +5,8 @@
 // handles one replica per task, so that requests are answered in between. A checkpoint is written
 // only after a replica has changed, and a pass visits only the replicas on its agenda.
 
+#include "core/replication/directories/directory_set.hpp"
 #include "core/replication/maintenance/agenda.hpp"
-#include "core/replication/maintenance/directory_host.hpp"
 #include "core/replication/maintenance/log_cleaner.hpp"
 #include "core/replication/maintenance/retention_clock.hpp"
 #include "core/replication/replica_set.hpp"
@@ -47,6 +47,7 @@ private:
     void arm_checkpoint(storage::CheckpointKind kind);
     Duration interval_of(storage::CheckpointKind kind) const;
     storage::OffsetCheckpoint collect(storage::CheckpointKind kind) const;
+    std::vector<storage::OffsetCheckpoint> split(storage::OffsetCheckpoint offsets) const;
     bool has_flush_ended() const;
     void note_saved(const storage::OffsetCheckpoint& recovery_points);
     void mark_changed(const PartitionId& id);

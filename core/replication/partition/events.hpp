@@ -30,6 +30,7 @@ struct Lead {
     NodeId self;
     std::int32_t partition_epoch = 0;
     bool is_recovering = false;
+    std::vector<NodeId> offline = {};  // replicas whose log directory has failed
 };
 
 // The replica is closed or removed: it neither leads nor follows.

@@ -25,14 +25,11 @@ void Stepper::adopt_followers(const Lead& event) {
     std::vector<Follower> followers;
     for (const NodeId node : event.replicas) {
         if (node == event.self) continue;
-        Follower* const known = find_follower(node);
-        if (known != nullptr) {
-            followers.push_back(*known);
-            continue;
-        }
-        Follower& added = followers.emplace_back();
+        const Follower* const known = find_follower(node);
+        Follower& added = followers.emplace_back(known == nullptr ? Follower() : *known);
         added.node = node;
-        if (is_member(event.isr, node)) added.caught_up_at = now_;
+        added.is_offline = is_member(event.offline, node);
+        if (known == nullptr && is_member(event.isr, node)) added.caught_up_at = now_;
     }
     state_.followers = std::move(followers);
 }
@@ -67,7 +64,9 @@ void Stepper::note_progress(const Fetch& event) {
 
 void Stepper::on(const BrokerChanged& event) {
     Follower* const follower = find_follower(event.node);
-    if (follower == nullptr || follower->log_end == no_offset) return;
+    if (follower == nullptr) return;
+    follower->is_offline = event.is_offline;
+    if (follower->log_end == no_offset) return;
     follower->is_eligible = event.is_active && may_be_same(follower->broker_epoch, event.epoch);
     let_join(*follower);
     advance_high_watermark();

@@ -45,8 +45,10 @@ Offset replicated_end(const State& state, const Rules& rules, Instant now) {
     for (const Follower& follower : state.followers) {
         const bool is_proposed =
             counts_proposed && state.proposed && is_member(state.proposed->isr, follower.node);
+        const bool is_candidate =
+            follower.is_offline ? rules.offline == OfflineRule::waited_for : follower.is_eligible;
         const bool is_joining =
-            counts_proposed && follower.is_eligible && is_caught_up(follower, state, now);
+            counts_proposed && is_candidate && is_caught_up(follower, state, now);
         if (is_member(state.isr, follower.node) || is_proposed || is_joining) {
             end = std::min(end, follower.log_end);
         }

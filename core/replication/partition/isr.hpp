@@ -30,7 +30,7 @@ bool has_committed_records(const Follower& follower, const State& state, JoinRul
 // All replicas that count have the records below this offset; no_offset if one of them has not
 // fetched yet. These are the maximal ISR (the ISR before and after a proposal, until the controller
 // has answered; KIP-497), and followers that are about to join it: otherwise the high watermark
-// could always stay ahead of them.
+// could always stay ahead of them. A replica in a failed log directory is not about to join.
 Offset replicated_end(const State& state, const Rules& rules, Instant now);
 
 // The follower among `near` that has the record at `offset` and most of the later ones. no_node: no

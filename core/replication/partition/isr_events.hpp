@@ -43,6 +43,7 @@ struct BrokerChanged {
     NodeId node;
     BrokerEpoch epoch{-1};
     bool is_active = false;
+    bool is_offline = false;  // the log directory of its replica has failed
 };
 
 }  // namespace glasslog::replication

@@ -48,6 +48,10 @@ enum class StableReadRule : std::uint8_t { below_last_stable_offset, inclusive }
 // logs may diverge. kept: it never receives a marker that the leader had there.
 enum class UncomparedRule : std::uint8_t { restarts_log, kept };
 
+// Whether the high watermark waits for a follower outside the ISR whose log directory has failed.
+// waited_for: it counts as about to join until replica.lag.time.max.ms has passed (Kafka 4.3).
+enum class OfflineRule : std::uint8_t { no_candidate, waited_for };
+
 struct Rules {
     HighWatermarkRule high_watermark = HighWatermarkRule::log_end_when_appended;
     CommitRule commit = CommitRule::maximal_isr;
@@ -59,6 +63,7 @@ struct Rules {
     MinIsrRule min_isr = MinIsrRule::holds_high_watermark;
     StableReadRule stable_read = StableReadRule::below_last_stable_offset;
     log::DuplicateRule duplicates = log::DuplicateRule::answer_again;
+    OfflineRule offline = OfflineRule::no_candidate;
 };
 
 }  // namespace glasslog::replication

@@ -69,6 +69,7 @@ struct Follower {
     std::optional<Instant> caught_up_at;  // the last time that it had all records of the leader
     Instant fetched_at;                   // its last Fetch …
     Offset end_then = no_offset;          // … and the leader's end at that time
+    bool is_offline = false;              // in the metadata, its log directory has failed
 
     friend bool operator==(const Follower&, const Follower&) = default;
 };

@@ -82,7 +82,7 @@ bool PartitionLog::Cleaner::must_roll(const CompactionRequest& request) const {
 
 std::optional<std::uint32_t> PartitionLog::Cleaner::need(const CompactionRequest& request) const {
     const bool is_usable = !log_.failure_ && !log_.is_rebuilding_ && !log_.is_closed_;
-    if (!is_usable || is_uncleanable_ || stage_ != Stage::idle) return std::nullopt;
+    if (!is_usable || log_.mover_ || is_uncleanable_ || stage_ != Stage::idle) return std::nullopt;
     const DirtyRange range = range_of(request);
     if (is_due(range, request)) return range.ratio;
     return must_roll(request) ? std::optional<std::uint32_t>(0) : std::nullopt;
@@ -181,6 +181,20 @@ void PartitionLog::Cleaner::rest() {
 
 void PartitionLog::Cleaner::read_ended() {
     if (--read_count_ == 0 && stage_ == Stage::draining) swap();
+    if (read_count_ == 0 && drained_) std::exchange(drained_, {})();
+}
+
+void PartitionLog::Cleaner::hold_reads(UniqueFunction<void()> drained) {
+    holds_reads_ = true;
+    if (read_count_ == 0) return drained();
+    drained_ = std::move(drained);
+}
+
+void PartitionLog::Cleaner::release_reads() {
+    holds_reads_ = false;
+    drained_ = {};
+    for (auto& start : std::exchange(held_, {}))
+        start();
 }
 
 void PartitionLog::Cleaner::swap() {
@@ -222,6 +236,7 @@ void PartitionLog::Cleaner::replace_segments(const CleanedSegment& cleaned) {
     log_.segments_.erase(first + 1, end);
     log_.search_.forget(cleaned.segment.base, cleaned.end);
     log_.tail_.drop_below(cleaned.end);
+    ++log_.rewrite_count_;
 }
 
 // Starts the reads and the changes that have waited.

@@ -35,7 +35,7 @@ public:
     // Calls start(done) now, or after the swap. No swap begins until `done` is called.
     template <typename T, typename Start>
     void read(runtime::IoDone<T> done, Start start) {
-        if (stage_ == Stage::draining || stage_ == Stage::swapping) {
+        if (stage_ == Stage::draining || stage_ == Stage::swapping || holds_reads_) {
             held_.emplace_back([this, done = std::move(done), start = std::move(start)]() mutable {
                 read<T>(std::move(done), std::move(start));
             });
@@ -47,6 +47,10 @@ public:
             done(std::move(result));
         });
     }
+
+    // For a move. Holds new reads, and calls `drained` when the others have ended.
+    void hold_reads(UniqueFunction<void()> drained);
+    void release_reads();
 
     bool is_swapping() const { return stage_ == Stage::swapping; }
 
@@ -101,6 +105,8 @@ private:
     std::unique_ptr<Pass> pass_;
     std::size_t read_count_ = 0;
     std::vector<UniqueFunction<void()>> held_;
+    bool holds_reads_ = false;
+    UniqueFunction<void()> drained_;
     runtime::Gate gate_;
 };
 

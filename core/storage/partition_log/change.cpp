@@ -346,6 +346,7 @@ void PartitionLog::State::close(runtime::IoDone<void> done) {
         return;
     }
     is_closed_ = true;
+    if (mover_) mover_->cancel();
     cleaner_.cancel();
     remover_.cancel();
     in_order([this, done = std::move(done)]() mutable {

@@ -1,7 +1,7 @@
 #pragma once
 
-// PartitionLog::State: the implementation of partition_log.hpp, shared by its Flusher, Search and
-// Cleaner. Private to storage.
+// PartitionLog::State: the implementation of partition_log.hpp, shared by its Flusher, Search,
+// Cleaner and Mover. Private to storage.
 //
 // A call changes the state in memory immediately. Disk operations are executed in the order of the
 // calls. An append writes to the file immediately, except while files are created or deleted (a
@@ -12,6 +12,7 @@
 #include "core/storage/compaction/cleaner.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/partition_log/flusher.hpp"
+#include "core/storage/partition_log/mover.hpp"
 #include "core/storage/partition_log/remover.hpp"
 #include "core/storage/partition_log/search.hpp"
 #include "core/storage/partition_log/tail.hpp"
@@ -73,6 +74,7 @@ private:
     friend PartitionLog;
     friend Cleaner;
     friend Flusher;
+    friend Mover;
     friend Search;
 
     void adopt(RecoveredLog& recovered);
@@ -141,6 +143,8 @@ private:
     std::uint32_t epoch_writes_ = 0;
     std::uint64_t epoch_changes_ = 0;
     Remover remover_{runtime_, directory_};
+    std::uint64_t rewrite_count_ = 0;  // completed truncations and swaps of compaction
+    std::unique_ptr<Mover> mover_;     // during a move
     runtime::Gate gate_;
 };
 

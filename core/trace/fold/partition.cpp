@@ -2,6 +2,7 @@
 
 #include "core/trace/fold/rule.hpp"
 #include "core/trace/kinds/compaction.hpp"
+#include "core/trace/kinds/fencing.hpp"
 
 #include <algorithm>
 #include <array>
@@ -196,6 +197,22 @@ void isr_changed(const Step& step, const kinds::IsrChanged& k) {
     log.isr_epoch = k.leader_epoch;
 }
 
+void replica_placed(const Step& step, const kinds::ReplicaPlaced& k) {
+    ReplicaPicture& log = replica(step, k);
+    log.directory = k.directory;
+    log.is_offline = false;
+    log.directory_event = step.event.id;
+}
+
+void directory_failed(const Step& step, const kinds::DirectoryFailed& k) {
+    for (auto& [key, one] : step.snapshot.replicas.edit()) {
+        if (key.node != step.event.node || one->directory != k.directory) continue;
+        ReplicaPicture& log = one.edit();
+        log.is_offline = true;
+        log.directory_event = step.event.id;
+    }
+}
+
 void partition_deleted(const Step& step, const kinds::PartitionDeleted& k) {
     step.snapshot.replicas.edit().erase({{k.topic, k.partition}, step.event.node});
 }
@@ -216,6 +233,8 @@ std::span<const Rule> partition_rules() {
                                       rule<segment_deleted>,
                                       rule<segments_compacted>,
                                       rule<leader_changed>,
+                                      rule<replica_placed>,
+                                      rule<directory_failed>,
                                       rule<partition_deleted>,
                                       rule<isr_changed>};
     return rules;

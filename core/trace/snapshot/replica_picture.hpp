@@ -84,6 +84,9 @@ struct ReplicaPicture {
     std::vector<GapPicture> gaps;                     // ascending, and not adjacent
     std::optional<Offset> held_at;  // the last stable offset, if it is below the high watermark
     EventId held_event;
+    std::string directory;    // empty: its broker has one log directory
+    bool is_offline = false;  // that directory has failed
+    EventId directory_event;
 
     // Removes the transactional batches from `end` on, and reopens the transactions whose marker
     // is among them.

@@ -69,7 +69,7 @@ bool ReplicaLab::wait_for(std::shared_ptr<int> left) {
 bool ReplicaLab::start() {
     for (std::int32_t at = 0; at < reactor_count_; ++at)
         runtimes_.push_back(std::make_unique<runtime::Runtime>(lab_.runtime(at)));
-    directory_ = std::make_unique<storage::LogDirectory>(*runtimes_[0], "data");
+    directory_ = std::make_unique<storage::LogDirectories>(*runtimes_[0], log_directories);
     using Opened = Expected<storage::OpenedDirectory, IoError>;
     auto opened = await<Opened>([&](auto done) {
         directory_->open(
@@ -77,12 +77,17 @@ bool ReplicaLab::start() {
             std::move(done));
     });
     if (!opened) return false;
-    EXPECT_TRUE(opened->has_value());
-    host_ = std::make_unique<DirectoryHost>(*runtimes_[0], *directory_, **opened);
+    open_error = opened->has_value() ? "" : opened->error().text();
+    if (!open_error.empty()) return false;
+    places_ = std::make_unique<DirectorySet>(
+        *runtimes_[0],
+        *directory_,
+        DirectorySet::Hooks{[this](const PartitionId& id, const Uuid& in) { placed[id] = in; },
+                            [this](const Uuid& directory) { failed.push_back(directory); }});
     options.opened = std::make_shared<const storage::OpenedDirectory>(**opened);
     auto left = std::make_shared<int>(reactor_count_);
     for (const auto& runtime : runtimes_) {
-        managers_.push_back(std::make_unique<ReplicaManager>(*runtime, *host_, options));
+        managers_.push_back(std::make_unique<ReplicaManager>(*runtime, *places_, options));
         runtime->executor.post([manager = managers_.back().get(), image = image_, left] {
             manager->start(image, [left] { --*left; });
         });
@@ -118,7 +123,7 @@ bool ReplicaLab::stop() {
 void ReplicaLab::crash(std::optional<sim::CrashModel> model) {
     if (!lab_.has_crashed()) lab_.crash(model);
     managers_.clear();
-    host_.reset();
+    places_.reset();
     directory_.reset();
     runtimes_.clear();
     lab_.reopen();

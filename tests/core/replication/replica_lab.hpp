@@ -35,7 +35,8 @@ class ReplicaLab {
 public:
     explicit ReplicaLab(std::uint64_t seed = 1, std::int32_t reactors = 1);
 
-    // Opens the directory and starts a manager on every reactor; false: the node crashed meanwhile.
+    // Opens the directory and starts a manager on every reactor; false: the node crashed meanwhile,
+    // or open_error is set.
     bool start();
 
     // Closes all logs and writes the clean-shutdown marker.
@@ -80,6 +81,10 @@ public:
     sim::CrashTestNode& lab() { return lab_; }
 
     ReplicaOptions options;
+    std::vector<std::string> log_directories{"data"};
+    std::string open_error;              // why start() could not open them
+    std::map<PartitionId, Uuid> placed;  // the reports for the controller
+    std::vector<Uuid> failed;
 
     template <typename T, typename F>
     std::optional<T> await(F start) {
@@ -102,8 +107,8 @@ private:
     std::uint64_t topic_ids_ = 0;
     metadata::ImagePtr image_;
     std::vector<std::unique_ptr<runtime::Runtime>> runtimes_;
-    std::unique_ptr<storage::LogDirectory> directory_;
-    std::unique_ptr<DirectoryHost> host_;
+    std::unique_ptr<storage::LogDirectories> directory_;
+    std::unique_ptr<DirectorySet> places_;
     std::vector<std::unique_ptr<ReplicaManager>> managers_;
 };
 

@@ -29,6 +29,10 @@ public:
         ADD_FAILURE() << error.text();
     }
 
+    void on_directory_failure(std::size_t, const IoError& error) override {
+        ADD_FAILURE() << error.text();
+    }
+
     void on_alter_isr(const Replica&, AlterIsr) override {}
 
     void on_readable(const Replica&) override {}

@@ -179,6 +179,9 @@ Expected<void, InputError> check_foreign_files(const std::string& directory) {
 }
 
 Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& config) {
+    for (const std::string& further : config.further_log_directories) {
+        if (!os::path_exists(further + "/meta.properties")) TRY(check_foreign_files(further));
+    }
     const DirectoryEntries entries = TRY(list_node_directory(config));
     if (!has_entry(entries, "meta.properties")) {
         TRY(check_unformatted(config, entries));

@@ -53,6 +53,15 @@ TEST_F(LifecycleTest, RequestsUnfencingOnlyWhenItsLogsAreOpen) {
     EXPECT_EQ(tell(answer(true, false)).entered, LifeStage::running);
 }
 
+TEST_F(LifecycleTest, ReportsAFailedDirectoryAtOnceOrAfterTheRunningHeartbeat) {
+    run_up();
+
+    EXPECT_TRUE(std::holds_alternative<Heartbeat>(tell(DirectoryLost{}).ask));
+    EXPECT_FALSE(std::holds_alternative<Heartbeat>(tell(DirectoryLost{}).ask));
+    EXPECT_TRUE(std::holds_alternative<Heartbeat>(tell(answer(true, false)).ask));
+    EXPECT_FALSE(std::holds_alternative<Heartbeat>(tell(answer(true, false)).ask));
+}
+
 TEST_F(LifecycleTest, SendsFrequentHeartbeatsWhileItsMetadataIsBehind) {
     tell(LifeBegins{});
     tell(RegistrationAnswer{WireError::none, BrokerEpoch(7)});

@@ -111,7 +111,7 @@ TEST(ConfigTest, RejectsAControllerWithoutAQuorum) {
 
 TEST(ConfigTest, RejectsDirectoriesThatItWouldIgnore) {
     EXPECT_THAT(config_of("log.dirs=/a\nmetadata.log.dir=/b").error().text(),
-                testing::HasSubstr("move its folder __cluster_metadata-0 to log.dirs"));
+                testing::HasSubstr("move its folder __cluster_metadata-0 there"));
     EXPECT_TRUE(config_of("log.dirs=/a\nmetadata.log.dir=/a"));
 }
 
@@ -241,7 +241,10 @@ TEST(ConfigTest, ReportsTheRangeOfAnInvalidValue) {
         "server.properties: auto.create.topics.enable=yes is not valid; expected true or false");
     EXPECT_EQ(config_of("a=1\nnonsense\n").error().text(),
               "server.properties:2: this is not a setting; expected key=value");
-    EXPECT_EQ(config_of("log.dirs=/a,/b").error().expected, "one directory");
+    EXPECT_EQ(config_of("log.dirs=/a,/b")->further_log_directories.at(0), "/b");
+    EXPECT_TRUE(config_of("log.dirs=/a,/a")->further_log_directories.empty());
+    EXPECT_THAT(config_of("log.dirs=/a,/b\nzookeeper.connect=z:1").error().expected,
+                testing::HasSubstr("one directory"));
 }
 
 // Topics use defaults from the file. An invalid one must be reported at the start.

@@ -1,0 +1,47 @@
+#include "core/broker/config/node_directories.hpp"
+
+#include "core/broker/config/node_options.hpp"
+
+#include <fmt/ranges.h>
+
+namespace glasslog::broker {
+
+Uuid random_id(runtime::Random& random, std::string_view entity) {
+    const std::uint64_t high = random.draw("uuid", entity);
+    const std::uint64_t low = random.draw("uuid", entity);
+    return Uuid::version_4(high, low);
+}
+
+storage::OpenDirectory how_to_open(const Config& config,
+                                   const std::optional<std::string>& cluster_id,
+                                   runtime::Random& random) {
+    storage::OpenDirectory how;
+    how.owner = {cluster_id, config.node_id};
+    if (is_part_of_cluster(config)) return how;
+    how.format = storage::MetaProperties{
+        .cluster_id = cluster_id ? *cluster_id : random_id(random, "cluster").text(),
+        .node_id = config.node_id,
+        .directory_id = random_id(random, "directory"),
+        .is_of_zookeeper_mode = cluster_id.has_value()};
+    return how;
+}
+
+std::string opened_text(const Config& config, const storage::OpenedDirectory& opened) {
+    const char* const unclean =
+        opened.partitions.empty() ? "new directory" : "unclean shutdown, recovering";
+    return fmt::format("opened {}: cluster {}, node {}, {} partitions, {}",
+                       fmt::join(log_directories(config), ","),
+                       opened.meta.cluster_id,
+                       config.node_id,
+                       opened.partitions.size(),
+                       opened.clean_shutdown ? "clean shutdown" : unclean);
+}
+
+std::vector<Uuid> directory_ids(const storage::LogDirectories& directories) {
+    std::vector<Uuid> ids;
+    for (std::size_t index = 0; index < directories.size(); ++index)
+        ids.push_back(directories.opened(index).meta.directory_id);
+    return ids;
+}
+
+}  // namespace glasslog::broker

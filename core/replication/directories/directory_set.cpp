@@ -1,0 +1,218 @@
+#include "core/replication/directories/directory_set.hpp"
+
+#include "core/base/check.hpp"
+#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/log.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace glasslog::replication {
+
+DirectorySet::DirectorySet(const runtime::Runtime& runtime,
+                           storage::LogDirectories& directories,
+                           Hooks hooks)
+    : runtime_(runtime), directories_(directories), hooks_(std::move(hooks)), outbox_(runtime) {
+    for (std::size_t index = 0; index < directories.size(); ++index) {
+        const storage::OpenedDirectory& opened = directories.opened(index);
+        paths_.push_back(directories.at(index).path());
+        members_.push_back({std::make_unique<DirectoryHost>(directories.at(index), opened)});
+        for (const storage::FoundPartition& found : opened.partitions) {
+            if (!found.topic_id || found.name.topic == "__cluster_metadata") continue;
+            members_.back().replicas.insert(found.name);
+            places_[{*found.topic_id, found.name.index}] = index;
+        }
+    }
+}
+
+std::size_t DirectorySet::emptiest() const {
+    std::size_t best = 0;
+    for (std::size_t index = 1; index < members_.size(); ++index) {
+        const Member& one = members_[index];
+        if (!one.failure && one.replicas.size() < members_[best].replicas.size()) best = index;
+    }
+    return best;
+}
+
+void DirectorySet::place(const ReplicaFolder& folder, std::size_t directory) {
+    places_[folder.id] = directory;
+    members_[directory].replicas.insert(folder.name);
+    if (members_.size() > 1)
+        hooks_.placed(folder.id, directories_.opened(directory).meta.directory_id);
+}
+
+runtime::IoDone<void> DirectorySet::reply_of(std::size_t directory, Done done) {
+    return [this, directory, done = std::move(done)](Expected<void, IoError> outcome) mutable {
+        if (outcome || directory == 0) return done({std::move(outcome)});
+        fail(directory, outcome.error());
+        done({});
+    };
+}
+
+void DirectorySet::create(const ReplicaFolder& folder, Done done) {
+    const auto known = places_.find(folder.id);
+    const std::size_t index =
+        known != places_.end() ? known->second : folder.directory.value_or(emptiest());
+    place(folder, index);
+    if (members_[index].failure) return done({Unexpected{*members_[index].failure}, index});
+    members_[index].host->create(
+        folder.name,
+        folder.id.topic,
+        [index, done = std::move(done)](Expected<void, IoError> made) mutable {
+            done({std::move(made), index});
+        });
+}
+
+void DirectorySet::remove(const ReplicaFolder& folder, Done done) {
+    if (const auto future = futures_.extract(folder.id))
+        members_[future.mapped()].host->release(folder.name);
+    const auto known = places_.find(folder.id);
+    if (known == places_.end()) return done({});
+    const std::size_t index = known->second;
+    if (members_[index].failure) return done({});
+    members_[index].replicas.erase(folder.name);
+    auto removed = [this, index, id = folder.id, done = std::move(done)](auto reply) mutable {
+        if (!members_[index].failure) places_.erase(id);
+        done(std::move(reply));
+    };
+    members_[index].host->remove(folder.name, folder.id.topic, reply_of(index, std::move(removed)));
+}
+
+void DirectorySet::mark_stray(const ReplicaFolder& folder, Done done) {
+    Member& member = members_.at(*folder.directory);
+    member.replicas.erase(folder.name);
+    places_.erase(folder.id);
+    member.host->mark_stray(folder.name, reply_of(*folder.directory, std::move(done)));
+}
+
+void DirectorySet::checkpoint(ReactorId reactor,
+                              storage::CheckpointKind kind,
+                              std::vector<storage::OffsetCheckpoint> offsets,
+                              Done done) {
+    struct Progress {
+        std::size_t left = 0;
+        DirectoryReply reply;
+        Done done;
+    };
+
+    const auto progress =
+        std::make_shared<Progress>(Progress{members_.size(), {}, std::move(done)});
+    const auto written = [progress](DirectoryReply reply) {
+        if (!reply.outcome) progress->reply = std::move(reply);
+        if (--progress->left == 0) progress->done(progress->reply);
+    };
+    for (std::size_t index = 0; index < members_.size(); ++index) {
+        if (members_[index].failure) {
+            written({});
+            continue;
+        }
+        members_[index].host->checkpoint(reactor,
+                                         kind,
+                                         std::move(offsets[index]),
+                                         reply_of(index, written));
+    }
+}
+
+void DirectorySet::begin_move(const ReplicaFolder& folder, Done done) {
+    const std::size_t to = *folder.directory;
+    if (!members_[to].host->reserve(folder.name, folder.id.topic)) {
+        const char* const reason = "it still has the folder of a deleted topic with this name";
+        return done({Unexpected{IoError{IoCode::exists, paths_[to], 0, reason}}});
+    }
+    futures_[folder.id] = to;
+    done({});
+}
+
+void DirectorySet::end_move(const ReplicaFolder& folder, const MoveEnd& end) {
+    const std::size_t to = *folder.directory;
+    const bool is_reserved = futures_.erase(folder.id) > 0;
+    if (!end.has_moved) {
+        if (is_reserved) members_[to].host->release(folder.name);
+        if (end.leftover.empty() || members_[to].failure) return;
+        return directories_.at(to).discard_copy(end.leftover, reply_of(to, [](const auto&) {}));
+    }
+    CHECK(is_reserved, "a log is closed, and then removed, after the end of its move");
+    const std::size_t from = places_.at(folder.id);
+    members_[from].replicas.erase(folder.name);
+    members_[from].host->release(folder.name);
+    if (!end.leftover.empty()) directories_.at(from).remove_later(end.leftover);
+    if (!end.is_offline) return place(folder, to);
+    places_[folder.id] = to;  // not reported, or the controller could let it lead
+}
+
+void DirectorySet::fail(std::size_t directory, const IoError& error) {
+    CHECK(directory > 0, "without the metadata log a node stops");
+    if (members_[directory].failure) return;
+    members_[directory].failure = error;
+    trace::emit(runtime_.trace, trace::kinds::DirectoryFailed{paths_[directory], error.text()});
+    trace::log(runtime_.trace,
+               trace::LogLevel::error,
+               "replication",
+               fmt::format("log directory {} has failed, and its {} replicas are offline: {}; "
+                           "repair or replace it, then restart the broker",
+                           paths_[directory],
+                           members_[directory].replicas.size(),
+                           error.text()));
+    for (const auto& [reactor, failed] : subscribers_)
+        outbox_.send(reactor, [call = failed, directory, error] { call(directory, error); });
+    const Uuid& id = directories_.opened(directory).meta.directory_id;
+    hooks_.failed(id);
+    for (const auto& [replica, index] : places_) {
+        if (index == directory) hooks_.placed(replica, id);
+    }
+}
+
+void DirectorySet::subscribe(ReactorId reactor, Failed failed) {
+    for (std::size_t index = 0; index < members_.size(); ++index) {
+        if (const auto& error = members_[index].failure)
+            outbox_.send(reactor, [failed, index, error] { failed(index, *error); });
+    }
+    subscribers_[reactor] = std::move(failed);
+}
+
+void DirectoryClient::ask(void (DirectorySet::*call)(const ReplicaFolder&, DirectorySet::Done),
+                          ReplicaFolder folder,
+                          DirectorySet::Done done) {
+    request(
+        [call, folder = std::move(folder)](DirectorySet& set, DirectorySet::Done answer) {
+            (set.*call)(folder, std::move(answer));
+        },
+        std::move(done));
+}
+
+void DirectoryClient::checkpoint(storage::CheckpointKind kind,
+                                 std::vector<storage::OffsetCheckpoint> offsets,
+                                 DirectorySet::Done done) {
+    const ReactorId reactor = runtime_.reactor;
+    request(
+        [reactor, kind, offsets = std::move(offsets)](DirectorySet& set,
+                                                      DirectorySet::Done answer) mutable {
+            set.checkpoint(reactor, kind, std::move(offsets), std::move(answer));
+        },
+        std::move(done));
+}
+
+void DirectoryClient::send(UniqueFunction<void(DirectorySet&)> call) {
+    outbox_.send(ReactorId(0), [&set = set_, call = std::move(call)]() mutable { call(set); });
+}
+
+void DirectoryClient::request(Call call, DirectorySet::Done done) {
+    const std::uint64_t ticket = ++last_ticket_;
+    waiting_.emplace(ticket, std::move(done));
+    // The message to the other reactor holds a ticket and a gate, and no object of this reactor.
+    auto answer = gate_.wrap([this, ticket](DirectoryReply reply) {
+        auto waiting = waiting_.extract(ticket);
+        waiting.mapped()(std::move(reply));
+    });
+    send([home = runtime_.reactor, call = std::move(call), answer = std::move(answer)](
+             DirectorySet& set) mutable {
+        call(set, [&set, home, answer = std::move(answer)](DirectoryReply reply) {
+            set.outbox().send(home, [answer, reply = std::move(reply)]() mutable {
+                answer(std::move(reply));
+            });
+        });
+    });
+}
+
+}  // namespace glasslog::replication

@@ -1,0 +1,146 @@
+#pragma once
+
+// DirectorySet: which replica is in which log directory, and which directories have failed
+// (docs/log-directories.md). It runs on reactor 0; each reactor sends it requests through its own
+// DirectoryClient. A directory is named by its position in log.dirs.
+//
+// The first directory has the metadata log, so it cannot fail alone: its errors are returned. An
+// error of another one makes that directory fail, and only create() returns it.
+
+#include "core/replication/maintenance/directory_host.hpp"
+#include "core/replication/outbox.hpp"
+#include "core/replication/requests.hpp"
+#include "core/storage/log_directories.hpp"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace glasslog::replication {
+
+// The folder of a replica. directory: where it is, or shall be.
+struct ReplicaFolder {
+    PartitionId id;
+    storage::PartitionName name;
+    std::optional<std::size_t> directory = {};
+};
+
+struct DirectoryReply {
+    Expected<void, IoError> outcome = {};
+    std::size_t directory = 0;  // of create()
+};
+
+// has_moved: the replica is in the new directory. leftover: the folder to remove; can be empty.
+struct MoveEnd {
+    bool has_moved = false;
+    bool is_offline = false;  // the old directory has failed during the last pass
+    std::string leftover = {};
+};
+
+class DirectorySet {
+public:
+    using Done = UniqueFunction<void(DirectoryReply)>;
+    using Failed = std::function<void(std::size_t directory, const IoError&)>;
+
+    // For the reports to the controller, with the id of a directory. Only called if there are
+    // several. After a failure, `placed` is called again for each replica in that directory.
+    struct Hooks {
+        UniqueFunction<void(const PartitionId&, const Uuid&)> placed;
+        UniqueFunction<void(const Uuid&)> failed;
+    };
+
+    // directories: already open. The set must outlive every ReplicaManager.
+    DirectorySet(const runtime::Runtime& runtime,
+                 storage::LogDirectories& directories,
+                 Hooks hooks);
+
+    // As in DirectoryHost. A new replica without a wanted directory gets the one with the fewest.
+    void create(const ReplicaFolder& folder, Done done);
+    void remove(const ReplicaFolder& folder, Done done);
+    void mark_stray(const ReplicaFolder& folder, Done done);
+
+    // offsets: for each directory.
+    void checkpoint(ReactorId reactor,
+                    storage::CheckpointKind kind,
+                    std::vector<storage::OffsetCheckpoint> offsets,
+                    Done done);
+
+    // Fails if the directory has a folder of this name. Otherwise end_move() or remove() follows.
+    void begin_move(const ReplicaFolder& folder, Done done);
+    void end_move(const ReplicaFolder& folder, const MoveEnd& end);
+
+    void fail(std::size_t directory, const IoError& error);
+
+    // `failed` runs on `reactor`, before the replies that follow the failure.
+    void subscribe(ReactorId reactor, Failed failed);
+
+    Outbox& outbox() { return outbox_; }
+
+    // Can be called on any reactor.
+    const std::vector<std::string>& paths() const { return paths_; }
+
+private:
+    struct Member {
+        std::unique_ptr<DirectoryHost> host;
+        std::set<storage::PartitionName> replicas = {};
+        std::optional<IoError> failure = {};
+    };
+
+    std::size_t emptiest() const;
+    void place(const ReplicaFolder& folder, std::size_t directory);
+    runtime::IoDone<void> reply_of(std::size_t directory, Done done);
+
+    runtime::Runtime runtime_;
+    storage::LogDirectories& directories_;
+    Hooks hooks_;
+    std::vector<std::string> paths_;
+    std::vector<Member> members_;
+    // A removed replica stays in a failed directory, because its folder cannot be deleted.
+    std::map<PartitionId, std::size_t> places_;
+    std::map<PartitionId, std::size_t> futures_;  // where replicas are moving to
+    std::map<ReactorId, Failed> subscribers_;
+    Outbox outbox_;
+};
+
+// Sends the requests of one reactor to the DirectorySet, in order.
+class DirectoryClient {
+public:
+    DirectoryClient(const runtime::Runtime& runtime, DirectorySet& set)
+        : runtime_(runtime), set_(set), outbox_(runtime) {}
+
+    // Calls a function of the set. `done` is called on this reactor.
+    void ask(void (DirectorySet::*call)(const ReplicaFolder&, DirectorySet::Done),
+             ReplicaFolder folder,
+             DirectorySet::Done done);
+    void checkpoint(storage::CheckpointKind kind,
+                    std::vector<storage::OffsetCheckpoint> offsets,
+                    DirectorySet::Done done);
+
+    // For the functions without a reply.
+    void send(UniqueFunction<void(DirectorySet&)> call);
+
+    const std::vector<std::string>& paths() const { return set_.paths(); }
+
+    std::string path_of(std::size_t directory, const storage::PartitionName& name) const {
+        return paths().at(directory) + "/" + storage::partition_directory_name(name);
+    }
+
+private:
+    using Call = UniqueFunction<void(DirectorySet&, DirectorySet::Done)>;
+
+    void request(Call call, DirectorySet::Done done);
+
+    const runtime::Runtime& runtime_;
+    DirectorySet& set_;
+    Outbox outbox_;
+    // The callbacks, by number. Only the number is sent to reactor 0.
+    std::map<std::uint64_t, DirectorySet::Done> waiting_;
+    std::uint64_t last_ticket_ = 0;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::replication

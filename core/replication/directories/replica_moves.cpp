@@ -1,0 +1,113 @@
+#include "core/replication/directories/replica_moves.hpp"
+
+#include "core/trace/log.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace glasslog::replication {
+
+WireError ReplicaMoves::request(const PartitionId& id, std::size_t directory) {
+    if (replicas_.has_failed(directory)) return WireError::kafka_storage_error;
+    Replica* const replica = replicas_.find(id);
+    if (replica == nullptr) {
+        replicas_.create_in(id, directory);
+        return WireError::replica_not_available;
+    }
+    if (!replica->is_open()) return WireError::replica_not_available;
+    if (replica->has_failed()) return WireError::kafka_storage_error;
+    // After a crash, only the name of the copy shows which partition it is.
+    const storage::PartitionName& name = replica->name();
+    const bool is_name_cut = !storage::future_directory_name(name, {}).starts_with(
+        storage::partition_directory_name(name) + ".");
+    if (is_name_cut && directory != replica->place().directory)
+        return WireError::invalid_topic_exception;
+    if (directory == replica->place().wanted) return WireError::none;
+    replica->want_directory(directory);
+    waiting_.insert(id);
+    if (!running_) begin_next();
+    return WireError::none;
+}
+
+// Null if the running move can no longer complete, or is no longer wanted.
+Replica* ReplicaMoves::moving() const {
+    Replica* const replica = is_stopped_ ? nullptr : replicas_.find(running_->id);
+    if (replica == nullptr || replica->has_failed()) return nullptr;
+    const Replica::Place& place = replica->place();
+    const bool is_wanted = place.future == running_->directory && place.wanted == place.future;
+    return is_wanted && !replicas_.has_failed(place.wanted) ? replica : nullptr;
+}
+
+void ReplicaMoves::begin_next() {
+    while (!waiting_.empty() && !is_stopped_) {
+        Replica* const replica = replicas_.find(waiting_.extract(waiting_.begin()).value());
+        if (replica == nullptr || replica->place().wanted == replica->place().directory) continue;
+        running_ = {replica->id(), replica->name(), replica->place().wanted};
+        replica->begin_move();
+        return directory_.ask(&DirectorySet::begin_move,
+                              *running_,
+                              gate_.wrap([this](const DirectoryReply& reply) {
+                                  reply.outcome ? save_offsets(0) : end(reply.outcome);
+                              }));
+    }
+}
+
+// From now on both directories have the replica's offsets, whichever has it after a crash.
+void ReplicaMoves::save_offsets(std::size_t kind) {
+    Replica* const replica = moving();
+    if (replica == nullptr) return end(Unexpected{IoError{IoCode::closed, {}, 0, {}}});
+    if (kind == storage::checkpoint_kind_count) return copy(*replica);
+    maintenance_.write(static_cast<storage::CheckpointKind>(kind),
+                       gate_.wrap([this, kind] { save_offsets(kind + 1); }));
+}
+
+void ReplicaMoves::copy(Replica& replica) {
+    const std::uint64_t high = runtime_.random.draw("replica.move", replica.name().topic);
+    const std::uint64_t low = runtime_.random.draw("replica.move", replica.name().topic);
+    const Uuid unique = Uuid::version_4(high, low);
+    const std::string& from = directory_.paths()[replica.place().directory];
+    const std::string& to = directory_.paths()[*running_->directory];
+    const storage::MovePlan plan{
+        .future = to + "/" + storage::future_directory_name(replica.name(), unique),
+        .target = directory_.path_of(*running_->directory, replica.name()),
+        .deleted = from + "/" + storage::deleted_directory_name(replica.name(), unique),
+        .topic_id = replica.id().topic};
+    // Called by the replica, also when it is being removed.
+    replica.move(plan, gate_.wrap([this, plan, &replica](const Expected<void, IoError>& outcome) {
+        MoveEnd how{.has_moved = replica.log().directory() == plan.target,
+                    .is_offline = replica.has_failed()};
+        // After a failed rename, the next start decides which folder is kept.
+        if (!replica.log().failure()) how.leftover = how.has_moved ? plan.deleted : plan.future;
+        end(outcome, std::move(how));
+    }));
+}
+
+void ReplicaMoves::end(const Expected<void, IoError>& outcome, MoveEnd how) {
+    const ReplicaFolder folder = *std::exchange(running_, std::nullopt);
+    const std::string what = fmt::format("{} to {}",
+                                         storage::partition_directory_name(folder.name),
+                                         directory_.paths()[*folder.directory]);
+    if (outcome) {
+        trace::log(runtime_.trace, trace::LogLevel::info, "replication", "moved " + what);
+    } else if (outcome.error().code != IoCode::closed) {
+        trace::log(runtime_.trace,
+                   trace::LogLevel::warning,
+                   "replication",
+                   fmt::format("cannot move {}: {}", what, outcome.error().text()));
+    }
+    directory_.send(
+        [folder, how = std::move(how)](DirectorySet& set) { set.end_move(folder, how); });
+    Replica* const replica = replicas_.find(folder.id);
+    if (replica != nullptr && replica->place().future) {
+        // A move that was cancelled and then requested again is repeated; one that failed is not.
+        const bool is_repeated =
+            waiting_.contains(folder.id) && !replicas_.has_failed(replica->place().wanted);
+        replica->end_move(is_repeated ? replica->place().wanted : replica->place().directory);
+        replicas_.placed(*replica);
+        maintenance_.notice(*replica);
+    }
+    begin_next();
+}
+
+}  // namespace glasslog::replication

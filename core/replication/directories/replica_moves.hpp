@@ -1,0 +1,48 @@
+#pragma once
+
+// ReplicaMoves: moves the replicas of a reactor to other log directories, one at a time. A move
+// reserves the name in the new directory, adds the replica to the checkpoints there, and lets its
+// log copy itself. The replica keeps its role, so neither clients nor the ISR are affected.
+
+#include "core/replication/maintenance/log_maintenance.hpp"
+
+#include <optional>
+#include <set>
+
+namespace glasslog::replication {
+
+class ReplicaMoves {
+public:
+    ReplicaMoves(const runtime::Runtime& runtime,
+                 DirectoryClient& directory,
+                 ReplicaSet& replicas,
+                 LogMaintenance& maintenance)
+        : runtime_(runtime),
+          directory_(directory),
+          replicas_(replicas),
+          maintenance_(maintenance) {}
+
+    // See ReplicaManager::move.
+    WireError request(const PartitionId& id, std::size_t directory);
+
+    // Called before the logs are closed, which ends the running move.
+    void stop() { is_stopped_ = true; }
+
+private:
+    Replica* moving() const;
+    void begin_next();
+    void save_offsets(std::size_t kind);
+    void copy(Replica& replica);
+    void end(const Expected<void, IoError>& outcome, MoveEnd how = {});
+
+    const runtime::Runtime& runtime_;
+    DirectoryClient& directory_;
+    ReplicaSet& replicas_;
+    LogMaintenance& maintenance_;
+    std::set<PartitionId> waiting_;
+    std::optional<ReplicaFolder> running_;
+    bool is_stopped_ = false;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::replication

@@ -1,0 +1,52 @@
+#pragma once
+
+// ReplicaListener: what a Replica (replica.hpp) reports.
+
+#include "core/base/errors.hpp"
+#include "core/base/unique_function.hpp"
+#include "core/replication/partition/effects.hpp"
+#include "core/storage/names.hpp"
+
+namespace glasslog::replication {
+
+class Replica;
+
+// Notifications of a replica to its manager. The calls happen during a step: they must not call the
+// replica before they return.
+class ReplicaListener {
+public:
+    virtual ~ReplicaListener() = default;
+
+    // For a Fetch that waits.
+    virtual void on_notify(const Notify& notify) = 0;
+
+    // The log directory cannot be used any longer, for example because a checkpoint could not be
+    // written. May be called more than once.
+    virtual void on_failure(const IoError& error) = 0;
+
+    // The files of one partition cannot be created, written or deleted. The listener decides if the
+    // reason concerns the others, too.
+    virtual void on_partition_failure(const storage::PartitionName& partition,
+                                      const IoError& error) = 0;
+
+    // An error of the disk in another log directory than the first. May be called more than once.
+    virtual void on_directory_failure(std::size_t directory, const IoError& error) = 0;
+
+    // Asks the controller to change the ISR. The answer goes to Replica::isr_altered.
+    virtual void on_alter_isr(const Replica& replica, AlterIsr change) = 0;
+
+    // What followers can read from this replica has changed: new records, the log start, its role.
+    virtual void on_readable(const Replica& replica) = 0;
+
+    // The settings of the topic were applied again, or the ISR of a leader may have changed.
+    virtual void on_reconfigured(const Replica& replica) = 0;
+
+    // The replica follows another leader, or can fetch again, or neither leads nor follows.
+    virtual void on_following(const Replica& replica) = 0;
+
+    // Writes the checkpoint of the log starts. If that fails, on_failure is called instead of
+    // `done`.
+    virtual void save_log_starts(UniqueFunction<void()> done) = 0;
+};
+
+}  // namespace glasslog::replication

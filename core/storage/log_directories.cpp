@@ -1,0 +1,168 @@
+#include "core/storage/log_directories.hpp"
+
+#include "core/storage/atomic_file.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace glasslog::storage {
+
+FoundPartition OpenedDirectory::partition_in(const PartitionName& name, std::string path) const {
+    const auto at = [&](CheckpointKind kind) -> std::optional<Offset> {
+        const OffsetCheckpoint& offsets = checkpoints[static_cast<std::size_t>(kind)];
+        const auto found = offsets.find(name);
+        return found == offsets.end() ? std::nullopt : std::optional(found->second);
+    };
+    return {.name = name,
+            .path = std::move(path),
+            .topic_id = std::nullopt,
+            .recovery_point = at(CheckpointKind::recovery_point).value_or(Offset(0)),
+            .log_start = at(CheckpointKind::log_start).value_or(Offset(0)),
+            .high_watermark = at(CheckpointKind::high_watermark),
+            .clean_end = at(CheckpointKind::clean_end).value_or(Offset(0))};
+}
+
+LogDirectories::LogDirectories(const runtime::Runtime& runtime,
+                               const std::vector<std::string>& paths)
+    : runtime_(runtime), runner_(runtime.executor, runtime.disk) {
+    for (const std::string& path : paths)
+        directories_.push_back(std::make_unique<LogDirectory>(runtime, path));
+}
+
+void LogDirectories::open(OpenDirectory how, runtime::IoDone<OpenedDirectory> done) {
+    how_ = std::move(how);
+    done_ = std::move(done);
+    open_next();
+}
+
+void LogDirectories::fail(const std::string& subject, std::string detail) {
+    std::exchange(done_, {})(Unexpected{IoError{IoCode::failed, subject, 0, std::move(detail)}});
+}
+
+void LogDirectories::open_next() {
+    at(opened_.size()).open(how_, [this](Expected<OpenedDirectory, IoError> opened) {
+        if (!opened) return std::exchange(done_, {})(std::move(opened));
+        take(std::move(*opened));
+    });
+}
+
+void LogDirectories::take(OpenedDirectory opened) {
+    const std::string& path = at(opened_.size()).path();
+    for (std::size_t i = 0; i < opened_.size(); ++i) {
+        const Uuid& id = opened.meta.directory_id;
+        if (!id.is_zero() && id != opened_[i].meta.directory_id) continue;
+        return fail(path,
+                    fmt::format("its directory.id is missing, or is that of {}; write an id from "
+                                "glasslog storage random-uuid into its meta.properties",
+                                at(i).path()));
+    }
+    opened_.push_back(std::move(opened));
+    if (opened_.size() == size()) return resolve_copies();
+    const OpenedDirectory& first = opened_.front();
+    how_.owner.cluster_id = first.meta.cluster_id;
+    if (!first.partitions.empty()) how_.format.reset();
+    if (how_.format) {
+        const std::uint64_t high = runtime_.random.draw("uuid", "directory");
+        const std::uint64_t low = runtime_.random.draw("uuid", "directory");
+        how_.format->cluster_id = first.meta.cluster_id;
+        how_.format->directory_id = Uuid::version_4(high, low);
+    }
+    open_next();
+}
+
+runtime::IoDone<void> LogDirectories::then_resolve() {
+    return gate_.wrap([this](const Expected<void, IoError>& outcome) {
+        if (!outcome) return std::exchange(done_, {})(Unexpected{outcome.error()});
+        resolve_copies();
+    });
+}
+
+// One folder `…-future` in each call.
+void LogDirectories::resolve_copies() {
+    for (std::size_t index = 0; index < size(); ++index) {
+        for (const std::string& path : opened_[index].stray) {
+            const auto copy = parse_partition_directory_name(path.substr(path.rfind('/') + 1));
+            if (!copy || copy->kind != DirectoryKind::future) continue;
+            const std::string folder = path;
+            std::erase(opened_[index].stray, folder);
+            return promote(index, folder, copy->name);
+        }
+    }
+    merge();
+}
+
+// A complete copy replaces an original that was already renamed. Every other one is discarded.
+void LogDirectories::promote(std::size_t index,
+                             const std::string& folder,
+                             const PartitionName& name) {
+    const auto text = std::make_shared<std::vector<std::uint8_t>>();
+    auto decide = [this, index, folder, name, text](const Expected<void, IoError>& read) {
+        if (!read && read.error().code != IoCode::not_found) return then_resolve()(read);
+        const auto topic_id = decode_partition_metadata(*text);
+        bool is_needed = topic_id.has_value();
+        for (std::size_t i = 0; i < size() && is_needed; ++i) {
+            is_needed = std::ranges::none_of(opened_[i].partitions, [&](const auto& one) {
+                return one.name == name &&
+                       (i == index || one.topic_id.value_or(*topic_id) == *topic_id);
+            });
+        }
+        if (!is_needed) return at(index).discard_copy(folder, then_resolve());
+        OpenedDirectory& opened = opened_[index];
+        const std::string path = at(index).partition_path(name);
+        opened.partitions.push_back(opened.partition_in(name, path));
+        opened.partitions.back().topic_id = *topic_id;
+        opened.clean_shutdown.reset();
+        runner_.run(run_in_order({RenamePath{folder, path}, SyncDirectory{at(index).path()}}),
+                    then_resolve());
+    };
+    runner_.run(read_whole({folder + "/partition.metadata", chunk_bytes_max}, text), decide);
+}
+
+// Two folders can have the same name if one belongs to a topic that was deleted.
+void LogDirectories::merge() {
+    const char* const duplicate_text =
+        " is the same partition; move the outdated one of the two folders out of log.dirs";
+    OpenedDirectory all;
+    all.meta = opened_.front().meta;
+    all.clean_shutdown = opened_.front().clean_shutdown;
+    std::multimap<PartitionName, FoundPartition> sorted;
+    for (std::size_t index = 0; index < size(); ++index) {
+        const OpenedDirectory& one = opened_[index];
+        if (one.clean_shutdown != all.clean_shutdown) all.clean_shutdown.reset();
+        for (std::size_t kind = 0; kind < checkpoint_kind_count; ++kind)
+            all.checkpoints[kind].insert(one.checkpoints[kind].begin(),
+                                         one.checkpoints[kind].end());
+        for (const FoundPartition& found : one.partitions) {
+            const auto [first, end] = sorted.equal_range(found.name);
+            const auto same = std::find_if(first, end, [&](const auto& other) {
+                return other.second.topic_id == found.topic_id;
+            });
+            if (same != end) return fail(found.path, same->second.path + duplicate_text);
+            if (index > 0 && found.name.topic == "__cluster_metadata")
+                return fail(found.path, "the metadata log must be in the first of log.dirs");
+            sorted.emplace(found.name, found)->second.directory = index;
+        }
+    }
+    for (auto& [name, found] : sorted)
+        all.partitions.push_back(std::move(found));
+    std::exchange(done_, {})(std::move(all));
+}
+
+void LogDirectories::close_clean(BrokerEpoch epoch, runtime::IoDone<void> done, std::size_t from) {
+    auto next =
+        [this, epoch, from, done = std::move(done)](Expected<void, IoError> closed) mutable {
+            if (!closed || from + 1 == size()) return done(std::move(closed));
+            close_clean(epoch, std::move(done), from + 1);
+        };
+    at(from).close_clean(epoch, std::move(next));
+}
+
+void LogDirectories::set_file_delete_delay(Duration delay) {
+    for (const auto& directory : directories_)
+        directory->set_file_delete_delay(delay);
+}
+
+}  // namespace glasslog::storage

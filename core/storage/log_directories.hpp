@@ -1,0 +1,57 @@
+#pragma once
+
+// LogDirectories: opens and closes all directories of log.dirs. It checks that they belong
+// together, and completes or undoes the moves that a crash has interrupted. On reactor 0.
+
+#include "core/runtime/gate.hpp"
+#include "core/storage/job.hpp"
+#include "core/storage/log_directory.hpp"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace glasslog::storage {
+
+class LogDirectories {
+public:
+    // paths: at least one. The first has the metadata log.
+    LogDirectories(const runtime::Runtime& runtime, const std::vector<std::string>& paths);
+
+    // Returns the `meta` of the first directory and the partitions and checkpoints of all; the
+    // shutdown was clean if it was so in all. Fails if one cannot be opened, or if two have the
+    // same id or the same partition. With how.format, further directories are only formatted while
+    // the first is new: later an empty one can be the mount point of a missing disk.
+    void open(OpenDirectory how, runtime::IoDone<OpenedDirectory> done);
+
+    // Stops at the first error.
+    void close_clean(BrokerEpoch epoch, runtime::IoDone<void> done, std::size_t from = 0);
+
+    void set_file_delete_delay(Duration delay);
+
+    std::size_t size() const { return directories_.size(); }
+
+    LogDirectory& at(std::size_t index) { return *directories_.at(index); }
+
+    // The content of one directory at the start.
+    const OpenedDirectory& opened(std::size_t index) const { return opened_.at(index); }
+
+private:
+    void open_next();
+    void take(OpenedDirectory opened);
+    void resolve_copies();
+    void promote(std::size_t index, const std::string& folder, const PartitionName& name);
+    void merge();
+    void fail(const std::string& subject, std::string detail);
+    runtime::IoDone<void> then_resolve();
+
+    runtime::Runtime runtime_;
+    std::vector<std::unique_ptr<LogDirectory>> directories_;
+    std::vector<OpenedDirectory> opened_;
+    OpenDirectory how_;
+    runtime::IoDone<OpenedDirectory> done_;
+    JobRunner runner_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::storage

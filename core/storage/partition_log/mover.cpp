@@ -1,0 +1,225 @@
+#include "core/storage/partition_log/mover.hpp"
+
+#include "core/base/check.hpp"
+#include "core/storage/checkpoints.hpp"
+#include "core/storage/partition_log/state.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::storage {
+
+namespace {
+
+constexpr FileSlot original_slot{1};
+constexpr FileSlot copy_slot{2};
+constexpr std::string_view epoch_file_name = "leader-epoch-checkpoint";
+
+// The last pass copies what was appended during a pass of at most this size.
+constexpr std::uint64_t short_pass_bytes_max = 4 << 20;
+
+}  // namespace
+
+PartitionLog::Mover::Mover(State& log, MovePlan plan, runtime::IoDone<void> done)
+    : log_(log),
+      plan_(std::move(plan)),
+      done_(std::move(done)),
+      runner_(log.runtime_.executor, log.runtime_.disk) {
+    run(run_in_order({MakeDirectory{plan_.future}, SyncDirectory{parent_of(plan_.future)}}),
+        [this] { begin_pass(); });
+}
+
+void PartitionLog::Mover::cancel() {
+    if (!is_last_pass_) finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, "cancelled"}});
+}
+
+void PartitionLog::Mover::run(Job job, UniqueFunction<void()> then) {
+    runner_.run(std::move(job),
+                [this, then = std::move(then)](Expected<void, IoError> outcome) mutable {
+                    if (!outcome || log_.failure_) return finish(std::move(outcome));
+                    then();
+                });
+}
+
+void PartitionLog::Mover::list(const std::string& folder,
+                               UniqueFunction<void(const Entries&)> then) {
+    auto listed = [this, then = std::move(then)](Expected<Entries, IoError> entries) mutable {
+        if (!entries) return finish(Unexpected{entries.error()});
+        then(*entries);
+    };
+    log_.runtime_.disk.list(folder, gate_.wrap(std::move(listed)));
+}
+
+// Files only grow, except by a truncation or a compaction. These are counted when they end, so the
+// first pass after that notices every one that has overlapped an earlier pass.
+void PartitionLog::Mover::begin_pass() {
+    const bool is_outdated =
+        std::exchange(rewrite_count_, log_.rewrite_count_) != log_.rewrite_count_;
+    pass_bytes_ = 0;
+    list(log_.directory_, [this, is_outdated](const Entries& files) {
+        for (const runtime::DirectoryEntry& file : files) {
+            if (parse_segment_file_name(file.name) || file.name == epoch_file_name)
+                to_copy_[file.name] = {0, file.size};
+        }
+        list(plan_.future,
+             [this, is_outdated](const Entries& copies) { compare(copies, is_outdated); });
+    });
+}
+
+void PartitionLog::Mover::compare(const Entries& copies, bool are_outdated) {
+    std::vector<DiskOp> removals;
+    moved_bytes_ = 0;
+    for (const runtime::DirectoryEntry& copy : copies) {
+        const auto file = to_copy_.find(copy.name);
+        const bool is_valid =
+            !are_outdated && file != to_copy_.end() && copy.name != epoch_file_name;
+        const bool is_log = copy.name.ends_with(".log");
+        if (is_valid && copy.size == file->second.end) {
+            to_copy_.erase(file);
+        } else if (is_valid && is_log && copy.size < file->second.end) {
+            file->second.begin = copy.size;
+        } else {
+            removals.emplace_back(RemovePath{plan_.future + "/" + copy.name});
+            continue;
+        }
+        if (is_log) moved_bytes_ += copy.size;
+    }
+    run(run_in_order(std::move(removals)), [this] { copy_next(); });
+}
+
+void PartitionLog::Mover::copy_next() {
+    if (to_copy_.empty()) return end_pass();
+    step_count_ = 0;
+    run([this](Completion completion) { return copy_step(std::move(completion)); },
+        [this] {
+            to_copy_.erase(to_copy_.begin());
+            copy_next();
+        });
+}
+
+// Opens both files, then reads and appends in turn, then syncs the copy. Before the last pass, the
+// log can delete or truncate the file meanwhile.
+Step PartitionLog::Mover::copy_step(Completion completion) {
+    constexpr int synced = -1;
+    auto& [name, range] = *to_copy_.begin();
+    const int step = step_count_++;
+    if (completion.error || completion.is_missing || step == synced)
+        return Finished{std::move(completion.error)};
+    if (step == 0) {
+        return DiskOp(OpenFile{original_slot,
+                               log_.directory_ + "/" + name,
+                               runtime::OpenMode::read,
+                               is_last_pass_ ? IfMissing::fail : IfMissing::go_on});
+    }
+    if (step == 1) {
+        const std::string copy = plan_.future + "/" + name;
+        return DiskOp(OpenFile{copy_slot, copy, runtime::OpenMode::create_or_append});
+    }
+    const std::uint64_t left = range.end - range.begin;
+    if (step % 2 == 0 && left > 0) {
+        const std::uint64_t size = std::min<std::uint64_t>(left, chunk_bytes_max);
+        return DiskOp(ReadFile{original_slot, range.begin, static_cast<std::size_t>(size)});
+    }
+    if (!completion.bytes.empty()) {
+        range.begin += completion.bytes.size();
+        pass_bytes_ += completion.bytes.size();
+        if (name.ends_with(".log")) moved_bytes_ += completion.bytes.size();
+        return DiskOp(AppendFile{copy_slot, Payload(std::move(completion.bytes))});
+    }
+    if (left > 0 && is_last_pass_)
+        return Finished{IoError{IoCode::failed, log_.directory_, 0, name + " ends too early"}};
+    step_count_ = synced;
+    return DiskOp(SyncFile{copy_slot});
+}
+
+// Reads end first, because they can wait for the operations that the last pass delays.
+void PartitionLog::Mover::end_pass() {
+    if (is_last_pass_) return rename();
+    if (pass_bytes_ > short_pass_bytes_max || rewrite_count_ != log_.rewrite_count_)
+        return begin_pass();
+    log_.cleaner_.hold_reads([this] {
+        is_last_pass_ = true;
+        log_.in_order([this] {
+            log_.is_exclusive_ = true;
+            log_.when_settled([this] { begin_last_pass(); });
+        });
+    });
+}
+
+void PartitionLog::Mover::begin_last_pass() {
+    if (log_.failure_) return finish({});
+    if (rewrite_count_ == log_.rewrite_count_) return begin_pass();
+    // Everything must be copied again, and the log does not wait for that.
+    if (log_.is_closed_) return finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, {}}});
+    is_last_pass_ = false;
+    begin_pass();
+    State& log = log_;  // a waiting call can cancel the move
+    log.cleaner_.release_reads();
+    log.exclusive_over();
+}
+
+void PartitionLog::Mover::rename() {
+    const std::string text = encode_partition_metadata(plan_.topic_id);
+    std::vector<DiskOp> completion =
+        write_atomically(plan_.future + "/partition.metadata", Bytes::copy_of(as_bytes(text)));
+    completion.insert(completion.begin(), SyncDirectory{plan_.future});
+    run(run_in_order(std::move(completion)), [this] {
+        is_renaming_ = true;
+        run(run_in_order({RenamePath{log_.directory_, plan_.deleted},
+                          SyncDirectory{parent_of(plan_.deleted)}}),
+            [this] { continue_in_copy(); });
+    });
+}
+
+// The files are equal, so the state in memory stays valid. Sealed segments are opened on demand.
+void PartitionLog::Mover::continue_in_copy() {
+    const std::string& old_path = log_.active_file_->path();
+    const std::string active = plan_.target + old_path.substr(old_path.rfind('/'));
+    log_.directory_ = plan_.target;
+    log_.epoch_file_.set_path(plan_.target + "/" + std::string(epoch_file_name));
+    run(run_in_order({RenamePath{plan_.future, plan_.target},
+                      SyncDirectory{parent_of(plan_.target)},
+                      OpenFile{active_slot, active, runtime::OpenMode::append}}),
+        [this] {
+            const auto before = std::exchange(log_.active_file_, runner_.keep(active_slot));
+            for (Segment& segment : log_.segments_)
+                segment.file = segment.file == before ? log_.active_file_ : nullptr;
+            finish({});
+        });
+}
+
+// Destroys this object.
+void PartitionLog::Mover::finish(Expected<void, IoError> outcome) {
+    State& log = log_;
+    const bool was_exclusive = is_last_pass_;
+    if (!outcome && is_renaming_) log.fail(outcome.error());
+    if (!log.refuse_failed(done_)) log.answer<void>(std::move(done_), std::move(outcome));
+    log.mover_.reset();
+    log.cleaner_.release_reads();
+    if (was_exclusive) log.exclusive_over();
+}
+
+void PartitionLog::set_directory(std::string directory) {
+    CHECK(!state_->is_open_);
+    state_ = std::make_unique<State>(state_->runtime_,
+                                     std::move(directory),
+                                     state_->config_,
+                                     state_->rules_);
+}
+
+void PartitionLog::move(MovePlan plan, runtime::IoDone<void> done) {
+    CHECK(!state_->is_closed_ && !state_->mover_);
+    CHECK(!state_->config_.saves_epochs_at_once, "that write would not wait for the last pass");
+    state_->cleaner_.cancel();
+    state_->mover_ = std::make_unique<Mover>(*state_, std::move(plan), std::move(done));
+}
+
+void PartitionLog::cancel_move() {
+    if (state_->mover_) state_->mover_->cancel();
+}
+
+std::uint64_t PartitionLog::moved_bytes() const {
+    return state_->mover_ ? state_->mover_->moved_bytes() : 0;
+}
+
+}  // namespace glasslog::storage

@@ -1,0 +1,226 @@
+// Several log directories: placement, failure and moves.
+
+#include "tests/core/replication/replica_lab.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace glasslog::replication::test {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class TwoDirectories : public ReplicaLab {
+public:
+    explicit TwoDirectories(std::uint64_t seed = 1, std::int32_t reactors = 1)
+        : ReplicaLab(seed, reactors) {
+        log_directories = {"data", "data2"};
+    }
+
+    void pass(Duration time = Duration::seconds(1)) {
+        lab().run_until([this] { return lab().has_crashed(); }, time);
+    }
+
+    std::vector<std::string> folders(const std::string& directory) {
+        std::vector<std::string> names;
+        const auto entries = lab().image().list(directory);
+        for (const runtime::DirectoryEntry& entry : *entries) {
+            if (entry.is_directory) names.push_back(entry.name);
+        }
+        return names;
+    }
+
+    sim::FaultId break_second() { return lab().world().inject(sim::DeadDisk{NodeId(1), "data2"}); }
+
+    // Reads the whole log, and returns the offset after its last record.
+    std::int64_t read_all(const PartitionId& partition, std::int64_t from = 0) {
+        while (true) {
+            const Bytes bytes = read(partition, from).records.flatten();
+            if (bytes.empty()) return from;
+            for (ByteView rest = bytes.view();
+                 const auto batch = protocol::BatchView::read(rest);) {
+                EXPECT_EQ(batch->base_offset(), Offset(from));
+                from = batch->next_offset().value();
+                rest = rest.subspan(batch->size());
+            }
+        }
+    }
+};
+
+TEST(DirectorySetTest, PlacesReplicasWhereTheFewestAreAndFindsThemAgain) {
+    TwoDirectories lab(1, 2);
+    ASSERT_TRUE(lab.start());
+    lab.create("orders", 8);
+    for (int index = 0; index < 8; ++index)
+        lab.append(lab.id("orders", index), {.count = index + 1});
+    const auto placed = std::exchange(lab.placed, {});
+
+    ASSERT_TRUE(lab.stop());
+    ASSERT_TRUE(lab.start());
+
+    EXPECT_EQ(lab.folders("data").size(), 4U);
+    EXPECT_EQ(lab.folders("data2").size(), 4U);
+    EXPECT_EQ(placed.size(), 8U);
+    EXPECT_EQ(lab.placed, placed);
+    for (int index = 0; index < 8; ++index)
+        EXPECT_EQ(lab.read_all(lab.id("orders", index)), index + 1);
+}
+
+TEST(DirectorySetTest, RefusesAPartitionThatIsInTwoDirectories) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders");
+    lab.pass();
+    ASSERT_TRUE(lab.stop());
+    sim::DiskImage& disk = lab.lab().image();
+    disk.put("data2/orders-0/partition.metadata",
+             *disk.contents("data/orders-0/partition.metadata"));
+
+    EXPECT_FALSE(lab.start());
+
+    EXPECT_THAT(lab.open_error, HasSubstr("data2/orders-0: data/orders-0 is the same partition"));
+}
+
+TEST(DirectorySetTest, DoesNotFormatAnEmptyDirectoryBesideOneWithPartitions) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders");
+    lab.pass();
+    ASSERT_TRUE(lab.stop());
+    lab.log_directories.back() = "unmounted";
+
+    EXPECT_FALSE(lab.start());
+
+    EXPECT_THAT(lab.open_error, HasSubstr("is not formatted"));
+}
+
+TEST(DirectorySetTest, AnErrorTakesOnlyTheReplicasOfItsDirectoryOffline) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.manager().on_failure([](const IoError& error) { ADD_FAILURE() << error.text(); });
+    lab.create("orders", 4);
+    for (int index = 0; index < 4; ++index)
+        lab.append(lab.id("orders", index), {});
+    const sim::FaultId fault = lab.break_second();
+
+    EXPECT_EQ(lab.append(lab.id("orders", 1), {})->error, WireError::kafka_storage_error);
+    lab.lab().world().heal(fault);
+    lab.create("later", 2);
+    lab.pass(Duration::seconds(10));
+
+    EXPECT_THAT(lab.failed, ElementsAre(lab.placed.at(lab.id("orders", 3))));
+    EXPECT_EQ(lab.read(lab.id("orders", 3), 0).error, WireError::kafka_storage_error);
+    EXPECT_EQ(lab.append(lab.id("orders", 2), {})->error, WireError::none);
+    EXPECT_EQ(lab.manager().move(lab.id("orders", 2), 1), WireError::kafka_storage_error);
+    EXPECT_THAT(lab.folders("data"), ElementsAre("later-0", "later-1", "orders-0", "orders-2"));
+    EXPECT_EQ(lab.close_logs(), false);
+}
+
+TEST(DirectorySetTest, ATopicThatIsCreatedAgainDoesNotGetTheFolderInAFailedDirectory) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders", 2);
+    lab.append(lab.id("orders", 1), {.count = 5});
+    const sim::FaultId fault = lab.break_second();
+    lab.append(lab.id("orders", 1), {});
+    lab.remove("orders");
+    lab.create("orders", 2);
+    lab.append(lab.id("orders", 1), {.count = 2});
+    lab.pass();
+    lab.lab().world().heal(fault);
+
+    lab.crash(std::nullopt);
+    ASSERT_TRUE(lab.start());
+    lab.pass();
+
+    EXPECT_EQ(lab.read_all(lab.id("orders", 1)), 2);
+    EXPECT_THAT(lab.folders("data2"), ElementsAre(testing::EndsWith("-stray")));
+}
+
+TEST(ReplicaMovesTest, ACancelledOrFailedMoveLeavesTheReplicaWhereItIs) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders");
+    const PartitionId id = lab.id("orders");
+    lab.append(id, {.count = 3});
+    const auto begin_copy = [&] {
+        EXPECT_EQ(lab.manager().move(id, 1), WireError::none);
+        EXPECT_TRUE(lab.lab().run_until([&] { return !lab.folders("data2").empty(); }));
+    };
+
+    begin_copy();
+    EXPECT_EQ(lab.manager().log_sizes().at(0).wanted, 1U);
+    EXPECT_EQ(lab.manager().move(id, 0), WireError::none);
+    lab.pass();
+    EXPECT_THAT(lab.folders("data2"), IsEmpty());
+    begin_copy();
+    lab.break_second();
+    lab.pass();
+
+    EXPECT_EQ(lab.append(id, {})->error, WireError::none);
+    EXPECT_EQ(lab.manager().log_sizes().at(0).wanted, 0U);
+    EXPECT_THAT(lab.folders("data"), ElementsAre("orders-0"));
+}
+
+// Moves a log with a log start of 2 while records are appended. Returns the acknowledged end.
+std::int64_t append_during_move(TwoDirectories& lab) {
+    const PartitionId id = lab.id("orders");
+    std::int64_t end = 4;
+    EXPECT_EQ(lab.manager().move(id, 1), WireError::none);
+    for (int after_move = 0; after_move < 2;) {
+        const auto stored = lab.append(id, {.count = 2});
+        if (!stored || stored->error != WireError::none) break;
+        end = stored->base_offset.value() + 2;
+        if (lab.manager().log_sizes().at(0).directory == 1) ++after_move;
+        lab.pass(Duration::milliseconds(10));
+        if (lab.lab().has_crashed()) break;
+    }
+    return end;
+}
+
+void prepare_move(TwoDirectories& lab) {
+    lab.create("orders", 1, {{"flush.messages", "1"}});
+    ASSERT_TRUE(lab.start());
+    lab.append(lab.id("orders"), {.count = 2});
+    lab.append(lab.id("orders"), {.count = 2});
+    lab.delete_records(lab.id("orders"), 2);
+    lab.pass(Duration::seconds(61));
+}
+
+TEST(ReplicaMovesTest, NoAcknowledgedRecordIsLostByAPowerLossAtAnyBoundary) {
+    TwoDirectories whole;
+    prepare_move(whole);
+    const std::uint64_t first = whole.lab().boundaries();
+    const std::int64_t end = append_during_move(whole);
+    const std::uint64_t count = whole.lab().boundaries() - first;
+    ASSERT_GT(end, 8) << "records are appended during the move";
+    whole.pass(Duration::seconds(61));
+    ASSERT_THAT(whole.folders("data"), IsEmpty());
+    ASSERT_EQ(whole.read_all(whole.id("orders"), 2), end);
+
+    const std::vector<sim::CrashModel> models = sim::all_crash_models();
+    int promoted_count = 0;
+    for (std::uint64_t k = 0; k < 2 * count; ++k) {
+        TwoDirectories lab;
+        prepare_move(lab);
+        const auto model = k % 2 == 0 ? std::nullopt : std::optional(models[k / 2 % models.size()]);
+        lab.lab().crash_at(first + k / 2, model);
+        const std::int64_t acknowledged = append_during_move(lab);
+        lab.crash(model);
+        const sim::DiskImage& disk = lab.lab().image();
+        if (!disk.list("data/orders-0") && !disk.list("data2/orders-0")) ++promoted_count;
+
+        ASSERT_TRUE(lab.start()) << k << lab.open_error;
+        lab.pass(Duration::seconds(61));
+
+        ASSERT_GE(lab.read_all(lab.id("orders"), 2), acknowledged) << k;
+        ASSERT_EQ(lab.read(lab.id("orders"), 2).log_start, Offset(2)) << k;
+        ASSERT_EQ(lab.folders("data").size() + lab.folders("data2").size(), 1U) << k;
+    }
+    EXPECT_GT(promoted_count, 0) << "a crash between the two renames";
+}
+
+}  // namespace
+}  // namespace glasslog::replication::test
