@@ -51,7 +51,9 @@ std::string kind_of(const Fault& fault) {
                                  [](const BitRot&) { return "bit-rot"; },
                                  [](const FailRead&) { return "fail-read"; },
                                  [](const NoDescriptors&) { return "no-descriptors"; },
-                                 [](const DeadDisk&) { return "dead-disk"; },
+                                 [](const DeadDisk& f) {
+                                     return f.directory.empty() ? "dead-disk" : "dead-directory";
+                                 },
                                  [](const ClockSkew&) { return "clock-skew"; },
                                  [](const ClockDrift&) { return "clock-drift"; },
                                  [](const ClockJump&) { return "clock-jump"; }},
@@ -77,6 +79,9 @@ std::string text(const Fault& fault, const std::vector<std::string>& names) {
             [&](const HalfOpen& f) { return fmt::format("{} -> {}", n(f.silent), n(f.other)); },
             [&](const WrongHost& f) { return fmt::format("{} -> {}", n(f.from), n(f.to)); },
             [&](const FailRead& f) { return fmt::format("{} {}", n(f.node), f.path); },
+            [&](const DeadDisk& f) {
+                return n(f.node) + (f.directory.empty() ? "" : " ") + f.directory;
+            },
             [&](const SlowDisk& f) { return fmt::format("{} x{}", n(f.node), f.factor); },
             [&](const FullDisk& f) { return fmt::format("{} after {}", n(f.node), f.free_bytes); },
             [&](const FailSync& f) { return fmt::format("{} {}", n(f.node), f.path); },

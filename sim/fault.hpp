@@ -169,9 +169,10 @@ struct NoDescriptors {
     NodeId node;
 };
 
-// Every operation fails.
+// Every operation fails. With a directory, such as "data2", only those in it.
 struct DeadDisk {
     NodeId node;
+    std::string directory = {};
 };
 
 // --- clocks. They bite each time a process reads a clock that they changed.

@@ -59,7 +59,7 @@ public:
                 const std::string& path = drive.states_.at(handle.inode).path;
                 ActiveFault* const failing = drive.find_failing_read(path);
                 if (failing != nullptr) ++failing->bites;
-                if (failing != nullptr || drive.find_fault<DeadDisk>() != nullptr) {
+                if (failing != nullptr || drive.find_dead(path) != nullptr) {
                     drive.finish<Bytes>(handle, done, drive.failed(IoCode::failed, path, "read"));
                 } else {
                     drive.finish<Bytes>(handle, done, drive.read(handle, position, max));
@@ -398,7 +398,7 @@ void DiskDrive::plan_name(Owner owner,
          owner,
          [this, owner, path, done = std::move(done), effect = std::move(effect)]() mutable {
              std::optional<Expected<T, IoError>> result;
-             if (find_fault<DeadDisk>() != nullptr) {
+             if (find_dead(path) != nullptr) {
                  result = failed(IoCode::failed, path, "name");
              } else {
                  result = effect();
@@ -453,11 +453,12 @@ ActiveFault* DiskDrive::find_fault() {
 }
 
 Unexpected<IoError> DiskDrive::failed(IoCode code, const std::string& path, const char* operation) {
-    if (code == IoCode::failed) {
-        if (ActiveFault* const dead = find_fault<DeadDisk>()) ++dead->bites;
-    }
+    constexpr int input_output_error = 5;
+    ActiveFault* const dead = code == IoCode::failed ? find_dead(path) : nullptr;
+    if (dead != nullptr) ++dead->bites;
+    const int number = dead == nullptr ? 0 : input_output_error;
     engine_.emit(node_, trace::kinds::DiskFailed{path, operation, name(code)});
-    return Unexpected{IoError{code, path, 0, fmt::format("{} (injected fault)", name(code))}};
+    return Unexpected{IoError{code, path, number, fmt::format("{} (injected fault)", name(code))}};
 }
 
 // --- files --------------------------------------------------------------------------------------
@@ -465,7 +466,7 @@ Unexpected<IoError> DiskDrive::failed(IoCode code, const std::string& path, cons
 void DiskDrive::write_next(InodeId inode) {
     FileState& state = states_.at(inode);
     CHECK(!state.pending.empty());
-    const bool fails = find_fault<DeadDisk>() != nullptr ||
+    const bool fails = find_dead(state.path) != nullptr ||
                        state.poisoned_incarnation == state.pending.front().handle.owner.incarnation;
     if (!fails && !pass_boundary()) return;  // what is pending is resolved by process_died()
     Pending pending = std::move(state.pending.front());
@@ -481,7 +482,7 @@ void DiskDrive::write_next(InodeId inode) {
 Expected<void, IoError> DiskDrive::write(FileState& state, const Pending& pending) {
     const InodeId inode = pending.handle.inode;
     IoCode code = IoCode::exists;  // exists: no error
-    if (find_fault<DeadDisk>() != nullptr) code = IoCode::failed;
+    if (find_dead(state.path) != nullptr) code = IoCode::failed;
     if (state.poisoned_incarnation == pending.handle.owner.incarnation) code = IoCode::poisoned;
     if (code != IoCode::exists) {
         image_.append_part(inode, pending.payload, 0);  // counts as a change of no bytes
@@ -508,6 +509,16 @@ bool DiskDrive::has_room() {
     const bool has = room_for(1) > 0;
     if (ActiveFault* const full = has ? nullptr : find_fault<FullDisk>()) ++full->bites;
     return has;
+}
+
+ActiveFault* DiskDrive::find_dead(const std::string& path) {
+    for (ActiveFault* fault : faults_) {
+        const auto* dead = std::get_if<DeadDisk>(&fault->fault);
+        if (dead == nullptr) continue;
+        if (dead->directory.empty() || path.substr(0, path.find('/')) == dead->directory)
+            return fault;
+    }
+    return nullptr;
 }
 
 ActiveFault* DiskDrive::find_failing_read(const std::string& path) {
@@ -539,7 +550,7 @@ Bytes DiskDrive::read(const Handle& handle, std::uint64_t position, std::size_t 
 
 Expected<void, IoError> DiskDrive::sync(const Handle& handle, std::uint64_t upto) {
     FileState& state = states_.at(handle.inode);
-    if (find_fault<DeadDisk>() != nullptr) {
+    if (find_dead(state.path) != nullptr) {
         image_.fail_sync(handle.inode, upto);
         return failed(IoCode::failed, state.path, "sync");
     }

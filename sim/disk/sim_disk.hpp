@@ -123,6 +123,7 @@ private:
     template <typename F>
     ActiveFault* find_fault();
     Unexpected<IoError> failed(IoCode code, const std::string& path, const char* operation);
+    ActiveFault* find_dead(const std::string& path);
     ActiveFault* find_failing_read(const std::string& path);
 
     Expected<InodeId, IoError> open(const std::string& path, runtime::OpenMode mode);

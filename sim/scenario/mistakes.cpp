@@ -64,6 +64,10 @@ constexpr std::array mistakes{
             [](BrokerRules& rules) {
                 rules.replication.uncompared = replication::UncomparedRule::kept;
             }},
+    Mistake{"wait-for-offline-follower",
+            [](BrokerRules& rules) {
+                rules.replication.offline = replication::OfflineRule::waited_for;
+            }},
     Mistake{"epoch-ends-at-next-start",
             [](BrokerRules& rules) {
                 rules.replication.epoch_end = replication::EpochEndRule::next_start;

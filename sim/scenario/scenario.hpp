@@ -207,7 +207,8 @@ struct Scenario {
     Settings ensemble_configs;              // keys of zoo.cfg
     bool is_zookeeper_mode = false;         // of the brokers; then there are no `controllers`
     std::int32_t reactors = 1;
-    std::string release;  // of all servers at the start, "3.9"; empty: the newest
+    std::int32_t directories = 1;  // of each broker: data, data2, …
+    std::string release;           // of all servers at the start, "3.9"; empty: the newest
     Settings broker_configs;
     Latency latency = NetworkConfig{}.latency;
     DiskConfig disk;

@@ -34,13 +34,14 @@ bool ends_by_restart(const std::string& verb) {
 
 // A broker must be restarted to use these partitions again.
 bool takes_partitions_offline(const std::string& verb) {
-    return verb == "full-disk" || verb == "no-descriptors" || verb == "fail-read";
+    return verb == "full-disk" || verb == "no-descriptors" || verb == "fail-read" ||
+           verb == "dead-directory";
 }
 
 // These verbs are carried out by the cluster, not by the world.
 bool is_of_cluster(const std::string& verb) {
-    return verb == "stop" || verb == "clone" || verb == "wipe" || verb == "backup" ||
-           verb == "restore" || verb == "upgrade";
+    return verb == "move-replicas" || verb == "stop" || verb == "clone" || verb == "wipe" ||
+           verb == "backup" || verb == "restore" || verb == "upgrade";
 }
 
 // Why the name of a step refers to no node.
@@ -392,6 +393,7 @@ void StepRunner::change_cluster(const FaultStep& step, NodeId node) {
         return problem(name + " is not a broker or controller");
     world.emit(no_node, trace::kinds::FaultInjected{step.verb + " " + name});
     if (step.verb == "wipe") return cluster_.wipe(name);
+    if (step.verb == "move-replicas") return cluster_.move_replicas(node);
     if (step.verb == "upgrade") return cluster_.upgrade(name, step.release);
     if (step.verb == "backup") return cluster_.backup(name);
     if (step.verb == "restore") {
@@ -406,7 +408,7 @@ void StepRunner::lasts(const Injected& injected, const FaultStep& step) {
     World& world = cluster_.world();
     std::optional<Duration> lasting = step.lasting;
     if ((step.verb == "bounce" || step.verb == "upgrade") && !lasting) lasting = bounce_time;
-    if (!lasting) return;
+    if (!lasting || step.verb == "move-replicas") return;
     world.at(world.now() + *lasting, [this, injected] { end_fault(injected); });
 }
 
@@ -526,6 +528,7 @@ std::optional<Fault> StepRunner::fault_of(const FaultStep& step) {
                 count,
                 static_cast<std::uint8_t>(step.second.empty() ? 0 : step.second[0] - '0')}},
         {"dead-disk", DeadDisk{a}},
+        {"dead-directory", DeadDisk{a, step.path.substr(0, step.path.find('/'))}},
         {"clock-skew", ClockSkew{a, step.time}},
         {"clock-drift", ClockDrift{a, static_cast<std::int32_t>(step.number)}},
         {"clock-jump", ClockJump{a, step.time, Duration::nanoseconds(step.number)}}};

@@ -42,7 +42,7 @@ FaultStep random_fault(const ChaosKind& kind, const std::string& target, Duratio
     step.verb = kind.verb;
     step.first = target;
     step.second = "others";
-    step.path = "data/";
+    step.path = step.verb == "dead-directory" ? "data2" : "data/";
     step.lasting = lasting;
     if (const auto number = numbers.find(step.verb); number != numbers.end())
         step.number = number->second;

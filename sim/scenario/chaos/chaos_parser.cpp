@@ -132,12 +132,12 @@ std::string print_lasting(const ChaosKind& kind) {
 
 const std::vector<std::string>& chaos_words() {
     static const std::vector<std::string> words{
-        "crash",          "power-loss",       "pause",      "cut",         "cut-one-way",
-        "clog",           "slow-disk",        "stall-disk", "stop",        "busy",
-        "slow-link",      "throttle",         "reset",      "half-open",   "refuse-connects",
-        "hang-connects",  "wrong-host",       "full-disk",  "fail-sync",   "fail-read",
-        "no-descriptors", "dead-disk",        "clock-skew", "clock-drift", "clock-jump",
-        "upgrade",        "stall-connections"};
+        "crash",          "power-loss",        "pause",          "cut",          "cut-one-way",
+        "clog",           "slow-disk",         "stall-disk",     "stop",         "busy",
+        "slow-link",      "throttle",          "reset",          "half-open",    "refuse-connects",
+        "hang-connects",  "wrong-host",        "full-disk",      "fail-sync",    "fail-read",
+        "no-descriptors", "dead-disk",         "clock-skew",     "clock-drift",  "clock-jump",
+        "upgrade",        "stall-connections", "dead-directory", "move-replicas"};
     return words;
 }
 

@@ -13,6 +13,7 @@ namespace {
 
 const std::string quorum_available = "quorum-available";
 const std::string partitions_available = "partitions-available";
+const std::string no_stall = "no-commit-stall";
 
 constexpr Duration check_interval = Duration::milliseconds(250);
 constexpr std::int64_t election_rounds_max = 2;
@@ -31,7 +32,7 @@ Duration recovery_time_max(const broker::Config& config) {
 }  // namespace
 
 const std::vector<std::string>& liveness_promises() {
-    static const std::vector<std::string> names{quorum_available, partitions_available};
+    static const std::vector<std::string> names{quorum_available, partitions_available, no_stall};
     return names;
 }
 
@@ -57,10 +58,13 @@ void LivenessChecks::check() {
     if (topology != topology_ || fault_count != fault_count_) earlier.clear();
     topology_ = topology;
     fault_count_ = fault_count;
-    for (const Shortfall& shortfall : shortfalls()) {
+    std::vector<Shortfall> found = shortfalls();
+    add_stalls(found);
+    for (const Shortfall& shortfall : found) {
         const Instant since = earlier.try_emplace(shortfall, now).first->second;
         since_.emplace(shortfall, since);
-        if (now - since > recovery_time_max(config_))
+        const bool is_stall = shortfall.promise == no_stall;
+        if (now - since > (is_stall ? config_.replica_lag_max / 2 : recovery_time_max(config_)))
             broken_(shortfall.promise, fmt::format("{} (since {})", shortfall.text, since));
     }
 }
@@ -81,6 +85,28 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
     if (controller && is_linked_to_majority(*controller)) return partition_shortfalls(*controller);
     if (!can_elect_controller()) return {};
     return {{quorum_available, "a majority of the voters is linked, but has no active controller"}};
+}
+
+// The text has the high watermark, so a stall ends when it moves.
+void LivenessChecks::add_stalls(std::vector<Shortfall>& found) {
+    const metadata::ImagePtr image = cluster_.latest_image();
+    if (image == nullptr) return;
+    for (const TopicSpec& spec : scenario_.topics) {
+        const metadata::Topic* const topic = image->find_topic(spec.name);
+        for (std::size_t index = 0; topic != nullptr && index < topic->partitions.size(); ++index) {
+            const std::string partition = fmt::format("{}-{}", spec.name, index);
+            const PartitionValues log = conditions_.partition(partition);
+            const metadata::PartitionState& state = topic->partitions[index];
+            const bool has_majority = 2 * state.isr.size() > state.replicas.size();
+            if (!has_majority || std::max(log.high_watermark, log.log_start) >= log.log_end)
+                continue;
+            found.push_back(
+                {no_stall,
+                 fmt::format("{}: most replicas are in sync, but the high watermark stays at {}",
+                             partition,
+                             log.high_watermark)});
+        }
+    }
 }
 
 std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(NodeId controller) {

@@ -39,6 +39,7 @@ private:
     void check();
     Topology present_topology();
     std::vector<Shortfall> shortfalls();
+    void add_stalls(std::vector<Shortfall>& found);
     std::vector<Shortfall> partition_shortfalls(NodeId controller);
     std::vector<NodeId> running_voters(const raft::VoterSet& voters);
     bool can_elect_controller();

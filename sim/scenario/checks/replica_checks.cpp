@@ -6,6 +6,7 @@
 #include "sim/invariants/replication/leader_candidate_complete.hpp"
 #include "sim/invariants/replication/replicas_equal.hpp"
 #include "sim/invariants/storage/committed_records_recovered.hpp"
+#include "sim/scenario/storage/log_files.hpp"
 
 #include <fmt/format.h>
 
@@ -26,7 +27,8 @@ const std::string all_equal = "replicas-equal";
 
 // A write that has failed can leave complete batches in the files, which the trace does not show.
 void add_untraced_batches(ReplicaLog& log, const DiskImage& disk, const kinds::LogOpened& opened) {
-    const std::string prefix = fmt::format("data/{}-{}/", opened.topic, opened.partition);
+    const std::string prefix =
+        folder_of(disk, fmt::format("{}-{}", opened.topic, opened.partition)) + "/";
     for (const std::string& path : disk.files()) {
         if (!path.starts_with(prefix) || !path.ends_with(".log")) continue;
         const Bytes bytes = *disk.contents(path);

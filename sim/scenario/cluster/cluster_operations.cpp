@@ -1,5 +1,6 @@
 // The steps of an operator; declared in scenario_cluster.hpp.
 
+#include "core/broker/reactor.hpp"
 #include "sim/scenario/cluster/scenario_cluster.hpp"
 
 #include <algorithm>
@@ -17,6 +18,18 @@ OperatorProgram& ScenarioCluster::operator_client() {
         world_.start(world_.add_node(config, program));
     }
     return dynamic_cast<OperatorProgram&>(*world_.program(*world_.find_node("operator")));
+}
+
+void ScenarioCluster::move_replicas(NodeId node) {
+    auto* const program = dynamic_cast<BrokerProgram*>(world_.program(node));
+    if (program == nullptr || !program->is_ready() || !program->reactor(0).is_ready()) return;
+    const auto count = static_cast<std::size_t>(scenario_.directories);
+    for (std::int32_t i = 0; i < scenario_.reactors; ++i) {
+        program->reactor(0).tell(ReactorId(i), [count](broker::Reactor& there) {
+            for (const replication::LogSize& log : there.replicas().log_sizes())
+                there.replicas().move(log.partition, (log.wanted + 1) % count);
+        });
+    }
 }
 
 void ScenarioCluster::grow(const GrowStep& step) {

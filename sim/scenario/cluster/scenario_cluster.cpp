@@ -75,6 +75,8 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
         {"transaction.state.log.replication.factor", std::to_string(offsets_replicas)},
         {"transaction.state.log.min.isr", offsets_replicas == 3 ? "2" : "1"},
         {"glasslog.reactors", std::to_string(is_broker ? scenario.reactors : 1)}};
+    for (std::int32_t i = 2; is_broker && i <= scenario.directories; ++i)
+        properties["log.dirs"] += fmt::format(",data{}", i);
     if (!scenario.controllers.empty()) {
         properties["process.roles"] = "broker";
         properties["controller.listener.names"] = "CONTROLLER";
@@ -213,6 +215,13 @@ void ScenarioCluster::format_as(const std::string& name, const Uuid& directory_i
     formatting.now = WorldConfig{}.wall_start.milliseconds();
     for (const metadata::FormattedFile& file : metadata::formatted_files(formatting))
         world_.disk(node).put("data/" + file.name, file.content);
+    for (std::int32_t i = 2; is_one_of(scenario_.brokers, name) && i <= scenario_.directories;
+         ++i) {
+        const std::string text =
+            storage::encode_meta_properties({cluster_id_, node, draw_id(name)});
+        world_.disk(node).put(fmt::format("data{}/meta.properties", i),
+                              Bytes::copy_of(as_bytes(text)));
+    }
 }
 
 bool ScenarioCluster::clone(const std::string& name) {

@@ -93,6 +93,7 @@ public:
     OperatorProgram& operator_client();
 
     // Adds partitions to a topic. The audit also reads these.
+    void move_replicas(NodeId node);  // each to the next log directory
     void grow(const GrowStep& step);
 
     // Execute `set` steps.

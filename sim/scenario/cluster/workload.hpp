@@ -45,6 +45,8 @@ public:
 
     zookeeper::kafka::Coordination* zookeeper_mode() { return broker_.zookeeper_mode(); }
 
+    broker::Reactor& reactor(std::size_t index) { return broker_.reactor(index); }
+
     void stop(UniqueFunction<void()> done) override { broker_.stop(std::move(done)); }
 
 private:

@@ -52,6 +52,8 @@ private:
         const std::string word = line_.peek().text;
         if (line_.skip("reactors")) {
             scenario_.reactors = static_cast<std::int32_t>(TRY(line_.take_count(1, 8)));
+        } else if (has_brokers && line_.skip("directories")) {
+            scenario_.directories = static_cast<std::int32_t>(TRY(line_.take_count(1, 9)));
         } else if (has_brokers && line_.skip("controllers")) {
             TRY(take_controllers());
         } else if (scenario_.ensemble.empty() && line_.skip("ensemble")) {
@@ -70,7 +72,7 @@ private:
         } else {
             return Unexpected{line_.error(
                 has_brokers ? "controllers, release (after controllers), ensemble, coordination, "
-                              "reactors, later or key=value"
+                              "reactors, directories, later or key=value"
                             : "key=value, as in zoo.cfg",
                 {"controllers", "ensemble", "coordination", "reactors"})};
         }
@@ -87,7 +89,7 @@ private:
         const std::string& text = line_.peek().text;
         return text == "reactors" || text == "controllers" || text == "release" ||
                text == "later" || text == "ensemble" || text == "coordination" ||
-               text.find('=') != std::string::npos;
+               text == "directories" || text.find('=') != std::string::npos;
     }
 
     // The first broker always starts, so that clients have a bootstrap server.

@@ -49,23 +49,24 @@ struct Verb {
 };
 
 constexpr std::array verbs{
-    Verb{"crash", Object::node},         Verb{"power-loss", Object::machine},
-    Verb{"bounce", Object::node},        Verb{"restart", Object::node},
-    Verb{"stop", Object::node},          Verb{"pause", Object::node},
-    Verb{"resume", Object::node},        Verb{"cut", Object::cut},
-    Verb{"clog", Object::pair},          Verb{"slow-link", Object::pair_time},
-    Verb{"throttle", Object::pair_rate}, Verb{"reset", Object::pair},
-    Verb{"half-open", Object::arrow},    Verb{"refuse-connects", Object::node},
-    Verb{"hang-connects", Object::node}, Verb{"slow-disk", Object::factor},
-    Verb{"stall-disk", Object::node},    Verb{"full-disk", Object::bytes},
-    Verb{"fail-sync", Object::path},     Verb{"bit-rot", Object::bit},
-    Verb{"dead-disk", Object::node},     Verb{"clock-skew", Object::node_time},
-    Verb{"clock-drift", Object::drift},  Verb{"clock-jump", Object::jump},
-    Verb{"busy", Object::node},          Verb{"wrong-host", Object::arrow},
-    Verb{"clone", Object::server},       Verb{"wipe", Object::server},
-    Verb{"backup", Object::server},      Verb{"restore", Object::server},
-    Verb{"fail-read", Object::path},     Verb{"no-descriptors", Object::node},
-    Verb{"upgrade", Object::release},    Verb{"stall-connections", Object::pair}};
+    Verb{"crash", Object::node},          Verb{"power-loss", Object::machine},
+    Verb{"bounce", Object::node},         Verb{"restart", Object::node},
+    Verb{"stop", Object::node},           Verb{"pause", Object::node},
+    Verb{"resume", Object::node},         Verb{"cut", Object::cut},
+    Verb{"clog", Object::pair},           Verb{"slow-link", Object::pair_time},
+    Verb{"throttle", Object::pair_rate},  Verb{"reset", Object::pair},
+    Verb{"half-open", Object::arrow},     Verb{"refuse-connects", Object::node},
+    Verb{"hang-connects", Object::node},  Verb{"slow-disk", Object::factor},
+    Verb{"stall-disk", Object::node},     Verb{"full-disk", Object::bytes},
+    Verb{"fail-sync", Object::path},      Verb{"bit-rot", Object::bit},
+    Verb{"dead-disk", Object::node},      Verb{"clock-skew", Object::node_time},
+    Verb{"clock-drift", Object::drift},   Verb{"clock-jump", Object::jump},
+    Verb{"busy", Object::node},           Verb{"wrong-host", Object::arrow},
+    Verb{"clone", Object::server},        Verb{"wipe", Object::server},
+    Verb{"backup", Object::server},       Verb{"restore", Object::server},
+    Verb{"fail-read", Object::path},      Verb{"no-descriptors", Object::node},
+    Verb{"upgrade", Object::release},     Verb{"stall-connections", Object::pair},
+    Verb{"dead-directory", Object::path}, Verb{"move-replicas", Object::node}};
 
 const Verb* find_verb(const std::string& word) {
     const auto found =
@@ -137,11 +138,14 @@ Read<std::int64_t> take_affixed(TokenReader& line, const Affixed& form) {
     return *value;
 }
 
-// A path on the disk of a simulated node, whose log.dirs is "data".
+// A path on the disk of a simulated node, whose log.dirs are "data", "data2", ….
 Read<std::string> take_path(TokenReader& line) {
     const std::string expected = "a path in the data directory, such as data/orders-0/";
     const std::string& text = line.peek().text;
-    if (text != "data" && !text.starts_with("data/")) return Unexpected{line.error(expected)};
+    const std::string first = text.substr(0, text.find('/'));
+    const bool is_further = first.size() == 5 && first.back() >= '2' && first.back() <= '9';
+    if (first.substr(0, is_further ? 4 : first.size()) != "data")
+        return Unexpected{line.error(expected)};
     return line.take_word(expected);
 }
 

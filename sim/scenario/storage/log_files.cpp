@@ -55,6 +55,14 @@ std::string FileSegment::path(storage::SegmentFile kind) const {
     return fmt::format("{}/{}{}", directory, storage::segment_file_name(base, kind), ending);
 }
 
+std::string folder_of(const DiskImage& disk, const std::string& partition) {
+    for (std::string root = "data2"; disk.find(root + "/meta.properties"); ++root.back()) {
+        if (disk.find(root + "/" + partition + "/partition.metadata"))
+            return root + "/" + partition;
+    }
+    return "data/" + partition;
+}
+
 std::vector<Offset> bases_in(const DiskImage& disk,
                              const std::string& directory,
                              storage::SegmentFile kind) {

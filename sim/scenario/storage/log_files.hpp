@@ -41,6 +41,9 @@ struct FileSegment {
     std::string path(storage::SegmentFile kind) const;
 };
 
+// The folder of a partition, "data2/orders-0" for "orders-0", in whichever log directory has it.
+std::string folder_of(const DiskImage& disk, const std::string& partition);
+
 // The base offsets of the files of this kind, ascending.
 std::vector<Offset> bases_in(const DiskImage& disk,
                              const std::string& directory,

@@ -84,8 +84,10 @@ std::int64_t lowest(const Scenario& scenario, const std::string& topic, const Li
 Offset saved_offset(const DiskImage& disk,
                     std::string_view kind,
                     const storage::PartitionName& name) {
+    const std::string folder = folder_of(disk, storage::partition_directory_name(name));
+    const std::string root = folder.substr(0, folder.find('/'));
     const Bytes text =
-        disk.contents(fmt::format("data/{}-offset-checkpoint", kind)).value_or(Bytes());
+        disk.contents(fmt::format("{}/{}-offset-checkpoint", root, kind)).value_or(Bytes());
     const auto offsets = storage::decode_offset_checkpoint(text.view());
     return offsets && offsets->contains(name) ? offsets->at(name) : Offset(0);
 }
@@ -138,12 +140,13 @@ std::string StorageChecks::subject(NodeId node, const Partition& where) const {
 }
 
 StorageChecks::Partition& StorageChecks::partition(const storage::PartitionName& name) {
-    const auto [at, is_new] = partitions_.try_emplace(name);
-    if (is_new) {
-        at->second.name = name;
-        at->second.directory = "data/" + storage::partition_directory_name(name);
-    }
-    return at->second;
+    Partition& found = partitions_[name];
+    found.name = name;
+    return found;
+}
+
+std::string StorageChecks::folder(NodeId node, const Partition& where) const {
+    return folder_of(world_.disk(node), storage::partition_directory_name(where.name));
 }
 
 void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -171,7 +174,7 @@ void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
                [&](const kinds::HighWatermarkMoved& e) {
                    Partition& where = of(e);
                    where.replicas[node].high_watermark = e.to;
-                   where.log.read(world_.disk(node), where.directory, e.to, world_.now());
+                   where.log.read(world_.disk(node), folder(node, where), e.to, world_.now());
                });
 }
 
@@ -192,10 +195,10 @@ void StorageChecks::see_start(NodeId node) {
                              replica->second.synced_max));
         }
         if (!is_clean) continue;
-        for (const Offset base : bases_in(disk, where.directory, SegmentFile::log))
+        for (const Offset base : bases_in(disk, folder(node, where), SegmentFile::log))
             note(durable,
                  subject(node, where),
-                 unsynced(disk, FileSegment{where.directory, base, ""}.path(SegmentFile::log)));
+                 unsynced(disk, FileSegment{folder(node, where), base, ""}.path(SegmentFile::log)));
     }
 }
 
@@ -242,7 +245,7 @@ void StorageChecks::see_failure(NodeId node, const kinds::DiskFailed& failure) {
     const auto file = storage::parse_segment_file_name(failure.path.substr(slash + 1));
     if (!file || file->kind != SegmentFile::log) return;
     for (auto& [name, where] : partitions_) {
-        if (failure.path.substr(0, slash) != where.directory) continue;
+        if (failure.path.substr(0, slash) != folder(node, where)) continue;
         std::optional<Offset>& failed = where.replicas[node].failed;
         failed = std::min(failed.value_or(file->base), file->base);
     }
@@ -280,7 +283,7 @@ void StorageChecks::see_swap(NodeId node, Partition& where, const kinds::Segment
     const DiskImage& disk = world_.disk(node);
     where.compacted_end = std::max(where.compacted_end, swap.upto);
     std::vector<FileSegment> segments = segments_below(node, where, swap.base);
-    segments.push_back({where.directory, swap.base, std::string(storage::cleaned_suffix)});
+    segments.push_back({folder(node, where), swap.base, std::string(storage::cleaned_suffix)});
     read_batches(disk, segments.back());
     for (const SegmentFile kind : {SegmentFile::log,
                                    SegmentFile::offset_index,
@@ -298,9 +301,9 @@ std::vector<FileSegment> StorageChecks::segments_below(NodeId node,
                                                        const Partition& where,
                                                        Offset end) {
     std::vector<FileSegment> segments;
-    for (const Offset base : bases_in(world_.disk(node), where.directory, SegmentFile::log)) {
+    for (const Offset base : bases_in(world_.disk(node), folder(node, where), SegmentFile::log)) {
         if (base >= end) break;
-        segments.push_back({where.directory, base, ""});
+        segments.push_back({folder(node, where), base, ""});
         read_batches(world_.disk(node), segments.back());
     }
     return segments;
@@ -335,7 +338,7 @@ Offset StorageChecks::inspect(NodeId node,
 void StorageChecks::conclude() {
     for (const auto& [name, where] : partitions_) {
         for (const auto& [node, replica] : where.replicas) {
-            const auto entries = world_.disk(node).list(where.directory);
+            const auto entries = world_.disk(node).list(folder(node, where));
             const auto is_swap = [](const auto& one) {
                 return one.name.ends_with(storage::swap_suffix);
             };

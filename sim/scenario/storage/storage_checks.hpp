@@ -44,7 +44,6 @@ private:
 
     struct Partition {
         storage::PartitionName name;
-        std::string directory;
         UncompactedLog log;
         Offset compacted_end{0};
         Offset log_start{0};  // the highest of all replicas
@@ -69,6 +68,7 @@ private:
     void note(const std::string& promise,
               const std::string& subject,
               const std::optional<std::string>& text);
+    std::string folder(NodeId node, const Partition& where) const;
     std::string subject(NodeId node, const Partition& where) const;
 
     const Scenario& scenario_;

@@ -75,7 +75,10 @@ void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset
     if (where.name.topic == "__cluster_metadata") return;
     where.replicas[node].high_watermark = to;
     const Offset before = where.log.end();
-    where.log.read(world_.disk(node), "data/" + where.name.text(), to, world_.now());
+    where.log.read(world_.disk(node),
+                   folder_of(world_.disk(node), where.name.text()),
+                   to,
+                   world_.now());
     for (const CommittedBatch& batch : where.log.from(before)) {
         if (where.name.topic == coordinator::transaction_topic) see_states(batch);
         if (batch.facts.marker) see_marker(where, batch.facts);
