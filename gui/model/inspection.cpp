@@ -107,6 +107,10 @@ void Inspector::describe_node(NodeId id) {
         if (key.node != id || key.name.topic.starts_with("__")) continue;
         const std::string role = log->leader == id ? tr_("leader") : tr_("follower");
         add(key.name.text(), role + " · " + tr_("end %1", log->log_end), log->log_end_event);
+        if (!log->directory.empty())
+            add(tr_("log directory"),
+                log->is_offline ? tr_("✕ %1 has failed", log->directory) : log->directory,
+                log->directory_event);
     }
     for (const auto& [key, client] : *now_.clients) {
         if (key.node != id) continue;

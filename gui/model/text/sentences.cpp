@@ -60,6 +60,8 @@ const std::map<std::string_view, const char*> sentences = {
     {"topic_deleted", tr_later("topic {topic} deleted")},
     {"broker_registered", tr_later("{broker} registered, broker epoch {broker_epoch}")},
     {"broker_fenced", tr_later("{broker} {is_fenced}")},
+    {"replica_placed", tr_later("{topic}-{partition} is in log directory {directory}")},
+    {"directory_failed", tr_later("log directory {directory} fails: {reason}")},
     {"metadata_committed", tr_later("metadata committed up to {offset}")},
     {"quorum_role_changed", tr_later("{role} in epoch {epoch}; leader: {leader}")},
     {"quorum_vote_answered",

@@ -198,6 +198,7 @@ std::string ReplicatedLog::role_text(const ReplicaPicture& log) const {
         const trace::NodeState state = node->second->state;
         if (state > trace::NodeState::up) return state_text(state, view_.tr);
         if (log.state == LogState::recovering) return view_.tr("↻ recovering");
+        if (log.is_offline) return view_.tr("✕ %1 has failed", log.directory);
         if (log.leader == log.node && log.leader_epoch < newest_->leader_epoch)
             return view_.tr("old leader");
         if (node->second->is_fenced)
@@ -210,7 +211,7 @@ std::string ReplicatedLog::role_text(const ReplicaPicture& log) const {
 
 void ReplicatedLog::draw_name(const ReplicaPicture& log) {
     const bool is_leader = &log == leader_;
-    const bool is_bad = log.state != LogState::open;
+    const bool is_bad = log.state != LogState::open || log.is_offline;
     const Color color = is_bad ? Color::trouble : Color::ink;
     const std::string name = (is_leader ? "★ " : std::string()) + name_of(log.node);
     const Box box(margin, y_ - 4, name_width - 4, 16);

@@ -21,7 +21,7 @@ std::string title_of(const ReplicaPicture& log) {
 }
 
 void draw_replica_row(Scene& scene, const View& view, const ReplicaPicture& log, Box row) {
-    const bool is_bad = log.state == LogState::uncertain;
+    const bool is_bad = log.state == LogState::uncertain || log.is_offline;
     const bool is_open = log.state == LogState::open;
     const std::string id = log_id(log.name);
     Look look = Look::framed(is_bad ? Color::trouble : Color::ink,
@@ -36,9 +36,11 @@ void draw_replica_row(Scene& scene, const View& view, const ReplicaPicture& log,
     const Letters letters = Letters::small(is_bad || lags ? Color::trouble : Color::secondary);
     const double room = inner.width - name.width(title_of(log)) - 6;
     std::string ends = view.tr("end %1 · HW %2", log.log_end, watermark_text(log));
+    if (!log.directory.empty()) ends = log.directory + " · " + view.tr("end %1", log.log_end);
     if (letters.width(ends) > room) ends = view.tr("end %1", log.log_end);
     if (lags) ends = view.tr("not in sync");
     if (lags && letters.width(ends) > room) ends = "✕ ISR";
+    if (log.is_offline) ends = "✕ " + log.directory;
     if (!is_open) ends = state_words(log, view.tr);
     if (letters.width(ends) > room) ends.clear();  // the lanes have it, too
     scene.text(inner, title_of(log), name);
