@@ -26,7 +26,7 @@ def tests():
     from suite.cases.groups import (case_group_chaos, case_group_directory, case_group_size,
                                     case_group_tools, case_groups)
     from suite.cases.storage import (case_compaction, case_directory, case_disk, case_dump,
-                                     case_kill9, case_restarts, case_storage)
+                                     case_kill9, case_log_dirs, case_restarts, case_storage)
     from suite.cases.transactions import case_chain, case_transactions
     from suite.engines import runner as engines
     from suite.reports import runner as reports
@@ -49,6 +49,7 @@ def tests():
         "directory": case_directory.run,
         "storage": case_storage.run,
         "disk": case_disk.run,
+        "log-dirs": case_log_dirs.run,
         "compaction": case_compaction.run,
         "compaction-cost": case_compaction.measure,
         "chaos": case_chaos.run,
