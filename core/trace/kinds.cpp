@@ -11,6 +11,7 @@
 #include "core/trace/kinds/markers.hpp"
 #include "core/trace/kinds/records.hpp"
 #include "core/trace/kinds/security.hpp"
+#include "core/trace/kinds/simulated/wire.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
@@ -144,7 +145,10 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::ZnodeRead,
                           kinds::LoggedIn,
                           kinds::LoginRejected,
-                          kinds::AccessDenied>;
+                          kinds::AccessDenied,
+                          kinds::Overheard,
+                          kinds::Meddled,
+                          kinds::TlsFailed>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {

@@ -77,6 +77,14 @@ std::int64_t key_count(const ConsumerHistory& consumer) {
     return sum;
 }
 
+// See ScenarioSecurity::counts().
+std::int64_t count_of(const Call& call, const std::map<std::string, std::int64_t>& bound) {
+    const auto node = bound.find(call.argument);
+    if (node == bound.end()) return -1;
+    const auto count = bound.find(fmt::format("{} {}", call.function, node->second));
+    return count == bound.end() ? 0 : count->second;
+}
+
 std::int64_t total_of(const ConsumerHistory& consumer) {
     std::int64_t sum = 0;
     for (const auto& [key, number] : consumer.numbers)
@@ -337,6 +345,7 @@ std::int64_t ConditionEvaluator::call(const Call& call,
         const auto running = bound.find("running " + call.argument);
         return running == bound.end() ? 0 : running->second;
     }
+    if (function->subject == Subject::opener) return count_of(call, bound);
     if (function->subject == Subject::znode)
         return ensemble_.of_znode(call.function, call.argument);
     if (function->subject == Subject::zookeeper_client) {

@@ -11,6 +11,7 @@
 #include "sim/scenario/groups/group_checks.hpp"
 #include "sim/scenario/journal/history_check.hpp"
 #include "sim/scenario/marks/marks.hpp"
+#include "sim/scenario/security/access_checks.hpp"
 #include "sim/scenario/step_runner.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
 #include "sim/scenario/testbed.hpp"
@@ -56,6 +57,7 @@ struct Run::Parts {
                                          std::ranges::any_of(replica_promises(), is_named);
         if (!scenario.controllers.empty() || (scenario.is_zookeeper_mode && has_replica_promise))
             replica_checks.emplace(cluster, broken);
+        if (scenario.security.is_given) access_checks.emplace(scenario.security, cluster, broken);
         if (has_marks(scenario)) {
             const ReplicaChecks* const replicas = replica_checks ? &*replica_checks : nullptr;
             marks.emplace(
@@ -85,6 +87,7 @@ struct Run::Parts {
     std::optional<StorageChecks> storage_checks;          // the same
     std::optional<GroupChecks> group_checks;              // only with groups
     std::optional<TransactionChecks> transaction_checks;  // only with transactions
+    std::optional<AccessChecks> access_checks;            // only with a security line
     std::optional<Marks> marks;                           // only if the scenario has some
 
     void poke() {
@@ -97,6 +100,8 @@ struct Run::Parts {
         if (options.observe) options.observe(event);
         if (event.id == options.last_event) is_aborted = true;
         steps.see(event);
+        if (cluster.security().see(event)) poke();
+        if (access_checks) access_checks->see(event);
         if (marks) marks->see(event);
         const trace::AnyKind kind = decode_if_relevant(event);
         if (kind.empty()) return;
@@ -207,6 +212,9 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     parts.steps.on_say([&parts](const std::string& en, const std::string& pt) {
         if (parts.options.say) parts.options.say(parts.cluster.world().now(), en, pt);
     });
+    parts.cluster.security().on_note([&parts](const std::string& en, const std::string& pt) {
+        if (parts.options.note) parts.options.note(parts.cluster.world().now(), en, pt);
+    });
     parts.steps.on_random_fault(std::move(parts.options.on_random_fault));
     if (parts.options.on_operation || wants_history_check(parts.expectations))
         parts.history.journal().begin([&parts] { return parts.cluster.world().now(); });
@@ -311,6 +319,7 @@ void Run::Parts::wait_for_quiet() {
     World& world = cluster.world();
     for (const FaultReport& fault : world.faults())
         world.heal(fault.id);
+    cluster.security().heal_all();
     cluster.end_clones();
     cluster.start_brokers();
     cluster.finish_loads();
@@ -375,7 +384,8 @@ void Run::Parts::wait_for_consumers() {
     run_until(
         [this] {
             return std::ranges::all_of(scenario.loads, [this](const LoadSpec& load) {
-                return conditions.behind(load.client) == 0;
+                return conditions.behind(load.client) == 0 ||
+                       (access_checks && !access_checks->may_read(load));
             });
         },
         catch_up_limit);

@@ -69,6 +69,9 @@ struct RunOptions {
     // answers.
     UniqueFunction<void(Instant at, const std::string& en, const std::string& pt)> say;
 
+    // The same for logins, denials and what attackers do; repetitions are omitted.
+    UniqueFunction<void(Instant at, const std::string& en, const std::string& pt)> note;
+
     // Called with each event; for comparing two runs.
     Observer observe;
 

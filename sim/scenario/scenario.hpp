@@ -215,6 +215,7 @@ struct Scenario {
     CrashModel crash_model;
     std::vector<TopicSpec> topics;
     std::vector<LoadSpec> loads;
+    SecuritySpec security;
     std::vector<Chaos> chaos;
     std::vector<TimedFault> timed_faults;
     std::vector<Use> uses;
@@ -254,7 +255,7 @@ std::string print(const Use& use);
 // "p1 acks=all".
 std::string print(const Change& change);
 
-// The lines of the cluster, the network, the disks, the topics and the loads.
+// The lines of the cluster, the network, the disks, the topics, the loads and their security.
 std::string print_setup(const Scenario& scenario);
 
 }  // namespace glasslog::sim

@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/trace/log.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
+#include "sim/scenario/security/security_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -40,8 +41,9 @@ bool takes_partitions_offline(const std::string& verb) {
 
 // These verbs are carried out by the cluster, not by the world.
 bool is_of_cluster(const std::string& verb) {
-    return verb == "move-replicas" || verb == "stop" || verb == "clone" || verb == "wipe" ||
-           verb == "backup" || verb == "restore" || verb == "upgrade";
+    return verb == "stop" || verb == "clone" || verb == "wipe" || verb == "backup" ||
+           verb == "restore" || verb == "upgrade" || verb == "move-replicas" ||
+           is_security_fault(verb);
 }
 
 // Why the name of a step refers to no node.
@@ -154,6 +156,8 @@ const std::map<std::string, std::int64_t>& StepRunner::bound() {
         bound_["running " + name] = world.is_running(node) ? 1 : 0;
         bound_[fmt::format("metadata-version {}", node)] = cluster_.metadata_version(node);
     }
+    for (const auto& [name, count] : cluster_.security().counts())
+        bound_[name] = count;
     for (const std::string role :
          {"controller", "follower", "ensemble-leader", "ensemble-follower"}) {
         bound_.erase(role);
@@ -201,6 +205,7 @@ void StepRunner::perform(const Step& step) {
             [&](const SetProducerStep& s) { configure(s); },
             [&](const ReassignStep& s) { reassign(s); },
             [&](const ZnodeStep& s) { request(s); },
+            [&](const AclStep& s) { cluster_.change_acl(s); },
             [&](const HealStep& s) {
                 const auto found = labels_.find(s.label);
                 if (found != labels_.end()) {
@@ -358,7 +363,9 @@ void StepRunner::inject(const FaultStep& step) {
     World& world = cluster_.world();
     const auto node = node_of(step.first);
     const auto fault = fault_of(step);
-    if (!node || (!fault && !is_of_cluster(step.verb) && step.verb != "resume")) {
+    const bool lacks_second =
+        is_security_fault(step.verb) && !step.second.empty() && !node_of(step.second);
+    if (!node || lacks_second || (!fault && !is_of_cluster(step.verb) && step.verb != "resume")) {
         expectations_.problem(fmt::format("line {}: {}: {}",
                                           step.place.line,
                                           print(Step(step)),
@@ -370,7 +377,9 @@ void StepRunner::inject(const FaultStep& step) {
         return;
     }
     Injected injected{FaultId(0), step.verb, *node};
-    if (is_of_cluster(step.verb)) {
+    if (is_security_fault(step.verb)) {
+        injected = inject_security(step, *node);
+    } else if (is_of_cluster(step.verb)) {
         change_cluster(step, *node);
     } else {
         injected.id = world.inject(*fault);
@@ -403,6 +412,24 @@ void StepRunner::change_cluster(const FaultStep& step, NodeId node) {
     if (!cluster_.clone(name)) problem(name + "-copy is still running");
 }
 
+StepRunner::Injected StepRunner::inject_security(const FaultStep& step, NodeId node) {
+    World& world = cluster_.world();
+    ScenarioSecurity& security = cluster_.security();
+    Injected injected{FaultId(0), step.verb, node};
+    if (step.verb == "change-acl") {
+        injected.acl = security.random_acl_change(node);
+        cluster_.change_acl(*injected.acl);
+        return injected;
+    }
+    const bool is_of_link = !step.verb.ends_with("-certificate");
+    const NodeId other = is_of_link ? *node_of(step.second) : no_node;
+    std::string text = step.verb + " " + world.name_of(node);
+    if (is_of_link) text += " | " + (other == no_node ? "others" : world.name_of(other));
+    world.emit(no_node, trace::kinds::FaultInjected{text});
+    injected.id = security.inject(step.verb, node, other);
+    return injected;
+}
+
 // Plans the end of the fault, when it has a duration.
 void StepRunner::lasts(const Injected& injected, const FaultStep& step) {
     World& world = cluster_.world();
@@ -415,6 +442,8 @@ void StepRunner::lasts(const Injected& injected, const FaultStep& step) {
 void StepRunner::end_fault(const Injected& fault) {
     World& world = cluster_.world();
     if (ends_by_restart(fault.verb)) return start_again(fault.id, fault.node);
+    if (fault.acl) return cluster_.change_acl({fault.acl->acl, !fault.acl->is_added});
+    if (is_security_fault(fault.verb)) return cluster_.security().heal(fault.id);
     if (fault.verb == "clone") return cluster_.end_clone(world.name_of(fault.node));
     world.heal(fault.id);
     if (!by_chance_.contains(fault.id)) return;
@@ -451,6 +480,7 @@ void StepRunner::happen(FaultStep step) {
     if (is_replicated_broker(world.name_of(node)) && !spend_budget(step.verb)) return;
     if (step.verb == "upgrade" && cluster_.metadata(node) == nullptr) return;
     if (on_random_fault_) on_random_fault_({world.now() - Instant(), step});
+    if (is_security_fault(step.verb)) return lasts(inject_security(step, node), step);
     if (is_of_cluster(step.verb)) {
         change_cluster(step, node);
         return lasts({FaultId(0), step.verb, node}, step);

@@ -66,11 +66,12 @@ public:
     const std::map<std::string, std::int64_t>& bound();
 
 private:
-    // A fault that can be ended. Faults of the cluster have the id 0.
+    // A fault that can be ended. Faults of the cluster have the id 0, or one of ScenarioSecurity.
     struct Injected {
         FaultId id{0};
         std::string verb;
         NodeId node;
+        std::optional<AclStep> acl = {};  // that `change-acl` has chosen
     };
 
     void arm(std::size_t block);
@@ -83,6 +84,7 @@ private:
     void request(const ZnodeStep& step);
     void inject(const FaultStep& step);
     bool inject_for_each(const FaultStep& step);
+    Injected inject_security(const FaultStep& step, NodeId node);
     void lasts(const Injected& injected, const FaultStep& step);
     void end_fault(const Injected& fault);
     void start_again(FaultId after, NodeId node);

@@ -4,6 +4,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/disk/crash_model.hpp"
+#include "sim/scenario/security/spec.hpp"
 #include "sim/scenario/zookeeper/loads.hpp"
 
 #include <cstdint>
@@ -189,6 +190,7 @@ using Step = std::variant<SayStep,
                           SetProducerStep,
                           ReassignStep,
                           ZnodeStep,
+                          AclStep,
                           HealStep,
                           LetStep,
                           CheckStep>;

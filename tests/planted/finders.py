@@ -161,6 +161,15 @@ def promises(scratch, deviation, options):
     return [f"{len(failed)} of {len(seeds)}", most_violated(failed, 2)], [probe] if failed else []
 
 
+def access(scratch, _deviation, options):
+    """Counts the failing runs of the swarm of logins and ACLs."""
+    seeds = range(1, (options.seeds or 40) + 1)
+    probe = Probe("access-swarm", lambda: verdicts(scratch, swarm_arguments("security/access"), seeds))
+    failed = probe.run()
+    first = [str(min(failed)), failed[min(failed)]] if failed else ["", ""]
+    return [f"{len(failed)} of {len(seeds)}", *first], [probe] if failed else []
+
+
 def search_probe(scratch, search, seed_count):
     """Returns the first failing seed, and what it violates."""
     def run_direct():

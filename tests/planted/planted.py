@@ -17,7 +17,7 @@ sys.dont_write_bytecode = True
 
 import finders  # noqa: E402 (no byte code in the sources)
 from scratch import ROOT, Error, Scratch  # noqa: E402
-from tables import Deviation, basic, partitions, raft, rooms, simulator, storage, transactions, zookeeper  # noqa: E402
+from tables import Deviation, basic, partitions, raft, rooms, security, simulator, storage, transactions, zookeeper  # noqa: E402
 
 Table = collections.namedtuple("Table", "deviations find columns")
 THEOREM_COLUMNS = ["first seed", "found in", "theorem", "commands left"]
@@ -29,6 +29,7 @@ TABLES = {
     "raft": Table(raft.DEVIATIONS, finders.theorems("direct", 20_000), THEOREM_COLUMNS),
     "partitions": Table(partitions.DEVIATIONS, finders.theorems("partitions", 2_000), THEOREM_COLUMNS),
     "transactions": Table(transactions.DEVIATIONS, finders.promises, ["found in", "first violation"]),
+    "security": Table(security.DEVIATIONS, finders.access, ["found in", "first seed", "violation"]),
     "zookeeper": Table(zookeeper.DEVIATIONS, finders.theorems("zookeeper", 2_000), THEOREM_COLUMNS),
 }
 

@@ -21,6 +21,7 @@ std::vector<Apply> rules_by_number() {
                              partition_rules(),
                              quorum_rules(),
                              scenario_rules(),
+                             security_rules(),
                              transaction_rules(),
                              zookeeper_rules()}) {
         for (const Rule& rule : rules)

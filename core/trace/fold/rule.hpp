@@ -41,6 +41,7 @@ std::span<const Rule> node_rules();
 std::span<const Rule> partition_rules();
 std::span<const Rule> quorum_rules();
 std::span<const Rule> scenario_rules();
+std::span<const Rule> security_rules();
 std::span<const Rule> transaction_rules();
 std::span<const Rule> zookeeper_rules();
 

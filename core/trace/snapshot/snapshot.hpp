@@ -52,6 +52,15 @@ struct QuorumPicture {
     friend bool operator==(const QuorumPicture&, const QuorumPicture&) = default;
 };
 
+// The newest event of one sort on the connections that a node has opened.
+struct SecurityNote {
+    std::string text;
+    Instant time;
+    EventId event;
+
+    friend bool operator==(const SecurityNote&, const SecurityNote&) = default;
+};
+
 struct NodePicture {
     NodeId id = no_node;
     std::string name;
@@ -68,6 +77,10 @@ struct NodePicture {
     bool is_voter = false;     // has had a role other than observer, before or after a restart
     std::string voters;        // the last reported set: "1,2"; empty before the first report
     Offset voters_offset{-1};  // of the VotersRecord
+
+    // By sort: "login" with the principal; "rejected"; "denied" with operation and resource;
+    // "expired" with a subject; "broken"; "forged" with the new value; each `what` of Overheard.
+    std::map<std::string, SecurityNote> security;
 
     friend bool operator==(const NodePicture&, const NodePicture&) = default;
 };

@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "sim/scenario/chaos/chaos.hpp"
 #include "sim/scenario/marks/event_words.hpp"
+#include "sim/scenario/security/security_parser.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -132,12 +133,13 @@ std::string print_lasting(const ChaosKind& kind) {
 
 const std::vector<std::string>& chaos_words() {
     static const std::vector<std::string> words{
-        "crash",          "power-loss",        "pause",          "cut",          "cut-one-way",
-        "clog",           "slow-disk",         "stall-disk",     "stop",         "busy",
-        "slow-link",      "throttle",          "reset",          "half-open",    "refuse-connects",
-        "hang-connects",  "wrong-host",        "full-disk",      "fail-sync",    "fail-read",
-        "no-descriptors", "dead-disk",         "clock-skew",     "clock-drift",  "clock-jump",
-        "upgrade",        "stall-connections", "dead-directory", "move-replicas"};
+        "crash",          "power-loss",        "pause",        "cut",         "cut-one-way",
+        "clog",           "slow-disk",         "stall-disk",   "stop",        "busy",
+        "slow-link",      "throttle",          "reset",        "half-open",   "refuse-connects",
+        "hang-connects",  "wrong-host",        "full-disk",    "fail-sync",   "fail-read",
+        "no-descriptors", "dead-disk",         "clock-skew",   "clock-drift", "clock-jump",
+        "upgrade",        "stall-connections", "eavesdrop",    "meddle",      "expire-certificate",
+        "change-acl",     "dead-directory",    "move-replicas"};
     return words;
 }
 
@@ -150,6 +152,8 @@ Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
     }
     Chaos chaos;
     TRY(form == "on" ? take_on_event(line, chaos) : take_random_times(line, chaos));
+    for (const ChaosKind& kind : chaos.kinds)
+        TRY(require_security(line, kind.verb, scenario.security));
     if (line.skip("at-most")) chaos.at_most = TRY(line.take_count(1, 100));
     if (chaos.targets == "controllers" && scenario.is_zookeeper_mode) chaos.targets = "ensemble";
     const bool is_of_loads = chaos.targets == "clients" || chaos.targets == "members";

@@ -9,6 +9,7 @@
 #include "sim/scenario/checks/replica_checks.hpp"
 #include "sim/scenario/groups/group_checks.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
+#include "sim/scenario/security/access_checks.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
 #include "sim/scenario/transactions/transaction_checks.hpp"
 #include "sim/scenario/zookeeper/checks/zookeeper_checks.hpp"
@@ -47,6 +48,7 @@ const std::vector<std::string>& promise_names() {
         out.insert(out.end(), storage_promises().begin(), storage_promises().end());
         out.insert(out.end(), transaction_promises().begin(), transaction_promises().end());
         out.insert(out.end(), zookeeper_promises().begin(), zookeeper_promises().end());
+        out.emplace_back(acls_respected);
         return out;
     }();
     return names;

@@ -31,6 +31,9 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                            const runtime::Runtime& runtime) {
     client::ClusterConfig cluster = client_config_;
     cluster.client_id = load.client;
+    for (runtime::Endpoint& broker : cluster.bootstrap) {
+        if (scenario_.security.plaintext.contains(load.client)) broker.port = plaintext_port;
+    }
     const auto topic = std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
     const EnsembleRules rules = ensemble_rules_with(scenario_.mistake);
     using Made = std::unique_ptr<LoadProgram>;

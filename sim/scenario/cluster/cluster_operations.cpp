@@ -2,6 +2,7 @@
 
 #include "core/broker/reactor.hpp"
 #include "sim/scenario/cluster/scenario_cluster.hpp"
+#include "sim/scenario/security/security_parser.hpp"
 
 #include <algorithm>
 
@@ -10,7 +11,9 @@ namespace glasslog::sim {
 OperatorProgram& ScenarioCluster::operator_client() {
     if (!world_.find_node("operator")) {
         const auto program = [this](std::vector<runtime::Runtime> reactors) {
-            return std::make_unique<OperatorProgram>(reactors.front(), client_config_);
+            return std::make_unique<OperatorProgram>(
+                security_.secured("operator", reactors.front()),
+                client_config_);
         };
         NodeConfig config;
         config.name = "operator";
@@ -30,6 +33,11 @@ void ScenarioCluster::move_replicas(NodeId node) {
                 there.replicas().move(log.partition, (log.wanted + 1) % count);
         });
     }
+}
+
+void ScenarioCluster::change_acl(const AclStep& step) {
+    world_.emit(no_node, trace::kinds::FaultInjected{print_acl_step(step)});
+    operator_client().change_acl(step);
 }
 
 void ScenarioCluster::grow(const GrowStep& step) {

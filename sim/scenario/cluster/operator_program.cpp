@@ -2,6 +2,8 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/metadata/image/features.hpp"
+#include "core/protocol/messages/security/create_acls.hpp"
+#include "core/protocol/messages/security/delete_acls.hpp"
 #include "core/trace/log.hpp"
 #include "sim/scenario/parser/token_reader.hpp"
 
@@ -79,6 +81,46 @@ void OperatorProgram::reassign(const std::string& partition, std::vector<NodeId>
                    "reassign " + moved.text() + ": " + result.message);
     };
     replicas_.reassign({{moved, std::move(brokers)}}, gate_.wrap(std::move(answered)));
+}
+
+void OperatorProgram::change_acl(const AclStep& step) {
+    acl_changes_.push_back(step);
+    if (acl_changes_.size() == 1) send_acl_change();
+}
+
+void OperatorProgram::send_acl_change() {
+    const protocol::Acl& acl = acl_changes_.front().acl;
+    const auto send = [&]<typename Entry, typename Request>(Request request,
+                                                            std::vector<Entry> Request::*entries,
+                                                            auto results) {
+        (request.*entries)
+            .push_back({static_cast<std::int8_t>(acl.type),
+                        acl.resource,
+                        static_cast<std::int8_t>(acl.pattern),
+                        acl.principal,
+                        acl.host,
+                        static_cast<std::int8_t>(acl.operation),
+                        static_cast<std::int8_t>(acl.permission)});
+        admin_.cluster().send_any<typename Request::Response>(
+            std::move(request),
+            {.timeout = Duration::seconds(1)},
+            gate_.wrap([this, results](const auto& answer) {
+                end_acl_change(answer && (answer->response.*results).front().error_code ==
+                                             protocol::WireError::none);
+            }));
+    };
+    using Create = protocol::CreateAclsRequest;
+    using Delete = protocol::DeleteAclsRequest;
+    if (acl_changes_.front().is_added)
+        return send(Create(), &Create::creations, &Create::Response::results);
+    send(Delete(), &Delete::filters, &Delete::Response::filter_results);
+}
+
+void OperatorProgram::end_acl_change(bool is_done) {
+    if (is_done) acl_changes_.pop_front();
+    if (acl_changes_.empty()) return;
+    const Instant later = runtime_.clock.now() + Duration::milliseconds(is_done ? 0 : 100);
+    retry_ = runtime_.executor.at(later, [this] { send_acl_change(); });
 }
 
 // The deletion can fail because its first response was lost, so only the creation decides.

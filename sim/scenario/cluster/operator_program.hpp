@@ -1,7 +1,7 @@
 #pragma once
 
 // OperatorProgram: the admin client that executes the steps `finalize`, `grow`, `recreate`,
-// `reassign`, and `set` for a topic.
+// `reassign`, `set` for a topic, and the changes of ACLs.
 
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/replicas.hpp"
@@ -9,6 +9,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/world.hpp"
 
+#include <deque>
 #include <string>
 
 namespace glasslog::sim {
@@ -35,7 +36,12 @@ public:
     // Begins to move a partition, "orders-0", to these brokers.
     void reassign(const std::string& partition, std::vector<NodeId> brokers);
 
+    // Changes are made in the order of the calls. Each is repeated until it succeeds.
+    void change_acl(const AclStep& step);
+
 private:
+    void send_acl_change();
+    void end_acl_change(bool is_done);
     void replace(const client::NewTopic& topic);
 
     template <typename T>
@@ -44,6 +50,8 @@ private:
     runtime::Runtime runtime_;
     client::Admin admin_;
     client::ReplicaAdmin replicas_;
+    std::deque<AclStep> acl_changes_;
+    runtime::Timer retry_;
     runtime::Gate gate_;
 };
 

@@ -60,7 +60,10 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     const auto number = std::ranges::find(names, name) - names.begin() + 1;
     const bool is_broker = is_one_of(scenario.brokers, name);
     const bool is_controller = is_one_of(scenario.controllers, name);
-    const std::string clients = fmt::format("PLAINTEXT://{}:{}", name, broker_port);
+    std::string clients =
+        fmt::format("{}://{}:{}", security_protocol(scenario.security), name, broker_port);
+    if (!scenario.security.plaintext.empty())
+        clients += fmt::format(",PLAINTEXT://{}:{}", name, plaintext_port);
     const std::string quorum = fmt::format("CONTROLLER://{}:{}", name, controller_port);
     const auto offsets_replicas = std::min<std::size_t>(3, scenario.brokers.size());
     broker::Properties properties{
@@ -90,6 +93,7 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
         properties["listeners"] = is_broker ? clients + "," + quorum : quorum;
         properties["advertised.listeners"] = properties["listeners"];
     }
+    add_security_properties(scenario.security, properties);
     for (const auto& [key, value] : scenario.broker_configs)
         properties[key] = value;
     if (scenario.is_zookeeper_mode) use_zookeeper(scenario, properties);
@@ -118,6 +122,7 @@ ScenarioCluster::ScenarioCluster(const Scenario& scenario,
     : scenario_(scenario),
       history_(history),
       ensemble_(scenario_, world_, sessions),
+      security_(scenario_, world_),
       world_(world_config(scenario, seed, std::move(choose))) {
     for (const std::string& name : scenario_.brokers) {
         if (!is_one_of(scenario_.late_brokers, name))
@@ -165,6 +170,7 @@ void ScenarioCluster::add_broker_node(const std::string& name,
     config.disk = scenario_.disk;
     auto parsed = broker::config_from(properties, name);
     CHECK(parsed.has_value(), "the parser has checked it");
+    security_.configure(*parsed);
     world_.add_node(
         config,
         [this, name, settings = *std::move(parsed)](std::vector<runtime::Runtime> reactors) {
@@ -176,7 +182,7 @@ void ScenarioCluster::add_broker_node(const std::string& name,
             check_machines(rules, name, broken_rule_);
             std::vector<runtime::Runtime> observed;
             for (const runtime::Runtime& reactor : reactors)
-                observed.push_back(ensemble_.observed(reactor));
+                observed.push_back(security_.secured(name, ensemble_.observed(reactor)));
             return std::make_unique<BrokerProgram>(std::move(observed), settings, rules, ended);
         });
 }
@@ -211,6 +217,8 @@ void ScenarioCluster::format_as(const std::string& name, const Uuid& directory_i
     metadata::Formatting formatting;
     formatting.meta = {cluster_id_, node, directory_id};
     formatting.records = metadata::level_records(*levels);
+    for (const metadata::Record& record : security_.bootstrap_records())
+        formatting.records.push_back(record);
     if (is_voter) formatting.voters = voters_;
     formatting.now = WorldConfig{}.wall_start.milliseconds();
     for (const metadata::FormattedFile& file : metadata::formatted_files(formatting))
@@ -362,7 +370,7 @@ void ScenarioCluster::end_process(const std::string& name,
 
 void ScenarioCluster::add_admin() {
     world_.add_node(node_config("admin", "admin"), [this](std::vector<runtime::Runtime> reactors) {
-        return std::make_unique<AdminProgram>(reactors.front(),
+        return std::make_unique<AdminProgram>(security_.secured("admin", reactors.front()),
                                               client_config_,
                                               scenario_.topics,
                                               [this](std::optional<std::string> problem) {
@@ -388,7 +396,8 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
     world_.add_node(node_config(load.client, role),
                     [this, &load](std::vector<runtime::Runtime> reactors) {
                         stopping_.erase(*world_.find_node(load.client));
-                        auto program = load_program(load, reactors.front());
+                        auto program =
+                            load_program(load, security_.secured(load.client, reactors.front()));
                         program->on_failure([this, &load](const std::string& reason) {
                             end_process(load.client, "client", reason);
                         });
@@ -405,11 +414,12 @@ void ScenarioCluster::add_auditor() {
                             for (std::int32_t i = 0; i < topic.partitions; ++i)
                                 partitions.push_back({topic.name, PartitionIndex(i)});
                         }
-                        return std::make_unique<AuditProgram>(reactors.front(),
-                                                              client_config_,
-                                                              std::move(partitions),
-                                                              history_,
-                                                              std::move(audited_));
+                        return std::make_unique<AuditProgram>(
+                            security_.secured("auditor", reactors.front()),
+                            client_config_,
+                            std::move(partitions),
+                            history_,
+                            std::move(audited_));
                     });
 }
 

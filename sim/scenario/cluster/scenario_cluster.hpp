@@ -12,6 +12,7 @@
 #include "sim/scenario/cluster/operator_program.hpp"
 #include "sim/scenario/cluster/workload.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/scenario/security/scenario_security.hpp"
 #include "sim/scenario/zookeeper/scenario_ensemble.hpp"
 #include "sim/world.hpp"
 
@@ -50,6 +51,8 @@ public:
     const client::ClusterConfig& client_config() const { return client_config_; }
 
     ScenarioEnsemble& ensemble() { return ensemble_; }
+
+    ScenarioSecurity& security() { return security_; }
 
     // nullptr unless the node is a running broker in ZooKeeper mode.
     zookeeper::kafka::Coordination* zookeeper_mode(NodeId node);
@@ -99,6 +102,8 @@ public:
     // Execute `set` steps.
     void configure(const SetTopicStep& step);
     void configure(const SetProducerStep& step);
+
+    void change_acl(const AclStep& step);
 
     // Stops the node. It starts again with this release (empty: the newest), and without the
     // scenario's mistake.
@@ -202,6 +207,7 @@ private:
     AuditProgram::Done audited_;
     std::function<void(const BrokenRule&)> broken_rule_;
     ScenarioEnsemble ensemble_;
+    ScenarioSecurity security_;
     World world_;  // last, so that it is destroyed first
 };
 

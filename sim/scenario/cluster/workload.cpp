@@ -1,6 +1,7 @@
 #include "sim/scenario/cluster/workload.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "core/broker/reactor.hpp"
 #include "sim/scenario/lessons/values.hpp"
 #include "sim/scenario/storage/numbered_record.hpp"
 
@@ -29,6 +30,10 @@ void BrokerProgram::start() {
         is_ready_ = started.has_value();
         if (!started) ended_(BrokerEnd::never_ready, started.error());
     }));
+}
+
+metadata::ImagePtr BrokerProgram::image_at(ReactorId reactor, const std::string& listener) {
+    return broker_.reactor(static_cast<std::size_t>(reactor.value())).image_at(listener);
 }
 
 // --- admin --------------------------------------------------------------------------------------

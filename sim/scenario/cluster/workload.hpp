@@ -43,6 +43,9 @@ public:
     // nullptr while the broker opens its directory.
     metadata::Service* metadata() { return broker_.metadata(); }
 
+    // The metadata with which a reactor serves this listener now.
+    std::shared_ptr<const metadata::Image> image_at(ReactorId reactor, const std::string& listener);
+
     zookeeper::kafka::Coordination* zookeeper_mode() { return broker_.zookeeper_mode(); }
 
     broker::Reactor& reactor(std::size_t index) { return broker_.reactor(index); }

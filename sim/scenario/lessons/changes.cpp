@@ -1,5 +1,7 @@
 #include "sim/scenario/lessons/changes.hpp"
 
+#include "sim/scenario/security/security_parser.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,7 +29,7 @@ struct Lines {
 bool is_setup(const TokenReader& line) {
     const std::string& word = line.peek().text;
     return word == "cluster" || word == "net" || word == "disk" || word == "topic" ||
-           word == "load";
+           word == "load" || is_security_line(word);
 }
 
 Read<Lines> split_lines(std::string_view text, const std::string& where) {

@@ -4,6 +4,7 @@
 #include "core/base/text/parse.hpp"
 #include "sim/jepsen/anomaly.hpp"
 #include "sim/scenario/marks/event_words.hpp"
+#include "sim/scenario/security/security_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -85,6 +86,7 @@ Read<Always> take_always(TokenReader& line, const Vocabulary& words) {
         always.subject = TRY(take_owner(line, always.name, words));
     } else if (sentence == sentences.end()) {
         always.name = TRY(line.take_one_of(promise_names()));
+        TRY(require_security(line, always.name, words.security));
     } else {
         always.name = sentence->promise;
         always.subject = TRY(take_sentence(line, sentence->words, words));

@@ -54,6 +54,7 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
             case Subject::node:
             case Subject::zookeeper_client:
             case Subject::znode:
+            case Subject::opener:
                 break;
         }
         return {"a node", &words.nodes};

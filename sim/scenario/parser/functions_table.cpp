@@ -85,6 +85,13 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"holder", Subject::znode},
                                                      {"holders", Subject::znode},
                                                      {"wake-ups", Subject::znode},
+                                                     {"logins", Subject::opener},
+                                                     {"rejected-logins", Subject::opener},
+                                                     {"denied", Subject::opener},
+                                                     {"overheard-passwords", Subject::opener},
+                                                     {"overheard-records", Subject::opener},
+                                                     {"forged", Subject::opener},
+                                                     {"tls-failures", Subject::opener},
                                                      {"running", Subject::node}};
     return list;
 }

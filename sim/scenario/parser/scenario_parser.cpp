@@ -15,6 +15,7 @@
 #include "sim/scenario/parser/setting_parser.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
 #include "sim/scenario/parser/token_reader.hpp"
+#include "sim/scenario/security/security_parser.hpp"
 #include "sim/scenario/transactions/transaction_parser.hpp"
 #include "sim/scenario/zookeeper/zookeeper_parser.hpp"
 
@@ -59,6 +60,11 @@ const std::vector<std::string>& openers() {
                                  "disk",
                                  "topic",
                                  "load",
+                                 "security",
+                                 "user",
+                                 "login",
+                                 "plaintext",
+                                 "acl",
                                  "chaos",
                                  "use",
                                  "at",
@@ -137,6 +143,7 @@ private:
         if (word == "disk") return read_disk(line);
         if (word == "topic") return read_topic(line);
         if (word == "load") return read_load(line);
+        if (is_security_line(word)) return take_security_line(line, word, scenario_);
         if (word == "chaos") return take_chaos(line, scenario_);
         if (word == "use") return read_use(line);
         if (std::ranges::count(property_words(), word) > 0)

@@ -6,6 +6,7 @@
 #include "sim/scenario/lessons/lesson_parser.hpp"
 #include "sim/scenario/parser/scenario_parser.hpp"
 #include "sim/scenario/parser/setting_parser.hpp"
+#include "sim/scenario/security/security_parser.hpp"
 #include "sim/scenario/transactions/transaction_parser.hpp"
 #include "sim/scenario/zookeeper/zookeeper_parser.hpp"
 
@@ -48,25 +49,47 @@ struct Verb {
     Object object;
 };
 
-constexpr std::array verbs{
-    Verb{"crash", Object::node},          Verb{"power-loss", Object::machine},
-    Verb{"bounce", Object::node},         Verb{"restart", Object::node},
-    Verb{"stop", Object::node},           Verb{"pause", Object::node},
-    Verb{"resume", Object::node},         Verb{"cut", Object::cut},
-    Verb{"clog", Object::pair},           Verb{"slow-link", Object::pair_time},
-    Verb{"throttle", Object::pair_rate},  Verb{"reset", Object::pair},
-    Verb{"half-open", Object::arrow},     Verb{"refuse-connects", Object::node},
-    Verb{"hang-connects", Object::node},  Verb{"slow-disk", Object::factor},
-    Verb{"stall-disk", Object::node},     Verb{"full-disk", Object::bytes},
-    Verb{"fail-sync", Object::path},      Verb{"bit-rot", Object::bit},
-    Verb{"dead-disk", Object::node},      Verb{"clock-skew", Object::node_time},
-    Verb{"clock-drift", Object::drift},   Verb{"clock-jump", Object::jump},
-    Verb{"busy", Object::node},           Verb{"wrong-host", Object::arrow},
-    Verb{"clone", Object::server},        Verb{"wipe", Object::server},
-    Verb{"backup", Object::server},       Verb{"restore", Object::server},
-    Verb{"fail-read", Object::path},      Verb{"no-descriptors", Object::node},
-    Verb{"upgrade", Object::release},     Verb{"stall-connections", Object::pair},
-    Verb{"dead-directory", Object::path}, Verb{"move-replicas", Object::node}};
+constexpr std::array verbs{Verb{"crash", Object::node},
+                           Verb{"power-loss", Object::machine},
+                           Verb{"bounce", Object::node},
+                           Verb{"restart", Object::node},
+                           Verb{"stop", Object::node},
+                           Verb{"pause", Object::node},
+                           Verb{"resume", Object::node},
+                           Verb{"cut", Object::cut},
+                           Verb{"clog", Object::pair},
+                           Verb{"slow-link", Object::pair_time},
+                           Verb{"throttle", Object::pair_rate},
+                           Verb{"reset", Object::pair},
+                           Verb{"half-open", Object::arrow},
+                           Verb{"refuse-connects", Object::node},
+                           Verb{"hang-connects", Object::node},
+                           Verb{"slow-disk", Object::factor},
+                           Verb{"stall-disk", Object::node},
+                           Verb{"full-disk", Object::bytes},
+                           Verb{"fail-sync", Object::path},
+                           Verb{"bit-rot", Object::bit},
+                           Verb{"dead-disk", Object::node},
+                           Verb{"clock-skew", Object::node_time},
+                           Verb{"clock-drift", Object::drift},
+                           Verb{"clock-jump", Object::jump},
+                           Verb{"busy", Object::node},
+                           Verb{"wrong-host", Object::arrow},
+                           Verb{"clone", Object::server},
+                           Verb{"wipe", Object::server},
+                           Verb{"backup", Object::server},
+                           Verb{"restore", Object::server},
+                           Verb{"fail-read", Object::path},
+                           Verb{"no-descriptors", Object::node},
+                           Verb{"upgrade", Object::release},
+                           Verb{"stall-connections", Object::pair},
+                           Verb{"eavesdrop", Object::pair},
+                           Verb{"meddle", Object::pair},
+                           Verb{"expire-certificate", Object::node},
+                           Verb{"renew-certificate", Object::node},
+                           Verb{"change-acl", Object::node},
+                           Verb{"dead-directory", Object::path},
+                           Verb{"move-replicas", Object::node}};
 
 const Verb* find_verb(const std::string& word) {
     const auto found =
@@ -313,6 +336,7 @@ const std::vector<std::string>& step_words() {
         words.insert(
             words.end(),
             {"let", "heal", "check", "finalize", "recreate", "grow", "set", "reassign", "zk"});
+        words.insert(words.end(), {"add-acl", "remove-acl"});
         for (const Verb& verb : verbs)
             words.emplace_back(verb.name);
         return words;
@@ -352,6 +376,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
         words.servers.insert(words.servers.end(), {"controller", "follower"});
     if (!scenario.ensemble.empty())
         words.servers.insert(words.servers.end(), {"ensemble-leader", "ensemble-follower"});
+    words.security = scenario.security;
     words.has_brokers = !scenario.brokers.empty();
     words.nodes = words.servers;
     for (const LoadSpec& load : scenario.loads) {
@@ -387,6 +412,9 @@ Expected<Step, InputError> take_step(TokenReader& line, const Vocabulary& words)
     const std::string word = TRY(line.take_one_of(step_words()));
     if (std::ranges::count(lesson_words(), word) > 0)
         return take_lesson_step(line, words, word, place);
+    TRY(require_security(line, word, words.security));
+    if (word == "add-acl" || word == "remove-acl")
+        return Step(AclStep{TRY(take_acl(line, words.security)), word == "add-acl"});
     if (word == "set") return take_set_step(line, words);
     if (word == "reassign") return take_reassign(line, words);
     if (word == "zk") return take_znode_step(line, words);
@@ -559,6 +587,7 @@ std::string print(const Step& step) {
                 return fmt::format("reassign {} to {}", s.partition, fmt::join(s.brokers, " "));
             },
             [](const ZnodeStep& s) { return print_znode_step(s); },
+            [](const AclStep& s) { return print_acl_step(s); },
             [](const HealStep& s) { return "heal " + s.label; },
             [](const LetStep& s) { return fmt::format("let {} = {}", s.name, print(s.value)); },
             [](const CheckStep& s) { return "check " + print(s.condition); },

@@ -31,6 +31,7 @@ struct Vocabulary {
     std::vector<std::string> partitions;  // "orders-0"
     std::vector<std::string> lets;
     std::vector<std::string> labels;
+    SecuritySpec security;
     bool has_brokers = true;
     bool has_commands = false;  // labels and lets are known only while the scenario runs
 };
@@ -70,6 +71,7 @@ enum class Subject : std::uint8_t {
     registry,
     zookeeper_client,
     znode,
+    opener,  // of connections
     partition
 };
 

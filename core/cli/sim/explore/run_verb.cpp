@@ -89,6 +89,9 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
         options.say = [&](Instant at, const std::string& en, const std::string& pt) {
             narrate(flags, at, en, pt);
         };
+        options.note = [&](Instant at, const std::string& en, const std::string& pt) {
+            narrate(flags, at, "· " + en, "· " + pt);
+        };
     }
     const std::uint64_t seed = scenario.seed;
     const sim::RunReport report = flags.is_checked

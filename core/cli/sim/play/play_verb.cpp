@@ -132,6 +132,9 @@ ExitCode run_play(const PlayFlags& flags) {
         lanes.see(event);
         teacher.see(event);
     };
+    options.note = [&](Instant at, const std::string& en, const std::string& pt) {
+        lanes.say(at, "· " + lanes.choose(en, pt), Colour::cyan);
+    };
     sim::Run run(*scenario, scenario->seed, std::move(options));
     const sim::RunReport report = run.finish();
     const bool holds = report.code == sim::RunCode::holds;
