@@ -101,6 +101,10 @@ const std::string& expected_failure(const std::string& file) {
         {"lessons/twins/watches.scenario", "copy(s2) == 60, but the left side was 20"},
         {"lessons/twins/herd.scenario", "wake-ups(/herd) == 7, but the left side was 28"},
         {"lessons/twins/why-kraft.scenario", "the new controller took too long"},
+        {"lessons/twins/tls.scenario", "expected overheard-records(new-till) == 0"},
+        {"lessons/twins/scram.scenario", "expected overheard-passwords(app) == 0"},
+        {"lessons/twins/acls.scenario", "expected consumed(laptop) == 0"},
+        {"lessons/twins/certificate.scenario", "p1 did not continue"},
         {"lessons/twins/lost-answer.scenario", "acked-records-kept violated"},
         {"lessons/twins/power-loss.scenario", "the log could not be read within 30.000s: orders-"},
         {"lessons/twins/process-crash.scenario", "acked records of p1 are lost"}};
