@@ -6,6 +6,7 @@
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
 #include "gui/model/roles.hpp"
+#include "gui/model/text/security_texts.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/transactions.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
@@ -97,6 +98,16 @@ void Inspector::describe_node(NodeId id) {
         const trace::QuorumPicture& quorum = node.quorum;
         add(tr_("quorum"), tr_("%1 · epoch %2", tr_(quorum.role), quorum.epoch), quorum.event);
         if (state.empty()) out_.event = quorum.event;
+    }
+    for (const auto& [sort, note] : node.security) {
+        const auto at = run_.timeline().find(note.event);
+        if (!at) continue;
+        const trace::Event& event = run_.events()[*at];
+        const bool is_of_peer = event.node != id && sort != "record" && sort != "ciphertext";
+        add(security_title(sort, tr_),
+            is_of_peer ? now_.node_name(event.node) + " " + security_sentence(event, tr_)
+                       : note.text,
+            note.event);
     }
     describe_zookeeper_of(id);
     for (const auto& [name, transaction] : *now_.transactions) {

@@ -170,8 +170,9 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
     kind.match(
         [&](const kinds::FaultInjected& k) {
             const std::string verb = k.text.substr(0, k.text.find(' '));
-            const bool is_cure =
-                verb == "restart" || verb == "resume" || verb == "heal" || verb == "set";
+            const bool is_cure = verb == "restart" || verb == "resume" || verb == "heal" ||
+                                 verb == "set" || verb == "renew-certificate" ||
+                                 verb.ends_with("-acl");
             mark(is_cure ? MarkKind::cure : MarkKind::fault, step_text(k.text));
         },
         [&](const kinds::RecoveryCut&) { mark(MarkKind::fault, tr_both("log truncated")); },

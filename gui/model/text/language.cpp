@@ -42,11 +42,12 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts() {
         std::vector<std::pair<const char*, const char*>> texts;
         for (const auto part : {portuguese_texts_before_a(), portuguese_texts_from_a()})
             texts.insert(texts.end(), part.begin(), part.end());
-        const auto added = portuguese_texts_of_zookeeper();
-        const auto middle = texts.insert(texts.end(), added.begin(), added.end());
-        std::ranges::inplace_merge(texts, middle, {}, [](const auto& entry) {
-            return std::string_view(entry.first);
-        });
+        for (const auto added : {portuguese_texts_of_zookeeper(), portuguese_texts_of_security()}) {
+            const auto middle = texts.insert(texts.end(), added.begin(), added.end());
+            std::ranges::inplace_merge(texts, middle, {}, [](const auto& entry) {
+                return std::string_view(entry.first);
+            });
+        }
         return texts;
     }();
     return all;

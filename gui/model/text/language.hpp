@@ -28,6 +28,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts();
 std::span<const std::pair<const char*, const char*>> portuguese_texts_before_a();
 std::span<const std::pair<const char*, const char*>> portuguese_texts_from_a();
 std::span<const std::pair<const char*, const char*>> portuguese_texts_of_zookeeper();
+std::span<const std::pair<const char*, const char*>> portuguese_texts_of_security();
 
 // Null if the table does not have the text.
 const char* in_portuguese(std::string_view english);

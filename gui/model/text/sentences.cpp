@@ -9,6 +9,7 @@
 #include "core/zookeeper/wire/types.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
+#include "gui/model/text/security_texts.hpp"
 #include "gui/model/text/verdict.hpp"
 #include "gui/model/transactions.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
@@ -229,6 +230,7 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
                " · " + tr("epoch %1", changed->producer_epoch);
     }
     if (std::string text = zookeeper_sentence(event, names, tr); !text.empty()) return text;
+    if (std::string text = security_sentence(event, tr); !text.empty()) return text;
     const auto found = sentences.find(kind);
     if (found == sentences.end()) return kind + " " + trace::fields_text(number, event.payload);
     std::string text = tr(found->second);

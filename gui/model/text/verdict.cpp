@@ -67,6 +67,8 @@ constexpr FalseCondition false_conditions[]{
     {"leader", "!= ", tr_later("the leader of %1 has not changed")},
     {"log-start", "> 0", tr_later("no record of %1 was deleted")},
     {"offsets", "== ", tr_later("records that %1 has committed: %2 instead of %3")},
+    {"overheard-passwords", "== 0", tr_later("an eavesdropper has read the password of %1")},
+    {"overheard-records", "== 0", tr_later("an eavesdropper has read records of %1")},
     {"processed", "== ", tr_later("records that %1 has processed: %2 instead of %3")},
     {"processed-by", "== ", tr_later("records that %1 has processed: %2 instead of %3")},
     {"reordered", "== ", tr_later("records that %1 has received out of order: %2 instead of %3")},

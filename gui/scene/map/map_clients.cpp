@@ -1,5 +1,6 @@
 #include "gui/scene/map/map_clients.hpp"
 
+#include "gui/model/text/security_texts.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/transactions_layout.hpp"
 
@@ -30,12 +31,18 @@ void draw_client(Scene& scene, const View& view, NodeId id, Box box, const std::
     }
     if (failed > 0) second = view.tr("%1 failed", failed);
     if (const std::string note = client_note(view, id); !note.empty()) second = note;
+    const auto warning =
+        state.empty() ? security_warning(view.now, id, view.time, view.tr) : std::nullopt;
+    if (warning) {
+        first = warning->title;
+        second = warning->detail;
+    }
     if (!state.empty()) second = state;
     const std::string name = view.all.node_name(id);
     const double room = box.width - 4;
     const Letters title{.pixels = sizes::title, .is_bold = true, .is_centred = true};
     const Letters name_letters = title.fitted(name, room);
-    const Letters letters = Letters::small(Color::ink).centred();
+    const Letters letters = Letters::small(warning ? Color::trouble : Color::ink).centred();
     std::vector<std::string> lines = name_letters.wrap(name, room);
     const std::size_t name_lines = lines.size();
     const std::vector<std::string> upper = letters.wrap(first, room);
@@ -48,6 +55,19 @@ void draw_client(Scene& scene, const View& view, NodeId id, Box box, const std::
     Box line{box.left() + 2, box.center().y - step * double(lines.size()) / 2, room, step};
     for (std::size_t i = 0; i < lines.size(); ++i, line.y += step)
         scene.text(line, lines[i], i < name_lines ? name_letters : letters);
+}
+
+Box draw_user_label(Scene& scene, const View& view, NodeId id, Box box) {
+    const auto node = view.now.nodes->find(id);
+    if (node == view.now.nodes->end() || node->second->state != trace::NodeState::up) return {};
+    const auto login = node->second->security.find("login");
+    if (login == node->second->security.end()) return {};
+    const Letters letters = Letters::small(Color::ink, true).centred();
+    const std::string text = letters.elide(login->second.text, box.width);
+    const Box label = Box::around({box.center().x, box.top() - 4}, {letters.width(text) + 8, 15});
+    scene.rectangle(label, Look::framed(Color::ink, 1, Color::paper, 7));
+    scene.text(label, text, letters);
+    return label;
 }
 
 }  // namespace glasslog::gui

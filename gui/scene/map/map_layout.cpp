@@ -94,6 +94,7 @@ public:
             draw_node(id, box);
         Scene coordinators;
         for (const auto& [id, box] : boxes_) {
+            if (!is_server(id)) labels_.reserve(draw_user_label(coordinators, view_, id, box));
             const Box role = draw_role_label(coordinators, view_, id, box);  // has the same place
             labels_.reserve(role.empty() ? draw_coordinator_label(coordinators, view_, id, box)
                                          : role);

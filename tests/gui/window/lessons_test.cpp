@@ -100,6 +100,18 @@ TEST_F(LessonTest, AFrozenWatcherShowsWhichValuesItHasMissed) {
     EXPECT_THAT(words("zookeeper"), HasSubstr("has read 10, 20, 50"));
 }
 
+TEST_F(LessonTest, TheMapShowsUsersDenialsAndWhatAnEavesdropperReads) {
+    open_lesson("acls");
+    show_stop(3);
+    EXPECT_THAT(words("map"), HasSubstr("User:intern"));
+    EXPECT_THAT(words("map"), HasSubstr("denied\nRead Topic:payroll"));
+
+    open_lesson("scram");
+    show_stop(1);
+    EXPECT_THAT(words("map"), HasSubstr("tulip42"));
+    EXPECT_THAT(words("map"), Not(HasSubstr("cactus7")));
+}
+
 TEST_F(LessonTest, NothingGivesTheAnswerAway) {
     open_lesson("leader-crash");
     EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));

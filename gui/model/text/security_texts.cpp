@@ -1,0 +1,77 @@
+#include "gui/model/text/security_texts.hpp"
+
+#include "core/trace/kinds/security.hpp"
+#include "core/trace/kinds/simulated/wire.hpp"
+
+namespace glasslog::gui {
+namespace {
+
+// lasts: how long the map shows it.
+struct SecuritySort {
+    std::string_view name;
+    const char* title;
+    Duration lasts;
+};
+
+// The most important first.
+constexpr SecuritySort security_sorts[]{
+    {"expired", tr_later("certificate expired"), Duration::milliseconds(1500)},
+    {"broken", tr_later("TLS: changed message"), Duration::seconds(1)},
+    {"rejected", tr_later("login rejected"), Duration::seconds(2)},
+    {"denied", tr_later("denied"), Duration::seconds(1)},
+    {"forged", tr_later("forged"), Duration::seconds(1)},
+    {"password", tr_later("password read"), Duration::seconds(2)},
+    {"proof", tr_later("proof read"), Duration::seconds(1)},
+    {"record", tr_later("overheard"), Duration::seconds(1)},
+    {"ciphertext", tr_later("ciphertext"), Duration::seconds(1)},
+    {"name", tr_later("name read"), {}},
+    {"login", tr_later("logged in"), {}}};
+
+}  // namespace
+
+std::string security_title(const std::string& sort, Translator tr) {
+    for (const SecuritySort& one : security_sorts) {
+        if (one.name == sort) return tr(one.title);
+    }
+    return sort;
+}
+
+std::optional<SecurityWarning> security_warning(const trace::Snapshot& snapshot,
+                                                NodeId client,
+                                                Instant now,
+                                                Translator tr) {
+    const auto node = snapshot.nodes->find(client);
+    if (node == snapshot.nodes->end()) return std::nullopt;
+    const auto& notes = node->second->security;
+    for (const SecuritySort& sort : security_sorts) {
+        if (sort.lasts == Duration()) break;
+        const auto note = notes.find(std::string(sort.name));
+        if (note == notes.end() || note->second.time + sort.lasts <= now) continue;
+        return SecurityWarning{tr(sort.title), note->second.text};
+    }
+    return std::nullopt;
+}
+
+std::string security_sentence(const trace::Event& event, Translator tr) {
+    namespace kinds = trace::kinds;
+    if (const auto e = trace::decode<kinds::LoggedIn>(event))
+        return tr("accepts the login of %1 (%2)", e->principal, e->mechanism);
+    if (const auto e = trace::decode<kinds::LoginRejected>(event))
+        return tr("rejects a login: %1", e->reason);
+    if (const auto e = trace::decode<kinds::AccessDenied>(event)) {
+        const std::string what = e->operation + " " + e->resource;
+        return e->rule.empty() ? tr("denies %1 %2: no ACL allows it", e->principal, what)
+                               : tr("denies %1 %2, by the ACL “%3”", e->principal, what, e->rule);
+    }
+    if (const auto e = trace::decode<kinds::Overheard>(event))
+        return tr("has an eavesdropper; %1: %2", security_title(e->what, tr), e->text);
+    if (const auto e = trace::decode<kinds::Meddled>(event))
+        return tr("has sent %1, but a meddler turns it into %2", e->before, e->after);
+    const auto failed = trace::decode<kinds::TlsFailed>(event);
+    if (!failed) return {};
+    return failed->expired.empty()
+               ? tr("closes a TLS connection: a message was changed")
+               : tr("closes a TLS connection: the certificate %1 has expired", failed->expired);
+}
+
+}  // namespace glasslog::gui

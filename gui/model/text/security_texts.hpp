@@ -1,0 +1,28 @@
+#pragma once
+
+// Logins, denials and attacks on the wire, as text.
+
+#include "core/trace/snapshot/snapshot.hpp"
+#include "gui/model/text/language.hpp"
+
+namespace glasslog::gui {
+
+// Empty for an event of another kind.
+std::string security_sentence(const trace::Event& event, Translator tr);
+
+// "denied", "Read Topic:orders"; the detail may be empty.
+struct SecurityWarning {
+    std::string title;
+    std::string detail;
+};
+
+// The most important of the recent notes of a client.
+std::optional<SecurityWarning> security_warning(const trace::Snapshot& snapshot,
+                                                NodeId client,
+                                                Instant now,
+                                                Translator tr);
+
+// The title of a note of NodePicture::security.
+std::string security_title(const std::string& sort, Translator tr);
+
+}  // namespace glasslog::gui
