@@ -1,29 +1,71 @@
-# What `cmake --install` and the Debian package (./run deb) contain. The package omits library.cmake.
+# What `cmake --install` and the Debian packages (./run deb) contain: docs/install.md. The package glasslog has
+# the components Server and Settings, and glasslog-gui has Window. Neither has library.cmake.
 include(GNUInstallDirs)
-install(TARGETS glasslog)
+set(package_files ${PROJECT_SOURCE_DIR}/cmake/package)
+set(shared ${CMAKE_INSTALL_DATADIR}/glasslog)
+
+install(TARGETS glasslog COMPONENT Server)
 if(GLASSLOG_SERDE)
-    install(TARGETS glasslog-serde)
+    install(TARGETS glasslog-serde COMPONENT Server)
 endif()
-install(DIRECTORY scenarios/lessons scenarios/exhibits DESTINATION ${CMAKE_INSTALL_DATADIR}/glasslog)
-install(FILES build/wasm/bin/page.html DESTINATION ${CMAKE_INSTALL_DATADIR}/glasslog OPTIONAL)
+install(DIRECTORY scenarios/lessons scenarios/exhibits DESTINATION ${shared} COMPONENT Server)
+install(FILES build/wasm/bin/page.html DESTINATION ${shared} COMPONENT Server OPTIONAL)
+install(FILES ${package_files}/server.properties DESTINATION ${shared} COMPONENT Server)
+install(FILES ${package_files}/sysusers.conf DESTINATION lib/sysusers.d RENAME glasslog.conf COMPONENT Server)
+# The patterns are what the examples leave in a source tree, such as the keys of the secure stack.
+install(DIRECTORY docs/ TYPE DOC USE_SOURCE_PERMISSIONS COMPONENT Server
+    REGEX "/docs/examples/.*/(secrets|\\.venv|lib|node_modules|target|__pycache__)$" EXCLUDE)
+install(FILES LICENSE TYPE DOC RENAME copyright COMPONENT Server)
+
+# The unit names the program, so it is written when the prefix is final: `cmake --install` can change it.
+install(CODE "
+    get_filename_component(prefix \"\${CMAKE_INSTALL_PREFIX}\" ABSOLUTE)
+    get_filename_component(program \"${CMAKE_INSTALL_BINDIR}/glasslog\" ABSOLUTE BASE_DIR \"\${prefix}\")
+    configure_file(\"${package_files}/glasslog.service.in\" \"${PROJECT_BINARY_DIR}/glasslog.service\" @ONLY)
+    file(INSTALL \"${PROJECT_BINARY_DIR}/glasslog.service\" DESTINATION \"\${prefix}/lib/systemd/system\")
+    file(REMOVE \"${PROJECT_BINARY_DIR}/glasslog.service\")" COMPONENT Server)
+
+# Only in the package: dpkg keeps the changes of an administrator, and `cmake --install` would overwrite them.
+install(FILES ${package_files}/server.properties DESTINATION /etc/glasslog
+    PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ COMPONENT Settings EXCLUDE_FROM_ALL)
+
+set(CPACK_COMPONENTS_ALL Server Settings)
 if(GLASSLOG_GUI)
-    install(TARGETS glasslog-gui)
-    install(FILES gui/desktop/glasslog.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications)
-    install(FILES gui/desktop/glasslog.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps)
+    list(APPEND CPACK_COMPONENTS_ALL Window)
+    install(TARGETS glasslog-gui COMPONENT Window)
+    install(FILES gui/desktop/glasslog.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications COMPONENT Window)
+    install(FILES gui/desktop/glasslog.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps
+        COMPONENT Window)
+    install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/glasslog-gui RENAME copyright COMPONENT Window)
 endif()
-install(DIRECTORY docs/ TYPE DOC USE_SOURCE_PERMISSIONS)
-install(FILES LICENSE TYPE DOC RENAME copyright)
 
 set(CPACK_GENERATOR DEB)
-set(CPACK_INSTALL_CMAKE_PROJECTS "${PROJECT_BINARY_DIR};glasslog;Unspecified;/")
+set(CPACK_SET_DESTDIR ON)
+set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PACKAGE_CONTACT "The Glasslog developers")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Kafka-compatible broker, simulator and classroom")
-set(CPACK_PACKAGE_DESCRIPTION "A distributed log that Kafka clients can use, a deterministic simulator that runs
-the same code with faults, and a window with lessons in English and Portuguese.")
+set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_SECTION education)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS fonts-dejavu-core)
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS qt6-translations-l10n)
+
+set(CPACK_COMPONENT_SERVER_GROUP node)
+set(CPACK_COMPONENT_SETTINGS_GROUP node)
+set(CPACK_DEBIAN_NODE_PACKAGE_NAME glasslog)
+set(CPACK_DEBIAN_NODE_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_NODE_DESCRIPTION "A distributed log that Kafka clients can use, with its commands and a systemd
+service, and a deterministic simulator that runs the same code with faults.")
+set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS "systemd-standalone-sysusers | systemd-sysusers")
+set(CPACK_DEBIAN_NODE_PACKAGE_RECOMMENDS openssl)
+set(CPACK_DEBIAN_NODE_PACKAGE_SUGGESTS "glasslog-gui, kcat")
+set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
+    ${package_files}/conffiles ${package_files}/postinst ${package_files}/prerm ${package_files}/postrm)
+set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+
+set(CPACK_DEBIAN_WINDOW_PACKAGE_NAME glasslog-gui)
+set(CPACK_DEBIAN_WINDOW_PACKAGE_SECTION education)
+set(CPACK_DEBIAN_WINDOW_DESCRIPTION "The window: it shows simulated and real clusters, and has lessons in English
+and Portuguese.")
+set(CPACK_DEBIAN_WINDOW_PACKAGE_DEPENDS "glasslog (= ${PROJECT_VERSION}), fonts-dejavu-core")
+set(CPACK_DEBIAN_WINDOW_PACKAGE_RECOMMENDS qt6-translations-l10n)
 include(CPack)

@@ -1,6 +1,7 @@
 foreach(folder core/base core/runtime core/protocol core/trace core/log core/storage core/rpc core/raft core/shard core/metadata
         core/zookeeper core/replication
-        core/coordinator core/broker core/client core/os core/schema core/cli sim gui page conformance scenarios digest interop examples bench)
+        core/coordinator core/broker core/client core/os core/schema core/cli sim gui page conformance scenarios digest interop examples
+        package bench)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder})
     endif()

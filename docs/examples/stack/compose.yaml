@@ -1,5 +1,5 @@
 # Three nodes, Kafka Connect, a schema registry and a web UI, on one machine: README.md
-# Nothing has a password, so all ports are published on 127.0.0.1 only.
+# Nothing has a password, so all ports are published on 127.0.0.1 only. With passwords: ../secure/compose.yaml
 
 x-node: &node
   build:
@@ -19,6 +19,7 @@ x-node: &node
       listeners=INTERNAL://kafka$$NODE:19092,CONTROLLER://kafka$$NODE:19093,HOST://kafka$$NODE:9092
       advertised.listeners=INTERNAL://kafka$$NODE:19092,HOST://127.0.0.1:$$HOST_PORT
       listener.security.protocol.map=INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT,HOST:PLAINTEXT
+      glasslog.anonymous.listeners=INTERNAL,CONTROLLER,HOST
       inter.broker.listener.name=INTERNAL
       controller.listener.names=CONTROLLER
       controller.quorum.voters=1@kafka1:19093,2@kafka2:19093,3@kafka3:19093
@@ -27,7 +28,7 @@ x-node: &node
       min.insync.replicas=2
       END
       glasslog storage format -c server.properties -t Z2xhc3Nsb2ctZXhhbXBsZQ --ignore-formatted
-      exec glasslog broker --config server.properties
+      exec glasslog broker --require-logins --config server.properties
   healthcheck:
     test: glasslog quorum describe --bootstrap-server kafka$$NODE:19092
     interval: 5s
