@@ -143,4 +143,4 @@ def main(example):
     check_copy(example, survivor, topic, lines)
 
 
-run(main, __doc__, add_options)
+run(main, __doc__, add_options, users=("connect",))

@@ -37,4 +37,4 @@ def add_options(parser):
                         help="run the sink without transactions, so that the check fails")
 
 
-run(main, __doc__, add_options)
+run(main, __doc__, add_options, users=("shop", "flink"))

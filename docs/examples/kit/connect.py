@@ -66,6 +66,9 @@ class Worker:
         self.url = f"http://{self.id}"
         settings = {"bootstrap.servers": example.servers, "group.id": example.unique("connect"),
                     "listeners": self.url, **SETTINGS, **(settings or {})}
+        # The clients of connectors do not inherit the login of the worker.
+        for prefix in ("", "producer.", "consumer.", "admin."):
+            settings |= {prefix + key: value for key, value in example.login("connect").items()}
         if plugin_path:
             settings["plugin.path"] = plugin_path
         settings = internal_topics(settings["group.id"]) | settings

@@ -15,6 +15,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 from kit.cluster import Cluster, glasslog
 from kit.install import Unavailable
 from kit.processes import Failure, Process
+from kit.secure import SCRIPTS, SecureCluster
 
 DOWN_SECONDS = 5  # how long a killed broker stays down
 REACH_SECONDS = 15  # how long the cluster of --bootstrap-server may take to respond
@@ -25,12 +26,13 @@ QUIET = {"log_level": 0}  # librdkafka reports every lost connection, but recove
 class Example:
     """One run. `folder` has the logs and data of all its processes."""
 
-    def __init__(self, options):
-        self.options = options
+    def __init__(self, options, users=()):
+        self.options, self._users = options, users
         self.folder = Path(tempfile.mkdtemp(prefix="glasslog-example-"))
         self.folder.chmod(0o755)  # for servers that refuse to run as root
         self.figures = {}  # what --json prints
         self.cluster = None
+        self.secure = None  # the same cluster, with --secure
         self.servers = options.bootstrap_server
         self._processes = []
         self._began = self._said = time.monotonic()
@@ -73,6 +75,8 @@ class Example:
 
     def tend(self):
         """Notices processes that have failed, and starts a killed broker again when it is time."""
+        if self.secure:
+            self.secure.tend()
         for process in self._processes:
             process.check()
         if self._down and time.monotonic() >= self._down[1]:
@@ -85,9 +89,16 @@ class Example:
         if self.servers:
             self._reach_cluster()
             return
-        self.cluster = Cluster(self, "cluster", port=port, program=self.options.program)
+        if self._users and self.options.secure:
+            self.cluster = self.secure = SecureCluster(self, self._users, port)
+            admin = AdminClient(self.settings())
+            self.wait("all brokers", lambda: len(admin.list_topics(timeout=60).brokers) == 3)
+        else:
+            self.cluster = Cluster(self, "cluster", port=port, program=self.options.program)
         self.servers = self.cluster.servers
         self.say(f"three nodes run at {self.servers}")
+        if self.secure:
+            self.say(f"they need SASL_SSL, and have the users {', '.join(self._users)}")
 
     def _reach_cluster(self):
         """Clients and servers would retry a wrong address silently, for minutes."""
@@ -115,12 +126,18 @@ class Example:
         self.figures["brokers killed"] = self.figures.get("brokers killed", 0) + 1
         self.say(f"kill -9 of broker {node}, the leader of {topic}-0")
 
-    def settings(self, more=None):
-        """For a client of confluent_kafka."""
-        return {"bootstrap.servers": self.servers, **QUIET, **(more or {})}
+    def settings(self, more=None, user=None):
+        """For a client of confluent_kafka. With --secure, it is `user`, or else the administrator."""
+        login = self.secure.settings(user) if self.secure else {}
+        return {"bootstrap.servers": self.servers, **QUIET, **login, **(more or {})}
+
+    def login(self, user):
+        """The settings with which a client in Java logs in as `user`; empty without --secure."""
+        lines = self.secure.file_of(user).read_text().splitlines() if self.secure else []
+        return dict(line.split("=", 1) for line in lines)
 
     def producer(self, more=None):
-        return Producer(self.settings({"enable.idempotence": True, **(more or {})}))
+        return Producer(self.settings({"enable.idempotence": True, **(more or {})}, "shop"))
 
     def partitions(self, topic):
         """{index: PartitionMetadata}; empty if the topic does not exist."""
@@ -141,13 +158,16 @@ class Example:
     def stay(self):
         self.say(f"everything keeps running until Ctrl-C, which deletes {self.folder}")
         if self.cluster:
+            login = f" --command-config {self.secure.file_of(self._users[0])}" if self.secure else ""
             self.say(f"try in another terminal: {glasslog()} topic list "
-                     f"--bootstrap-server {self.servers}")
+                     f"--bootstrap-server {self.servers}{login}")
         while True:
             self.tend()
             time.sleep(0.1)
 
     def close(self):
+        if self.secure:
+            self.secure.close()
         for process in reversed(self._processes):
             process.stop()
 
@@ -192,14 +212,20 @@ class Reader:
         return self.records
 
 
-def parse_options(description, add_options):
+def parse_options(description, add_options, users):
     name = Path(sys.argv[0]).parent.name
     parser = argparse.ArgumentParser(
         prog=f"docs/examples/run {name}", description=description,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="exit status: 0 all checks hold, 1 one has failed, 77 something cannot be installed")
-    parser.add_argument("--bootstrap-server", metavar="HOST:PORT",
-                        help="use this cluster, instead of starting three nodes")
+    cluster = parser.add_mutually_exclusive_group()
+    cluster.add_argument("--bootstrap-server", metavar="HOST:PORT",
+                         help="use this cluster, instead of starting three nodes")
+    if users:
+        cluster.add_argument("--secure", action="store_true",
+                             help="with TLS, a user for each part, ACLs, and certificates that change")
+        parser.add_argument("--rights", metavar="FILE", default=SCRIPTS / "rights.txt",
+                            help="the ACLs of --secure (default: docs/examples/secure/rights.txt)")
     parser.add_argument("--program", metavar="FILE", help="what the nodes run, as for glasslog up")
     parser.add_argument("--no-kill", action="store_true", help="do not kill a broker in the middle")
     parser.add_argument("--stay", action="store_true",
@@ -216,13 +242,18 @@ def on_signals(handler):
             signal.signal(number, handler)
 
 
-def run(main, description, add_options=lambda parser: None):
-    """Calls `main(example)`, stops all processes, and exits. Logs are kept only after a failure."""
-    example = Example(parse_options(description, add_options))
+def run(main, description, add_options=lambda parser: None, users=()):
+    """Calls `main(example)`, stops all processes, and exits. Logs are kept only after a failure.
+
+    An example that names its `users`, from secure/rights.txt, has the option --secure.
+    """
+    example = Example(parse_options(description, add_options, users), users)
     on_signals(signal.default_int_handler)
     status, has_finished = 1, False
     try:
         main(example)
+        if example.secure:
+            example.secure.check()
         status, has_finished = 0, True
         if example.options.json:
             print(json.dumps(example.figures, default=str), flush=True)

@@ -37,5 +37,6 @@ def command(path, main_class, *arguments, heap="256m", options=()):
 
 def properties(file, settings):
     """Writes the dictionary `settings` as a properties file, and returns its path."""
+    file.touch(0o600)  # they may contain a password
     file.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
     return file

@@ -61,10 +61,12 @@ class Registry:
         topics = {"APICURIO_KAFKASQL_TOPIC": self.journal,
                   "APICURIO_KAFKASQL_SNAPSHOTS_TOPIC": example.unique("kafkasql-snapshots"),
                   "APICURIO_EVENTS_KAFKA_TOPIC": example.unique("registry-events")}
+        login = {f"APICURIO_KAFKA_COMMON_{key.upper().replace('.', '_')}": value
+                 for key, value in example.login("registry").items()}
         self.process = example.start(
             "registry", [recent_java(), "-Xmx400m", *java.OPTIONS, "-jar", application()],
             cwd=example.folder,
-            env={**os.environ, **SETTINGS, **topics,
+            env={**os.environ, **SETTINGS, **topics, **login,
                  "APICURIO_KAFKASQL_BOOTSTRAP_SERVERS": example.servers,
                  "QUARKUS_HTTP_HOST": "127.0.0.1", "QUARKUS_HTTP_PORT": str(port),
                  "QUARKUS_MANAGEMENT_HOST": "127.0.0.1",

@@ -42,9 +42,11 @@ class Topic:
 
     def consume(self, registry):
         """What `glasslog consume` prints. It has no schema of its own, only the registry's."""
+        secure = self._example.secure
+        login = ["--command-config", secure.file_of("billing")] if secure else []
         command = self._example.start(f"consume-{self.name}", [
             glasslog(), "consume", self.name, "--from-beginning", "--exit-at-end",
-            "--bootstrap-server", self._example.servers, "--schema-registry", registry.url])
+            "--bootstrap-server", self._example.servers, "--schema-registry", registry.url, *login])
         self._example.wait("glasslog consume", command.has_ended)
         command.check()
         return [json.loads(line) for line in command.output().splitlines() if line.startswith("{")]
@@ -112,4 +114,5 @@ def main(example):
 
 
 run(main, __doc__, lambda parser: parser.add_argument(
-    "--port", type=int, help="the port of the registry (default: a free one)"))
+    "--port", type=int, help="the port of the registry (default: a free one)"),
+    users=("shop", "registry", "billing"))

@@ -36,11 +36,11 @@ def check(what, holds):
     print(f"ok: {what}", flush=True)
 
 
-def read_services():
-    text = output("docker-compose", "-f", HERE / "compose.yaml", "config")
+def read_services(folder):
+    text = output("docker-compose", "-f", folder / "compose.yaml", "config")
     import yaml  # installed with docker-compose
     services = yaml.safe_load(text.replace("$$", "$"))["services"]
-    ports = [port for service in services.values() for port in service["ports"]]
+    ports = [port for service in services.values() for port in service.get("ports", [])]
     check("the file is valid, and publishes ports only on 127.0.0.1",
           all(port.startswith("127.0.0.1:") for port in ports))
     build = services["kafka1"]["build"]
@@ -60,7 +60,7 @@ class Host:
         (folder / "glasslog").symlink_to(glasslog())
         os.environ["PATH"] = f"{folder}:{os.environ['PATH']}"
         for name, service in services.items():
-            for port in service["ports"]:
+            for port in service.get("ports", []):
                 address, outside, inside = port.removesuffix("/tcp").split(":")
                 self.spawn(f"port-{outside}", ["socat", f"TCP-LISTEN:{outside},bind={address},fork",
                                                f"TCP:{name}:{inside}"])
@@ -70,12 +70,21 @@ class Host:
         return self.processes[-1]
 
     def environment(self, name):
-        return {**os.environ, **self.services[name]["environment"]}
+        return {**os.environ, **self.services[name].get("environment", {})}
+
+    def directory(self, name):
+        """The working directory of a service. Links stand in for the files that are mounted there."""
+        service, folder = self.services[name], self.folder / name
+        if not folder.exists():
+            folder.mkdir()
+            for source, target, *_ in (volume.split(":") for volume in service["volumes"]):
+                if Path(target).parent == Path(service["working_dir"]):
+                    (folder / Path(target).name).symlink_to(source)
+        return folder
 
     def start(self, name):
-        volume, command = self.folder / name, self.services[name]["entrypoint"]
-        volume.mkdir(exist_ok=True)
-        return self.spawn(name, command, cwd=volume, env=self.environment(name))
+        command = self.services[name]["entrypoint"] + self.services[name].get("command", [])
+        return self.spawn(name, command, cwd=self.directory(name), env=self.environment(name))
 
     def wait_until_healthy(self, name):
         health = self.services[name]["healthcheck"]
@@ -83,7 +92,8 @@ class Host:
             for process in self.processes:
                 process.check()
             try:
-                return output("sh", "-c", health["test"], env=self.environment(name))
+                return output("sh", "-c", health["test"], env=self.environment(name),
+                              cwd=self.directory(name))
             except Failure:
                 time.sleep(int(health["interval"].removesuffix("s")))
         raise Failure(f"{name} has not become healthy")
@@ -113,28 +123,34 @@ def try_nodes(host):
     check("the nodes keep their data when they start again", read("127.0.0.1:9094") == LINES)
 
 
-def main():
-    if sys.argv[1:] != ["--inside"]:
-        for name in ("docker-compose", "socat", "kcat"):
-            install.command(name, name)
-        install.command("ip", "iproute2")
-        if subprocess.run([*UNSHARE, "true"], check=False).returncode != 0:
-            raise install.Unavailable("this user may not create namespaces; run the test as root")
-        os.execvp(UNSHARE[0], [*UNSHARE, __file__, "--inside"])
-    with tempfile.TemporaryDirectory() as folder:
-        host = Host(read_services(), Path(folder))
-        try:
-            try_nodes(host)
-        finally:
-            for process in host.processes:
-                process.kill()
+def isolate():
+    """Starts this program again, in its own network."""
+    for name in ("docker-compose", "socat", "kcat"):
+        install.command(name, name)
+    install.command("ip", "iproute2")
+    if subprocess.run([*UNSHARE, "true"], check=False).returncode != 0:
+        raise install.Unavailable("this user may not create namespaces; run the test as root")
+    os.execvp(UNSHARE[0], [*UNSHARE, sys.argv[0], "--inside"])
 
 
-if __name__ == "__main__":
+def main(test, prepare=lambda folder: HERE):
+    """Calls `test(host)`. `prepare(temporary folder)` returns the folder with compose.yaml."""
     try:
-        main()
+        if sys.argv[1:] != ["--inside"]:
+            isolate()
+        with tempfile.TemporaryDirectory() as folder:
+            host = Host(read_services(prepare(Path(folder))), Path(folder))
+            try:
+                test(host)
+            finally:
+                for process in host.processes:
+                    process.kill()
     except install.Unavailable as problem:
         print(f"skipped: {problem}", file=sys.stderr)
         sys.exit(77)
     except Failure as problem:
         sys.exit(f"FAILED: {problem}")
+
+
+if __name__ == "__main__":
+    main(try_nodes)

@@ -70,11 +70,12 @@ def write_order(example, registry, topic):
 
 def start_kafdrop(example, registry, port):
     """Returns its address."""
+    login = [f"--kafka.propertiesFile={example.secure.file_of('kafdrop')}"] if example.secure else []
     example.start("kafdrop", [
         install.command("java", "default-jdk-headless"), "-Xmx256m", *java.OPTIONS,
         "-jar", example.options.kafdrop.resolve(), f"--kafka.brokerConnect={example.servers}",
         f"--schemaregistry.connect={registry.url}", "--server.address=127.0.0.1",
-        f"--server.port={port}", f"--management.server.port={port}"], cwd=example.folder)
+        f"--server.port={port}", f"--management.server.port={port}", *login], cwd=example.folder)
     url = f"http://127.0.0.1:{port}"
     example.wait("Kafdrop", lambda: rest.probe(f"{url}/actuator/health"), 300)
     return url
@@ -113,4 +114,4 @@ def main(example):
     browse(example, url, registry, lines, orders)
 
 
-run(main, __doc__, add_options)
+run(main, __doc__, add_options, users=("shop", "connect", "registry", "kafdrop"))

@@ -33,6 +33,7 @@ public final class FlinkJob {
     /** After a failure, it continues at the offsets of the last checkpoint. */
     static KafkaSource<Event> source(String servers, String topic) {
         return KafkaSource.<Event>builder()
+                .setProperties(Login.settings())
                 .setBootstrapServers(servers)
                 .setTopics(topic)
                 .setGroupId("flink-" + topic)
@@ -45,6 +46,7 @@ public final class FlinkJob {
     static KafkaSink<Event> sink(String servers, String topic) {
         String guarantee = System.getProperty("guarantee", "EXACTLY_ONCE");
         return KafkaSink.<Event>builder()
+                .setKafkaProducerConfig(Login.settings())
                 .setBootstrapServers(servers)
                 .setDeliveryGuarantee(DeliveryGuarantee.valueOf(guarantee))
                 .setTransactionalIdPrefix("flink-" + topic)

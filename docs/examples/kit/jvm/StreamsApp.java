@@ -27,7 +27,7 @@ final class StreamsApp {
 
     /** The system property streams.NAME replaces the setting NAME. */
     private static Properties settings(String servers, String id) {
-        var settings = new Properties();
+        Properties settings = Login.settings();
         settings.put("bootstrap.servers", servers);
         settings.put("application.id", id);
         settings.put("default.key.serde", Serdes.StringSerde.class);
