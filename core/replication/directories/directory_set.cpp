@@ -70,7 +70,7 @@ void DirectorySet::remove(const ReplicaFolder& folder, Done done) {
     const auto known = places_.find(folder.id);
     if (known == places_.end()) return done({});
     const std::size_t index = known->second;
-    if (members_[index].failure) return done({});
+    // Also tried in a failed directory, which may only be full.
     members_[index].replicas.erase(folder.name);
     auto removed = [this, index, id = folder.id, done = std::move(done)](auto reply) mutable {
         if (!members_[index].failure) places_.erase(id);

@@ -4,6 +4,8 @@
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/partition_log/state.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -17,6 +19,10 @@ constexpr std::string_view epoch_file_name = "leader-epoch-checkpoint";
 
 // The last pass copies what was appended during a pass of at most this size.
 constexpr std::uint64_t short_pass_bytes_max = 4 << 20;
+
+// A full disk would take the other replicas in its directory offline. So a move leaves a twentieth
+// of it free, or this much.
+constexpr std::uint64_t spare_bytes_max = 1 << 30;
 
 }  // namespace
 
@@ -84,11 +90,30 @@ void PartitionLog::Mover::compare(const Entries& copies, bool are_outdated) {
         }
         if (is_log) moved_bytes_ += copy.size;
     }
+    left_bytes_ = 0;
+    for (const auto& [name, range] : to_copy_)
+        left_bytes_ += range.end - range.begin;
     run(run_in_order(std::move(removals)), [this] { copy_next(); });
 }
 
+// Asks for each segment, because others write to that disk, too.
 void PartitionLog::Mover::copy_next() {
     if (to_copy_.empty()) return end_pass();
+    if (is_last_pass_ || !to_copy_.begin()->first.ends_with(".log")) return copy_file();
+    auto measured = [this](Expected<runtime::Disk::Space, IoError> space) {
+        if (!space) return finish(Unexpected{space.error()});
+        const std::uint64_t spare = std::min(space->total_bytes / 20, spare_bytes_max);
+        if (space->free_bytes >= left_bytes_ + spare) return copy_file();
+        const std::string text = fmt::format("it needs {} bytes, and {} are free",
+                                             left_bytes_ + spare,
+                                             space->free_bytes);
+        finish(Unexpected{IoError{IoCode::full, parent_of(plan_.future), 0, text}});
+    };
+    log_.runtime_.disk.space(plan_.future, gate_.wrap(std::move(measured)));
+}
+
+void PartitionLog::Mover::copy_file() {
+    left_bytes_ -= to_copy_.begin()->second.end - to_copy_.begin()->second.begin;
     step_count_ = 0;
     run([this](Completion completion) { return copy_step(std::move(completion)); },
         [this] {

@@ -43,6 +43,7 @@ private:
     void begin_pass();
     void compare(const Entries& copies, bool are_outdated);
     void copy_next();
+    void copy_file();
     Step copy_step(Completion completion);
     void end_pass();
     void begin_last_pass();
@@ -58,6 +59,7 @@ private:
     int step_count_ = 0;                    // of the job that copies the first of them
     std::uint64_t rewrite_count_ = 0;       // of the log, at the beginning of this pass
     std::uint64_t pass_bytes_ = 0;
+    std::uint64_t left_bytes_ = 0;  // of to_copy_
     std::uint64_t moved_bytes_ = 0;
     bool is_last_pass_ = false;
     bool is_renaming_ = false;

@@ -139,6 +139,20 @@ TEST(DirectorySetTest, ATopicThatIsCreatedAgainDoesNotGetTheFolderInAFailedDirec
     EXPECT_THAT(lab.folders("data2"), ElementsAre(testing::EndsWith("-stray")));
 }
 
+TEST(DirectorySetTest, DeletesATopicAlsoInAFailedDirectory) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders", 2);
+    const sim::FaultId fault = lab.break_second();
+    EXPECT_EQ(lab.append(lab.id("orders", 1), {})->error, WireError::kafka_storage_error);
+    lab.lab().world().heal(fault);
+
+    lab.remove("orders");
+    lab.pass(Duration::seconds(61));
+
+    EXPECT_THAT(lab.folders("data2"), IsEmpty());
+}
+
 TEST(ReplicaMovesTest, ACancelledOrFailedMoveLeavesTheReplicaWhereItIs) {
     TwoDirectories lab;
     ASSERT_TRUE(lab.start());
@@ -162,6 +176,21 @@ TEST(ReplicaMovesTest, ACancelledOrFailedMoveLeavesTheReplicaWhereItIs) {
     EXPECT_EQ(lab.append(id, {})->error, WireError::none);
     EXPECT_EQ(lab.manager().log_sizes().at(0).wanted, 0U);
     EXPECT_THAT(lab.folders("data"), ElementsAre("orders-0"));
+}
+
+TEST(ReplicaMovesTest, DoesNotBeginToFillADisk) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders");
+    const PartitionId id = lab.id("orders");
+    lab.append(id, {.count = 3});
+    lab.lab().world().inject(sim::FullDisk{NodeId(1), 100'000});
+
+    EXPECT_EQ(lab.manager().move(id, 1), WireError::none);
+    lab.pass();
+
+    EXPECT_THAT(lab.folders("data2"), IsEmpty());
+    EXPECT_EQ(lab.append(id, {})->error, WireError::none);
 }
 
 // Moves a log with a log start of 2 while records are appended. Returns the acknowledged end.
