@@ -374,7 +374,9 @@ private:
                                  *registrar_,
                                  *service_,
                                  directories_);
-            open_logs();
+            assignments_->report_missing(*opened_, [this] {
+                if (!is_stopping_) open_logs();
+            });
         }
         if (stage != LifeStage::running) return;
         serve();
@@ -431,7 +433,12 @@ private:
                 });
             });
         there.replicas().start(image, [this, &there] {
-            there.tell(first_reactor, [this](Reactor&) {
+            std::vector<replication::PartitionId> intact;
+            for (const replication::LogSize& log : there.replicas().log_sizes()) {
+                if (log.size_bytes > 0) intact.push_back(log.partition);
+            }
+            there.tell(first_reactor, [this, intact = std::move(intact)](Reactor&) {
+                if (assignments_) assignments_->note_intact(intact);
                 if (--opening_left_ > 0 || is_stopping_) return;
                 zookeeper_ ? join_zookeeper() : registrar_->logs_ready();
             });

@@ -44,6 +44,8 @@ void LogDirectories::fail(const std::string& subject, std::string detail) {
 
 void LogDirectories::open_next() {
     at(opened_.size()).open(how_, [this](Expected<OpenedDirectory, IoError> opened) {
+        if (!opened && !opened_.empty())
+            opened.error().detail += "; or remove this directory from log.dirs";
         if (!opened) return std::exchange(done_, {})(std::move(opened));
         take(std::move(*opened));
     });

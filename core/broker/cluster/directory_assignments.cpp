@@ -13,6 +13,48 @@ namespace {
 using metadata::PartitionState;
 using protocol::AssignReplicasToDirsRequest;
 
+// No broker has it, so a replica in it counts as one whose disk was replaced.
+constexpr Uuid missing_directory{1, 1};
+
+// The replicas of this broker that a checkpoint lists, but that no directory has.
+std::vector<storage::PartitionName> missing_folders(const storage::OpenedDirectory& opened,
+                                                    const metadata::Image& image) {
+    storage::OffsetCheckpoint listed =
+        opened.checkpoints.at(static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
+    for (const storage::FoundPartition& found : opened.partitions)
+        listed.erase(found.name);
+    std::vector<storage::PartitionName> missing;
+    for (const auto& [name, offset] : listed) {
+        const metadata::Topic* const topic = image.find_topic(name.topic);
+        const PartitionState* const state = topic == nullptr ? nullptr : topic->find(name.index);
+        if (state != nullptr && std::ranges::count(state->replicas, opened.meta.node_id) > 0)
+            missing.push_back(name);
+    }
+    return missing;
+}
+
+// In preference to another replica. False if the controller does not know about directories.
+bool may_be_elected(const metadata::Image& image, const PartitionState& partition, NodeId self) {
+    const auto has_self = [self](const auto& nodes) { return std::ranges::count(nodes, self) > 0; };
+    const metadata::Broker* const broker = image.find_broker(self);
+    if (broker == nullptr || metadata::is_directory_online(*broker, missing_directory))
+        return false;
+    if (partition.replicas.size() == 1 || metadata::is_replica_offline(image, partition, self))
+        return false;
+    return has_self(partition.isr) || has_self(partition.eligible_leader_replicas) ||
+           has_self(partition.last_known_elr);
+}
+
+void warn_of_missing(const std::vector<storage::PartitionName>& names, runtime::Trace& sink) {
+    trace::log(sink,
+               trace::LogLevel::warning,
+               "broker",
+               fmt::format("no log directory has the folder of {} (replicas without one: {}); they "
+                           "start empty, and are copied from other replicas if there are any",
+                           storage::partition_directory_name(names.front()),
+                           names.size()));
+}
+
 // A replica on a new disk is empty. If it were elected as the last known leader, the other replicas
 // would delete their records. So it stays offline until one of them leads.
 bool must_stay_offline(const metadata::Image& image, const PartitionState& partition, NodeId self) {
@@ -65,18 +107,44 @@ DirectoryAssignments::DirectoryAssignments(const runtime::Runtime& runtime,
       channel_(channel),
       registrar_(registrar),
       service_(service),
-      own_(directories.opened(0).meta) {
-    if (directories.size() > 1) return;
+      own_(directories.opened(0).meta),
+      has_one_directory_(directories.size() == 1) {}
+
+void DirectoryAssignments::report_missing(const storage::OpenedDirectory& opened,
+                                          UniqueFunction<void()> done) {
     const metadata::ImagePtr image = service_.image();
+    const std::vector<storage::PartitionName> missing = missing_folders(opened, *image);
+    for (const storage::PartitionName& name : missing) {
+        const metadata::Topic& topic = *image->find_topic(name.topic);
+        const PartitionState& state = *topic.find(name.index);
+        if (may_be_elected(*image, state, own_.node_id))
+            wanted_[{topic.id, name.index}] = missing_directory;
+    }
+    if (!missing.empty()) warn_of_missing(missing, runtime_.trace);
+    missing_reported_ = std::move(done);
+    wanted_.empty() ? report_all() : send();
+}
+
+// With several directories, the DirectorySet reports each replica when it is placed.
+void DirectoryAssignments::report_all() {
+    const metadata::ImagePtr image = service_.image();
+    auto done = std::exchange(missing_reported_, {});
     image->topics_by_id.for_each([&](const Uuid& id, const metadata::TopicPtr& topic) {
         PartitionIndex index(0);
         for (const PartitionState& partition : topic->partitions) {
-            if (metadata::is_replica_offline(*image, partition, own_.node_id))
+            if (has_one_directory_ && metadata::is_replica_offline(*image, partition, own_.node_id))
                 wanted_[{id, index}] = own_.directory_id;
             index = PartitionIndex(index.value() + 1);
         }
     });
     send();
+    done();
+}
+
+void DirectoryAssignments::note_intact(const std::vector<replication::PartitionId>& partitions) {
+    for (const replication::PartitionId& id : partitions) {
+        if (wanted_.contains(id)) intact_.insert(id);
+    }
 }
 
 // In a later task, so that the replicas of a new topic share one request.
@@ -108,10 +176,12 @@ void DirectoryAssignments::send() {
         return state == nullptr ||
                metadata::directory_of(*state, own_.node_id).value_or(wanted) == wanted;
     });
+    std::erase_if(intact_, [this](const auto& id) { return !wanted_.contains(id); });
+    if (missing_reported_ && wanted_.empty()) return report_all();
     std::size_t count = 0;
     for (const auto& [id, directory] : wanted_) {
-        if (must_stay_offline(*image, *image->find_partition(id.topic, id.index), own_.node_id))
-            continue;
+        const PartitionState& state = *image->find_partition(id.topic, id.index);
+        if (!intact_.contains(id) && must_stay_offline(*image, state, own_.node_id)) continue;
         add_assignment(request, id, directory);
         corrected_.erase(id);
         if (++count == replicas_per_request_max) break;

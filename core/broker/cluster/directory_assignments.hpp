@@ -23,13 +23,20 @@ BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runti
 
 class DirectoryAssignments {
 public:
-    // Construct it when the image contains the registration of this process. The replicas of a
-    // broker with one directory are reported at once.
+    // Construct it when the image contains the registration of this process.
     DirectoryAssignments(const runtime::Runtime& runtime,
                          ControllerChannel& channel,
                          const Registrar& registrar,
                          const metadata::Service& service,
                          const storage::LogDirectories& directories);
+
+    // A replica without a folder is created again, empty, and must then not be elected. This
+    // reports such replicas as offline, and calls `done` when the image shows that. Create no
+    // folder before: after a crash, nothing would show that it is new.
+    void report_missing(const storage::OpenedDirectory& opened, UniqueFunction<void()> done);
+
+    // These replicas have records, so they were moved by hand if their directory is gone.
+    void note_intact(const std::vector<replication::PartitionId>& partitions);
 
     void report(const replication::PartitionId& partition, const Uuid& directory);
 
@@ -40,6 +47,7 @@ private:
     static constexpr std::size_t replicas_per_request_max = 2'000;  // Kafka accepts 2,250
     static constexpr Duration retry_interval = Duration::milliseconds(100);
 
+    void report_all();
     void send();
     void send_later();
 
@@ -48,6 +56,9 @@ private:
     const Registrar& registrar_;
     const metadata::Service& service_;
     storage::MetaProperties own_;
+    bool has_one_directory_;
+    UniqueFunction<void()> missing_reported_;
+    std::set<replication::PartitionId> intact_;        // among wanted_
     std::map<replication::PartitionId, Uuid> wanted_;  // until the image has this directory
     // The image can show the wanted directory and then an earlier one that is still on its way.
     std::set<replication::PartitionId> corrected_;

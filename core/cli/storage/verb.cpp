@@ -123,6 +123,8 @@ Expected<Quorum, InputError> quorum_of(const StorageFlags& flags, const StorageC
     if (count == 0 && (config.has_configured_voters || !config.is_controller)) {
         return Quorum::configured;
     }
+    const bool is_formatted = os::path_exists(config.metadata + "/meta.properties");
+    if (count == 0 && is_formatted && flags.ignores_formatted) return Quorum::none;
     if (count == 0) {
         return Unexpected{InputError{flags.config_file,
                                      "the first voters of the quorum are missing",

@@ -141,13 +141,12 @@ storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
 std::vector<storage::OffsetCheckpoint> LogMaintenance::split(
     storage::OffsetCheckpoint offsets) const {
     std::vector<storage::OffsetCheckpoint> parts(directory_.paths().size());
-    if (parts.size() == 1) {
-        parts.front() = std::move(offsets);
-        return parts;
-    }
+    // The first directory lists all replicas, so that a start notices those of a lost disk.
+    parts.front() = std::move(offsets);
+    if (parts.size() == 1) return parts;
     replicas_.for_each([&](const Replica& replica) {
-        const auto at = offsets.find(replica.name());
-        if (at == offsets.end() || replica.state() == nullptr) return;
+        const auto at = parts.front().find(replica.name());
+        if (at == parts.front().end() || replica.state() == nullptr) return;
         parts[replica.place().directory].insert(*at);
         if (replica.place().future) parts[*replica.place().future].insert(*at);
     });

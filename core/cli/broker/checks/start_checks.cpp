@@ -166,6 +166,20 @@ Expected<void, InputError> check_single_node(const broker::Config& config,
     return {};
 }
 
+// Before any directory is opened, which would remove its marker of a clean shutdown.
+Expected<void, InputError> check_further_are_formatted(const broker::Config& config,
+                                                       const std::string& cluster_id) {
+    for (const std::string& further : config.further_log_directories) {
+        if (os::path_exists(further + "/meta.properties")) continue;
+        const std::string text = fmt::format(
+            "the directory is not formatted; mount its disk, remove it from log.dirs, or for a new "
+            "disk run glasslog storage format --ignore-formatted --config FILE --cluster-id {}",
+            cluster_id);
+        return Unexpected{InputError{further, text, {}, {}}};
+    }
+    return {};
+}
+
 }  // namespace
 
 Expected<void, InputError> check_foreign_files(const std::string& directory) {
@@ -190,6 +204,8 @@ Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& c
     const storage::MetaProperties meta = TRY(read_own_meta(config));
     if (!broker::is_part_of_cluster(config) && !config.zookeeper)
         TRY(check_single_node(config, entries));
+    if (broker::is_part_of_cluster(config) || has_entry(entries, metadata_log_folder))
+        TRY(check_further_are_formatted(config, meta.cluster_id));
     return NodeDirectory{meta.cluster_id,
                          meta.directory_id,
                          has_new_metadata_log(config),
