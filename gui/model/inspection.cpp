@@ -99,9 +99,10 @@ void Inspector::describe_node(NodeId id) {
         add(tr_("quorum"), tr_("%1 · epoch %2", tr_(quorum.role), quorum.epoch), quorum.event);
         if (state.empty()) out_.event = quorum.event;
     }
+    if (has_expired_certificate(node)) add(tr_("certificate"), tr_("has expired"));
     for (const auto& [sort, note] : node.security) {
         const auto at = run_.timeline().find(note.event);
-        if (!at) continue;
+        if (!at || security_title(sort, tr_).empty()) continue;
         const trace::Event& event = run_.events()[*at];
         const bool is_of_peer = event.node != id && sort != "record" && sort != "ciphertext";
         add(security_title(sort, tr_),
@@ -117,11 +118,10 @@ void Inspector::describe_node(NodeId id) {
     for (const auto& [key, log] : *now_.replicas) {
         if (key.node != id || key.name.topic.starts_with("__")) continue;
         const std::string role = log->leader == id ? tr_("leader") : tr_("follower");
-        add(key.name.text(), role + " · " + tr_("end %1", log->log_end), log->log_end_event);
-        if (!log->directory.empty())
-            add(tr_("log directory"),
-                log->is_offline ? tr_("✕ %1 has failed", log->directory) : log->directory,
-                log->directory_event);
+        std::string text = role + " · " + tr_("end %1", log->log_end);
+        if (!log->directory.empty()) text += " · " + log->directory;
+        if (log->is_offline) text = tr_("✕ %1 has failed", log->directory);
+        add(key.name.text(), text, log->is_offline ? log->directory_event : log->log_end_event);
     }
     for (const auto& [key, client] : *now_.clients) {
         if (key.node != id) continue;
@@ -208,6 +208,9 @@ void Inspector::describe_link(NodeId one, NodeId other) {
             tr_(link.state),
             link.event);
         out_.event = link.event;
+    }
+    for (const auto& [ends, attacker] : attackers_of(now_)) {
+        if (is_between(ends.first, ends.second)) add(tr_("attacker"), tr_(attacker));
     }
     add(tr_("connections"), std::ranges::count_if(*now_.connections, [&](const auto& entry) {
             return is_between(entry.second.from, entry.second.to);

@@ -22,6 +22,7 @@ void fault_injected(const Step& step, const kinds::FaultInjected& k) {
     scenario.fault = k.text;
     scenario.fault_event = step.event.id;
     scenario.fault_at = step.event.time;
+    note_attack(step, k.text);
 }
 
 void invariant_violated(const Step& step, const kinds::InvariantViolated& k) {

@@ -5,6 +5,7 @@
 #include "core/trace/fold/rule.hpp"
 #include "core/trace/kinds/simulated/wire.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace glasslog::trace {
@@ -48,6 +49,29 @@ void tls_failed(const Step& step, const kinds::TlsFailed& k) {
 }
 
 }  // namespace
+
+// "eavesdrop p1 | b1" is the note "eavesdrop | b1" of p1, until "heal eavesdrop p1 | b1".
+void note_attack(const Step& step, std::string_view text) {
+    const auto next_word = [&text] {
+        const std::string word(text.substr(0, text.find(' ')));
+        text.remove_prefix(std::min(text.size(), word.size() + 1));
+        return word;
+    };
+    std::string verb = next_word();
+    const bool is_over = verb == "heal" || verb == "renew-certificate";
+    if (is_over) verb = verb == "heal" ? next_word() : "expire-certificate";
+    if (verb != "eavesdrop" && verb != "meddle" && verb != "expire-certificate") return;
+    const std::string name = next_word();
+    const auto& nodes = *step.snapshot.nodes;
+    const auto node =
+        std::ranges::find_if(nodes, [&](const auto& entry) { return entry.second->name == name; });
+    if (node == nodes.end()) return;
+    const NodeId id = node->first;
+    auto& notes = step.snapshot.nodes.edit()[id].edit().security;
+    const std::string sort = text.empty() ? verb : verb + " " + std::string(text);
+    notes[sort] = {"", step.event.time, step.event.id};
+    if (is_over) notes.erase(sort);
+}
 
 std::span<const Rule> security_rules() {
     static constexpr std::array rules{rule<logged_in>,

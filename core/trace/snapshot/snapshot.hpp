@@ -80,6 +80,7 @@ struct NodePicture {
 
     // By sort: "login" with the principal; "rejected"; "denied" with operation and resource;
     // "expired" with a subject; "broken"; "forged" with the new value; each `what` of Overheard.
+    // While they last, also the attacks: "expire-certificate", "eavesdrop | b1", "meddle | others".
     std::map<std::string, SecurityNote> security;
 
     friend bool operator==(const NodePicture&, const NodePicture&) = default;

@@ -141,7 +141,6 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts_from_a() {
         Text{"leads %1 of %2", "lidera %1 de %2"},
         Text{"link between %1 and %2", "enlace entre %1 e %2"},
         Text{"link from {from} to {to} is {state}", "enlace de {from} para {to}: {state}"},
-        Text{"log directory", "diretório de log"},
         Text{"log directory {directory} fails: {reason}",
              "o diretório de log {directory} falha: {reason}"},
         Text{"log start", "início do log"},

@@ -22,7 +22,13 @@ std::optional<SecurityWarning> security_warning(const trace::Snapshot& snapshot,
                                                 Instant now,
                                                 Translator tr);
 
-// The title of a note of NodePicture::security.
+// "eavesdropper" or "meddler", not yet translated, for each link that has one; the smaller id
+// first.
+std::map<std::pair<NodeId, NodeId>, std::string> attackers_of(const trace::Snapshot& snapshot);
+
+bool has_expired_certificate(const trace::NodePicture& node);
+
+// The title of a note of NodePicture::security; empty for one that only marks an attack.
 std::string security_title(const std::string& sort, Translator tr);
 
 }  // namespace glasslog::gui

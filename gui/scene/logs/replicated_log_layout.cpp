@@ -198,7 +198,7 @@ std::string ReplicatedLog::role_text(const ReplicaPicture& log) const {
         const trace::NodeState state = node->second->state;
         if (state > trace::NodeState::up) return state_text(state, view_.tr);
         if (log.state == LogState::recovering) return view_.tr("↻ recovering");
-        if (log.is_offline) return view_.tr("✕ %1 has failed", log.directory);
+        if (log.is_offline) return "✕ " + log.directory;
         if (log.leader == log.node && log.leader_epoch < newest_->leader_epoch)
             return view_.tr("old leader");
         if (node->second->is_fenced)

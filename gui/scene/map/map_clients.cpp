@@ -35,7 +35,7 @@ void draw_client(Scene& scene, const View& view, NodeId id, Box box, const std::
         state.empty() ? security_warning(view.now, id, view.time, view.tr) : std::nullopt;
     if (warning) {
         first = warning->title;
-        second = warning->detail;
+        second = Letters::small(Color::trouble).elide(warning->detail, box.width - 16);
     }
     if (!state.empty()) second = state;
     const std::string name = view.all.node_name(id);

@@ -2,6 +2,7 @@
 
 #include "gui/model/flights.hpp"
 #include "gui/model/roles.hpp"
+#include "gui/model/text/security_texts.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/map/map_clients.hpp"
@@ -298,7 +299,7 @@ Line MapLayout::way(NodeId from, NodeId to, double aside) const {
 }
 
 void MapLayout::draw_links() {
-    std::map<Pair, std::string> links;
+    std::map<Pair, std::string> links = attackers_of(view_.now);
     for (const auto& [id, connection] : *view_.now.connections)
         links.try_emplace(pair_of(connection.from, connection.to), "up");
     for (const auto& [key, message] : *view_.now.in_flight)
@@ -350,6 +351,8 @@ std::string MapLayout::state_text(const NodePicture& node) const {
     // With ZooKeeper, the label of the broker shows that its session has ended.
     if (node.state == NodeState::up && node.is_fenced && !has_zookeeper_)
         return view_.tr("⊘ fenced");
+    if (node.state == NodeState::up && has_expired_certificate(node))
+        return view_.tr("✕ certificate");
     return gui::state_text(node.state, view_.tr);
 }
 
@@ -407,7 +410,7 @@ void MapLayout::draw_broker(const NodePicture& node, Box box, const std::string&
     if (node.reactors == 1) facts = view_.tr("1 reactor");
     if (node.starts > 1) facts += view_.tr(" · restarts: %1", node.starts - 1);
     if (!node.disk_state.empty() && node.disk_state != "healthy")
-        facts += view_.tr(" · disk: %1", node.disk_state);
+        facts += view_.tr(" · disk: %1", view_.tr(node.disk_state));
     const std::string role =
         node.quorum.role == "leader" ? view_.tr("active") : view_.tr(node.quorum.role);
     if (!node.quorum.role.empty() && node.quorum.role != "observer")

@@ -57,9 +57,17 @@ double draw_squares(Scene& scene, const View& view, const Replicas& logs, Box bo
         const std::string id = log_id(log.name);
         if (view.selected == id) scene.rectangle(square.grown(3), Look::solid(Color::ring, 2));
         const Color line = log.state == LogState::open ? Color::ink : Color::outline;
-        scene.rectangle(square, Look::framed(line, 1, leads(&log) ? Color::ink : Color::paper), id);
+        const Color fill = leads(&log) ? Color::ink : Color::paper;
+        const Look offline = Look::framed(Color::trouble, 1, Color::trouble_pale);
+        scene.rectangle(square, log.is_offline ? offline : Look::framed(line, 1, fill), id);
     }
     return box.top() + step * std::ceil(double(logs.size()) / double(columns));
+}
+
+// Squares are grouped by log directory if the broker has several, and otherwise by topic.
+std::string group_title(const View& view, const ReplicaPicture& log) {
+    if (log.is_offline) return view.tr("✕ %1 has failed", log.directory);
+    return log.directory.empty() ? log.name.topic : log.directory;
 }
 
 // False, and nothing is drawn, if they do not fit.
@@ -71,7 +79,8 @@ bool draw_groups_of_squares(Scene& scene,
         Scene attempt;
         Box rest = box;
         for (const auto& [title, logs] : groups) {
-            rest.y = attempt.paragraph(rest, title, Letters::small(Color::secondary)) + 1;
+            const Color color = title.starts_with("✕") ? Color::trouble : Color::secondary;
+            rest.y = attempt.paragraph(rest, title, Letters::small(color)) + 1;
             rest.y = draw_squares(attempt, view, logs, rest, step);
         }
         if (rest.y > box.bottom() + 3) continue;
@@ -96,12 +105,12 @@ bool draw_replicas(Scene& scene, const View& view, const Replicas& logs, Box box
         }
         return false;
     }
-    std::map<std::string, Replicas> topics;
+    std::map<std::string, Replicas> groups;
     for (const ReplicaPicture* log : logs)
-        topics[log->name.topic].push_back(log);
+        groups[group_title(view, *log)].push_back(log);
     const std::string counts =
         view.tr("leads %1 of %2", std::ranges::count_if(logs, leads), logs.size());
-    if (draw_groups_of_squares(scene, view, topics, box) ||
+    if (draw_groups_of_squares(scene, view, groups, box) ||
         draw_groups_of_squares(scene, view, {{counts, logs}}, box))
         return true;
     scene.paragraph(box, counts, Letters::small(Color::secondary).centred());

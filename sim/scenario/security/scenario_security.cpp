@@ -182,8 +182,9 @@ FaultId ScenarioSecurity::inject(const std::string& verb, NodeId node, NodeId ot
 void ScenarioSecurity::heal(FaultId id) {
     Attack& one = attacks_[static_cast<std::size_t>(id.value())];
     if (one.verb.empty()) return;
-    const std::string text =
-        fmt::format("heal {} {}", std::exchange(one.verb, {}), world_.name_of(one.node));
+    std::string text = fmt::format("heal {} {}", one.verb, world_.name_of(one.node));
+    if (!std::exchange(one.verb, {}).ends_with("-certificate"))
+        text += " | " + (one.other == no_node ? "others" : world_.name_of(one.other));
     world_.emit(no_node, trace::kinds::FaultInjected{text});
 }
 

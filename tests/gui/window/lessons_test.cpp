@@ -112,6 +112,20 @@ TEST_F(LessonTest, TheMapShowsUsersDenialsAndWhatAnEavesdropperReads) {
     EXPECT_THAT(words("map"), Not(HasSubstr("cactus7")));
 }
 
+TEST_F(LessonTest, TheMapShowsAttackersAndAnExpiredCertificateWhileTheyLast) {
+    open_lesson("tls");
+    EXPECT_THAT(words("map"), Not(HasSubstr("eavesdropper")));
+    show_stop(3);
+    EXPECT_THAT(words("map"), HasSubstr("meddler"));
+    EXPECT_THAT(words("map"), HasSubstr("eavesdropper"));
+
+    open_lesson("certificate");
+    show_stop(1);
+    EXPECT_THAT(words("map"), HasSubstr("✕ certificate"));
+    show_stop(4);
+    EXPECT_THAT(words("map"), Not(HasSubstr("✕ certificate")));
+}
+
 TEST_F(LessonTest, NothingGivesTheAnswerAway) {
     open_lesson("leader-crash");
     EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));
