@@ -4,7 +4,8 @@
 Arguments such as "flink" or "connect group" select rights. Describe replaces a right that includes it.
 
 A right is "needed" if the example then fails, and "used" if a node denies a request but the example is
-still running 15 s later. Otherwise it is one too many, and the exit status is 1.
+still running 15 s later. A missing Describe only shortens lists, so it needs no denial.
+Otherwise the right is one too many, and the exit status is 1.
 """
 import os
 import re
@@ -46,6 +47,8 @@ def run_without(right, folder):
                 timer.start()
         timer.cancel()
     if not denial:
+        if operation == "Describe" and process.returncode == 1:
+            return "needed", next((line.strip() for line in lines if "FAILED" in line), "")
         if process.returncode != 0:
             print(*lines[-30:], sep="", file=sys.stderr)
         return "TOO MANY" if process.returncode == 0 else "FAILS WITHOUT A DENIAL", ""

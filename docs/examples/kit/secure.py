@@ -127,6 +127,9 @@ class SecureCluster:
         """Fails if a renewal has failed, and prints what the nodes have denied."""
         if self._renewer.done():
             self._renewer.result()
+        self._print_denials()
+
+    def _print_denials(self):
         for process in self._nodes.values():
             for denial in re.findall(r"authorizer.*?(denying .*)\n", process.output()):
                 if denial not in self._denials:
@@ -142,6 +145,7 @@ class SecureCluster:
     def close(self):
         self._closing.set()
         self._renewer.exception()
+        self._print_denials()  # the last one is often why the example has failed
 
     def pids(self):
         return [process.pid for process in self._nodes.values()]
