@@ -359,7 +359,7 @@ class ProtectedTest(NodeTest):
         self.glasslog("acl", "remove", "--user", "alice", "--consumer", "--topic", "orders", *admin)
         self.assertIn("--command-config", self.glasslog("topic", "list", *admin[:2], "--request-timeout", "1000", code=1))
         self.glasslog("config", "set", "--user", "bob", "producer_byte_rate=1000", *admin)
-        self.assertRegex(self.glasslog("config", "describe", "--user", "bob", *admin), "1000 +user")
+        self.assertRegex(self.glasslog("config", "describe", "--user", "bob", *admin), "user +1000")
 
         self.glasslog("acl", "add", "--user", "alice", "--producer", "--transactional-id", "import", *admin)
         self.glasslog("acl", "add", "--user", "alice", "--operation", "all", "--topic", "ord", "--prefixed", *admin)
