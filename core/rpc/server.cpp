@@ -20,7 +20,7 @@ constexpr Duration accept_retry = Duration::milliseconds(100);
 
 // The pause between accepts while strangers replace each other. Otherwise a flood of connections
 // and handshakes would take the reactor from the clients that have logged in.
-constexpr Duration crowded_accept_delay = Duration::milliseconds(1);
+constexpr Duration crowded_accept_delay = Duration::milliseconds(2);
 
 // An idle connection is closed late by at most this fraction of the limit.
 constexpr std::int64_t sweep_parts = 20;

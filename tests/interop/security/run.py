@@ -138,7 +138,9 @@ def produce_latencies(client, is_over):
 
 
 def strangers(start, options):
-    problems = []
+    """The flood has a core of its own, as if it came from other machines."""
+    problems, cores = [], os.sched_getaffinity(0)
+    os.sched_setaffinity(0, cores - {max(cores)} or cores)
     for kafka in dict.fromkeys((None, options.kafka)):
         with start(kafka=kafka) as node:
             admin = log_in(node)
@@ -147,7 +149,7 @@ def strangers(start, options):
                 end = time.monotonic() + seconds
                 calm = produce_latencies(admin, lambda: time.monotonic() > end)
             memory, descriptors, peak = node.memory_mib(), node.descriptor_count(), [0]
-            flood = subprocess.Popen(["nice", "-n19", sys.executable, HERE / "strangers.py", str(node.port("SASL_PLAINTEXT")),
+            flood = subprocess.Popen(["taskset", "-c", str(max(cores)), sys.executable, HERE / "strangers.py", str(node.port("SASL_PLAINTEXT")),
                                       str(node.port("SASL_SSL")), "5000", str(options.seconds)], stdout=subprocess.PIPE, text=True)
             loaded = produce_latencies(admin, lambda: peak.append(node.memory_mib()) or flood.poll() is not None)
             ended = time.monotonic()
@@ -159,6 +161,7 @@ def strangers(start, options):
                   f"{left} left {time.monotonic() - ended:.1f} s after the end")
             if not kafka and (loaded > 2 * calm or grown > 64 or left > 2):
                 problems.append("the goals are twice the p99, 64 MiB, and none left after 60 s")
+    os.sched_setaffinity(0, cores)
     return problems
 
 
