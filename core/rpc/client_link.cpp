@@ -46,6 +46,8 @@ void Client::Link::throttle(Duration time) {
     throttled_until_ = now + time;
     for (InFlight& sent : in_flight_)
         sent.deadline = sent.deadline + added;
+    for (InFlight& sent : unwritten_)
+        sent.deadline = sent.deadline + added;
     for (Call& call : queued_)
         call.deadline = call.deadline + added;
 }
@@ -268,17 +270,18 @@ void Client::Link::write(const protocol::RequestHeader& header, Payload body, In
                        }));
 }
 
+// A closed connection drops its callbacks, so the call waits in unwritten_, where lose() finds it.
 void Client::Link::write_one_way(const protocol::RequestHeader& header, Payload body, Call call) {
-    auto written = [this, version = header.request_api_version, finish = std::move(call.finish)](
-                       const Expected<void, IoError>& result) mutable {
-        if (result) return finish(Reply{Bytes{}, version, AnswerKind::none});
-        const RpcError error{RpcFailure::lost, result.error().text()};
-        finish(Unexpected{error});
-        lose(error);
+    unwritten_.push_back(InFlight{header, call.deadline, std::move(call.finish)});
+    auto written = [this](const Expected<void, IoError>& result) {
+        if (!result) return lose(RpcError{RpcFailure::lost, result.error().text()});
+        InFlight sent = std::move(unwritten_.front());
+        unwritten_.pop_front();
+        sent.finish(Reply{Bytes{}, sent.header.request_api_version, AnswerKind::none});
     };
     connection_->write(protocol::encode_request_frame(header, std::move(body)),
                        tag_of(header, Direction::request),
-                       gate_.wrap(std::move(written)));
+                       connection_gate_.wrap(written));
 }
 
 // --- receiving -----------------------------------------------------------------------------------
@@ -352,6 +355,7 @@ void Client::Link::lose(const RpcError& error) {
     not_before_ = runtime_.clock.now() + next_backoff();
 
     std::deque<InFlight> in_flight = std::exchange(in_flight_, {});
+    std::ranges::move(std::exchange(unwritten_, {}), std::back_inserter(in_flight));
     std::deque<Call> queued = std::exchange(queued_, {});
     for (InFlight& sent : in_flight)
         sent.finish(Unexpected{error});
@@ -373,6 +377,8 @@ void Client::Link::arm() {
     Instant earliest = Instant::never();
     for (const InFlight& sent : in_flight_)
         earliest = std::min(earliest, sent.deadline);
+    for (const InFlight& sent : unwritten_)
+        earliest = std::min(earliest, sent.deadline);
     for (const Call& call : queued_)
         earliest = std::min(earliest, call.deadline);
     if (earliest >= armed_for_) return;
@@ -386,10 +392,8 @@ void Client::Link::expire() {
     const RpcError error{RpcFailure::timed_out,
                          fmt::format("no response from {} before the timeout", peer_.text())};
     // Responses come in order, so a missing one blocks all others: close the connection.
-    const bool is_stuck = std::ranges::any_of(in_flight_, [now](const InFlight& sent) {
-        return sent.deadline <= now;
-    });
-    if (is_stuck) {
+    const auto is_late = [now](const InFlight& sent) { return sent.deadline <= now; };
+    if (std::ranges::any_of(in_flight_, is_late) || std::ranges::any_of(unwritten_, is_late)) {
         lose(error);
         return arm();
     }

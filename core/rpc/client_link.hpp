@@ -92,6 +92,7 @@ private:
     FrameBuffer frames_;
     std::int32_t last_correlation_ = 0;
     std::deque<InFlight> in_flight_;
+    std::deque<InFlight> unwritten_;  // requests that get no response
     std::deque<Call> queued_;
     Instant throttled_until_;
     std::optional<ClientLogin> login_;

@@ -222,5 +222,21 @@ TEST_F(ClientTest, CompletesARequestWithoutResponseWhenItIsSent) {
     EXPECT_EQ(client_->in_flight_count(), 0U);
 }
 
+TEST_F(ClientTest, FailsARequestWithoutResponseWhoseConnectionClosesBeforeItIsWritten) {
+    start();
+    ask();
+    ASSERT_TRUE(run_until([&] { return handler_.requests.size() == 1; }));
+    std::optional<bool> is_sent;
+
+    client_->disconnect();
+    client_->send<protocol::ProduceResponse>(
+        protocol::ProduceRequest{},
+        {.answer = AnswerKind::none},
+        [&](const auto& result) { is_sent = result.has_value(); });
+
+    ASSERT_TRUE(run_until([&] { return is_sent.has_value(); }));
+    EXPECT_FALSE(*is_sent);
+}
+
 }  // namespace
 }  // namespace glasslog::rpc
