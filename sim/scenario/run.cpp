@@ -431,6 +431,7 @@ void Run::Parts::check_final_state() {
     for (Testbed& testbed : testbeds)
         testbed.end();
     wait_for_quiet();
+    const bool was_in_sync = cluster.are_replicas_in_sync();
     if (marks) run_until([this] { return marks->time_left() == Duration(); }, marks->time_left());
     wait_for_transactions();
     wait_for_consumers();
@@ -441,7 +442,12 @@ void Run::Parts::check_final_state() {
     }
     const std::optional<std::string> unread =
         is_aborted || scenario.brokers.empty() ? std::nullopt : audit();
-    run_until([this] { return are_commits_replicated(); }, catch_up_limit);
+    // A leader may still remove a follower from the ISR for a fault that has just been healed.
+    run_until(
+        [&] {
+            return are_commits_replicated() && (!was_in_sync || cluster.are_replicas_in_sync());
+        },
+        catch_up_limit);
     if (is_aborted) return;
     if (quorum_checks) quorum_checks->conclude();
     if (zookeeper_checks) zookeeper_checks->conclude();
