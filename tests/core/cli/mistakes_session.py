@@ -14,6 +14,9 @@ import unittest
 import urllib.request
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "interop"))
+from suite.ports import free_address  # noqa: E402
+
 PROGRAM = sys.argv.pop(1)
 CLUSTER = "q1Sh-9_ISia_zwGINzRvyQ"
 QUORUM = "controller.quorum.bootstrap.servers"
@@ -99,11 +102,6 @@ def wait_for(condition):
 
 def times_of_change(folder):
     return {path: path.stat().st_mtime_ns for path in [folder, *folder.rglob("*")]}
-
-
-def free_address():
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        return f"127.0.0.1:{free.getsockname()[1]}"
 
 
 def has_ipv6():

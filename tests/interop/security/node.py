@@ -1,12 +1,14 @@
 """A node with every way to log in, at the ports and with the users that the judges of the facts expect."""
 import os
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
 import time
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parent.parent))
+from suite.ports import free_port  # noqa: E402
 
 PEER = Path(os.environ.get("GLASSLOG_FACTS", "/nonexistent")) / "peers/security"
 LISTENERS = {"PLAINTEXT": "PLAINTEXT", "CONTROLLER": "SASL_PLAINTEXT", "SASL_PLAINTEXT": "SASL_PLAINTEXT", "SSL": "SSL",
@@ -16,24 +18,12 @@ PLAIN = f'{JAVA}.plain.PlainLoginModule required username="admin" password="admi
     " ".join(f'user_{user}="{user}-secret"' for user in ("admin", "alice", "bob")) + ";"
 
 
-def free_ports():
-    """The first of a row of free ports, below those that the system hands out."""
-    for base in range(21000 + os.getpid() % 100 * 10, 32000, 10):
-        try:
-            for port in range(base, base + len(LISTENERS)):
-                socket.create_server(("127.0.0.1", port)).close()
-            return base
-        except OSError:
-            continue
-    sys.exit("no free ports")
-
-
 class Node:
     """With `kafka`, a folder with the scripts of Apache Kafka, it starts that instead of `program`."""
 
     def __init__(self, program, world, kafka=None, extra=""):
         self.program, self.world, self.kafka, self.extra = program, Path(world), kafka, extra
-        self.base = free_ports()
+        self.base = free_port(range(len(LISTENERS)))
         self.process = None
 
     def port(self, listener):

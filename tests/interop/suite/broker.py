@@ -1,31 +1,16 @@
 """The broker under test: a running one, or one that the test starts, kills and restarts."""
 import os
-import random
 import shutil
 import signal
-import socket
 import subprocess
 import time
 
 from suite import place, wire
 from suite.outcome import Failure, Skip, check, say
+from suite.ports import free_port
 
 START_SECONDS = 60
 STOP_SECONDS = 30
-
-
-def free_port():
-    """A free port, below the range from which the system assigns client ports."""
-    chance = random.SystemRandom()
-    for _ in range(200):
-        port = chance.randrange(20_000, 32_000)
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", port))
-            except OSError:
-                continue
-            return port
-    raise Failure("no free port between 20000 and 32000 on 127.0.0.1")
 
 
 class RunningBroker:

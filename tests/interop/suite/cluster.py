@@ -11,8 +11,9 @@ import subprocess
 import time
 
 from suite import place, questions, wire
-from suite.broker import OwnBroker, free_port
+from suite.broker import OwnBroker
 from suite.outcome import Failure, Skip, check, say
+from suite.ports import free_port
 
 ROLES = {"combined": "broker,controller", "controller": "controller", "broker": "broker"}
 # Java's heap is small here.

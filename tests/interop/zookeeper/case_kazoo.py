@@ -14,7 +14,8 @@ from xml.etree import ElementTree
 from suite import place
 from suite.outcome import check, say
 from zookeeper import jars
-from zookeeper.ensemble import APACHE_MAIN, free_ports, program
+from suite.ports import free_port
+from zookeeper.ensemble import APACHE_MAIN, program
 
 PASSED_MIN = 490  # of 493: two need Kerberos, and one runs only in kazoo's CI
 SCRIPT = """#!/bin/bash
@@ -38,7 +39,7 @@ def write_java(options, scratch):
 def run_pytest(options, scratch):
     environment = {**os.environ, "PATH": f"{scratch}:{os.environ['PATH']}", "TMPDIR": str(scratch),
                    "ZOOKEEPER_CLASSPATH": "unused", "ZOOKEEPER_VERSION": "3.9.3",
-                   "ZOOKEEPER_PORT_OFFSET": str(free_ports(30))}
+                   "ZOOKEEPER_PORT_OFFSET": str(free_port(range(30)))}
     environment.pop("CI", None)  # which makes the suite expect the machines of kazoo's CI
     command = [sys.executable, "-m", "pytest", "--pyargs", "kazoo.tests", "-q", "-rfEs",
                "--tb=short", "--show-capture=no", "--disable-warnings", "--timeout=300",

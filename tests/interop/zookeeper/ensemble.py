@@ -4,9 +4,9 @@ import socket
 import time
 
 from suite import place
-from suite.broker import free_port
 from suite.cluster import Process, ProcessGroup
-from suite.outcome import Failure, Skip, check
+from suite.outcome import Skip, check
+from suite.ports import free_port
 from zookeeper import jars
 from zookeeper.client import Client, close_session
 
@@ -24,19 +24,6 @@ def four_letters(address, word, seconds=5.0):
     with socket.create_connection((host, int(port)), seconds) as connection:
         connection.sendall(word.encode())
         return b"".join(iter(lambda: connection.recv(65536), b"")).decode(errors="replace")
-
-
-def free_ports(count):
-    """The first of `count` consecutive free ports."""
-    for _ in range(200):
-        first = free_port()
-        try:
-            for port in range(first, first + count):
-                socket.create_server(("127.0.0.1", port)).close()
-            return first
-        except OSError:
-            continue
-    raise Failure(f"no {count} consecutive ports are free on 127.0.0.1")
 
 
 def program(options):
@@ -122,7 +109,7 @@ class Ensemble(ProcessGroup):
         self.config = {**CONFIG, **(config or {})}
         self.properties = {**PROPERTIES, **(properties or {})}
         self.network = network
-        self.first_port = free_ports(3 * SERVERS_MAX)
+        self.first_port = free_port(range(3 * SERVERS_MAX))
         self.scratch = place.scratch("ensemble")
         self.nodes = [Server(self, self.first_id + at, "participant") for at in range(count)]
 

@@ -17,6 +17,9 @@ import unittest
 import urllib.request
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "interop"))
+from suite.ports import free_port  # noqa: E402
+
 PROGRAM = sys.argv.pop(1)
 STORES = Path(__file__).resolve().parents[3] / "golden/security"
 API_VERSIONS = struct.pack(">ihhih", 10, 18, 0, 1, -1)
@@ -27,11 +30,7 @@ RECORDS = "".join(f"{i} {'x' * 100}\n" for i in range(20_000))
 
 
 def free_ports(count):
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
+    return [free_port() for _ in range(count)]
 
 
 def is_served(port, certificate=None, version=None):

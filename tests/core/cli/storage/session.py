@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """session.py GLASSLOG: an operator adds, loses and retires disks, as docs/log-directories.md describes it."""
 import shutil
-import socket
 import struct
 import subprocess
 import sys
@@ -11,16 +10,12 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "interop"))
+from suite.ports import free_address  # noqa: E402
 from suite.questions import Connection, compact_array, compact_text  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 CLUSTER_ID = "Z2xhc3Nsb2ctZXhhbXBsZQ"
 SECONDS_MAX = 60
-
-
-def free_address():
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return f"127.0.0.1:{server.getsockname()[1]}"
 
 
 def glasslog(*words, **more):

@@ -12,28 +12,19 @@ import time
 import unittest
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "interop"))
+from suite.ports import free_port  # noqa: E402
+
 PROGRAM = sys.argv.pop(1)
 API_VERSIONS = struct.pack(">ihhih", 10, 18, 0, 1, -1)
 SECONDS_MAX = 60
-
-
-def free_port():
-    """The first of four ports that are free, as are those 1000 higher."""
-    for port in range(21_000, 22_000, 10):
-        try:
-            for one in (port + step + i for step in (0, 1000) for i in range(4)):
-                socket.create_server(("127.0.0.1", one), reuse_port=False).close()
-            return port
-        except OSError:
-            continue
-    raise RuntimeError("no free ports")
 
 
 class ScenarioTest(unittest.TestCase):
     def setUp(self):
         self.place = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.place)
-        self.port = free_port()
+        self.port = free_port([step + i for step in (0, 1000) for i in range(4)])
 
     def command(self, text):
         (self.place / "my.scenario").write_text(text)

@@ -4,7 +4,6 @@ import base64
 import hashlib
 import json
 import os
-import random
 import re
 import signal
 import socket
@@ -18,23 +17,14 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "interop"))
+from suite.ports import free_port  # noqa: E402
+
 PROGRAM = sys.argv.pop(1)
 STORES = Path(__file__).resolve().parents[3] / "golden" / "security"
 JAAS = 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_bob="bobs-word"; };'
 TLS = (f"ssl.keyStore.location={STORES}/server.p12\nssl.keyStore.password=secret\n"
        f"ssl.trustStore.location={STORES}/trust.jks\n")
-
-
-def free_ports(offsets):
-    """A port P below the ephemeral ones, such that P + offset is free for each offset."""
-    while True:
-        first = random.randrange(20_000, 30_000)
-        try:
-            for offset in offsets:
-                socket.create_server(("127.0.0.1", first + offset)).close()
-            return first
-        except OSError:
-            continue
 
 
 class Case(unittest.TestCase):
@@ -73,7 +63,7 @@ class Case(unittest.TestCase):
 
 class ServerCase(Case):
     def configure(self, settings):
-        self.port = free_ports([0, 1])
+        self.port = free_port([0, 1])
         self.servers = f"127.0.0.1:{self.port}"
         (self.place / "zoo.cfg").write_text(
             f"dataDir={self.place}/data\nclientPortAddress=127.0.0.1\nclientPort={self.port}\n"
@@ -214,7 +204,7 @@ class CourseTest(ServerCase):
     """Brokers with the server.properties of Kafka 0.10, and the mistakes of a first day."""
 
     def broker_file(self, folder, *settings):
-        port = free_ports([0])
+        port = free_port([0])
         lines = [f"port={port}", f"log.dirs={self.place / folder}", "num.partitions=1",
                  f"zookeeper.connect={self.servers}/kafka", "zookeeper.connection.timeout.ms=60000",
                  "offsets.topic.num.partitions=1", "group.initial.rebalance.delay.ms=0", *settings]
@@ -298,7 +288,7 @@ class CourseTest(ServerCase):
     def test_the_first_server_logs_what_it_ignores_and_waits_for(self):
         (self.place / "data").mkdir()
         (self.place / "data" / "myid").write_text("1")
-        first = free_ports([0, 1])
+        first = free_port([0, 1])
         command, file = self.configure(f"server.1=127.0.0.1:{first}:1\nserver.2=127.0.0.1:{first + 1}:2")
         with mock.patch.dict(os.environ, KAFKA_OPTS="-Djava.security.auth.login.config=jaas.conf"):
             server = self.spawn(command, "-DtickTime=2000", file)
@@ -332,7 +322,7 @@ class UpTest(Case):
         return json.loads(self.up("--status", "--json"))
 
     def ports(self, count):
-        return free_ports([1000 * kind + node for kind in (0, 1) for node in range(count)])
+        return free_port([1000 * kind + node for kind in (0, 1) for node in range(count)])
 
     def test_an_ensemble_survives_its_leader_and_a_restart(self):
         self.start("--zookeeper", 3, "--brokers", 0, "--port", self.ports(3), "--trace")

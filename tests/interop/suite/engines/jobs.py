@@ -9,8 +9,8 @@ import subprocess
 import sys
 
 from suite import place, wire
-from suite.broker import free_port
 from suite.outcome import Skip, check
+from suite.ports import free_port
 
 
 class Job:

@@ -2,8 +2,8 @@
 import shutil
 
 from suite import wire
-from suite.broker import free_port
 from suite.outcome import check
+from suite.ports import free_port
 from suite.reports.brokers import HOUR_MS, KAFKA, REDPANDA
 from suite.reports.clusters import restart, start_error
 from suite.reports.probe import report

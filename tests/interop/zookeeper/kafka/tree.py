@@ -5,9 +5,9 @@ import re
 import signal
 
 from suite import place, questions
-from suite.broker import free_port
 from suite.cases.storage.case_kill9 import quiet_log
 from suite.outcome import check, say
+from suite.ports import free_port
 from suite.tools import Tools
 from zookeeper.ensemble import Ensemble
 from zookeeper.kafka.clusters import WAIT_SECONDS, ZooKeeperBrokers

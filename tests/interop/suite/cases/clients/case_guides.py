@@ -13,8 +13,8 @@ import subprocess
 import sys
 
 from suite import place, wire
-from suite.broker import free_port
 from suite.outcome import Skip, check, say
+from suite.ports import free_port
 from suite.session import eventually
 
 DOCS = place.ROOT / "docs"

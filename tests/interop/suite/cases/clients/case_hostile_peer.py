@@ -17,9 +17,9 @@ import struct
 import time
 
 from suite import batches, lies, traffic, wire
-from suite.broker import free_port
 from suite.cluster import Cluster
 from suite.outcome import check, say
+from suite.ports import free_port
 from suite.questions import compact_text
 from suite.session import eventually
 

@@ -5,8 +5,9 @@ import subprocess
 import time
 
 from suite import place, records, wire
-from suite.broker import OwnBroker, free_port
+from suite.broker import OwnBroker
 from suite.outcome import Failure, check, say
+from suite.ports import free_port
 from suite.session import create
 
 COUNT = 20_000

@@ -8,10 +8,11 @@ import subprocess
 from pathlib import Path
 
 from suite import place
-from suite.broker import OwnBroker, free_port
+from suite.broker import OwnBroker
 from suite.cases.storage.case_directory import Kafka
 from suite.cases.storage.case_dump import dump
 from suite.outcome import check, say
+from suite.ports import free_port
 
 STORAGE = "kafka.tools.StorageTool"
 CLUSTER = "MkU3OEVBNTcwNTJENDM2Qg"
