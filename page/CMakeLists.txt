@@ -9,7 +9,7 @@ endif()
 
 # The page may have 3 MB. Code that takes little of a lesson's time is optimized for size.
 foreach(library zookeeper zookeeper_client zookeeper_server zookeeper_kafka ensemble_checks scenario_ensemble scenario jepsen
-        metadata metadata_driver coordinator coordinator_driver)
+        metadata metadata_driver coordinator coordinator_driver transaction share share_driver broker broker_access client)
     target_compile_options(glasslog_${library} PRIVATE -Oz)
 endforeach()
 

@@ -18,22 +18,12 @@ using protocol::ApiKey;
 // Produce and Fetch come first, because they are the most frequent. The forwarded APIs come last,
 // because some of them have a handler of their own before them.
 const Route* find_route(ApiKey key) {
-    for (const auto family : {produce_routes,
-                              fetch_routes,
-                              metadata_routes,
-                              offsets_routes,
-                              group_routes,
-                              transaction_routes,
-                              find_coordinator_routes,
-                              api_versions_routes,
-                              marker_routes,
-                              topics_routes,
-                              configs_routes,
-                              describe_quotas_routes,
-                              security_routes,
-                              alter_configs_routes,
-                              log_dirs_routes,
-                              forwarded_routes}) {
+    for (const auto family :
+         {produce_routes,  fetch_routes,         metadata_routes,         offsets_routes,
+          group_routes,    share_fetch_routes,   share_state_routes,      share_group_routes,
+          streams_routes,  transaction_routes,   find_coordinator_routes, api_versions_routes,
+          marker_routes,   topics_routes,        configs_routes,          describe_quotas_routes,
+          security_routes, alter_configs_routes, log_dirs_routes,         forwarded_routes}) {
         for (const Route& route : family()) {
             if (route.key == key) return &route;
         }

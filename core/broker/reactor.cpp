@@ -6,6 +6,7 @@
 #include "core/broker/dispatcher.hpp"
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
 #include "core/broker/handlers/fetch/follower_fetch.hpp"
+#include "core/broker/handlers/share/shares.hpp"
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/quotas/connection_limits.hpp"
@@ -100,6 +101,7 @@ void Reactor::open_replicas(replication::DirectorySet& directories,
                                                                       *replicas_,
                                                                       config_.transactions,
                                                                       config_.replication_listener);
+    shares_ = std::make_unique<Shares>(*this);
 }
 
 void Reactor::attach_control(ControllerChannel* channel, ControllerApis* apis, BrokerWatch* watch) {
@@ -117,6 +119,7 @@ void Reactor::set_image(metadata::ImagePtr image) {
     replicas_->apply(image_);
     groups_->apply(image_);
     transactions_->apply(image_);
+    shares_->apply(image_);
 }
 
 void Reactor::become_ready() {
@@ -124,6 +127,7 @@ void Reactor::become_ready() {
     replicas_->apply(image_);  // changes that arrived while the logs were opened
     groups_->apply(image_);
     transactions_->apply(image_);
+    shares_->apply(image_);
     while (!early_.empty()) {
         EarlyRequest early = std::move(early_.front());
         early_.pop_front();
@@ -136,6 +140,7 @@ void Reactor::stop(UniqueFunction<void(bool is_clean)> done) {
     clear_in_order(early_);
     if (groups_) groups_->stop();
     if (transactions_) transactions_->stop();
+    if (shares_) shares_->stop();
     if (replicas_) replicas_->end_waits();
     server_.stop(runtime_.clock.now() + stop_wait,
                  gate_.wrap([this, done = std::move(done)]() mutable {
@@ -231,6 +236,7 @@ void Reactor::closed(const rpc::ConnectionFacts& from) {
         follower_sessions_.end(from.id);
     }
     consumer_sessions_->end(from.id);
+    if (shares_) shares_->close_sessions(from.id);
     logins_.closed(from.id);
     if (watch_ != nullptr) watch_->closed(from.id);
 }

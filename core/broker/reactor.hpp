@@ -37,6 +37,7 @@ class Activity;
 class ClientQuotas;
 class ConsumerSessions;
 class Reactor;
+class Shares;
 class Verifier;
 
 // All reactors of a broker. Written before the reactors run.
@@ -134,6 +135,8 @@ public:
 
     replication::ReplicaManager& replicas() { return *replicas_; }
 
+    Shares& shares() { return *shares_; }
+
     Verifier& verifier() { return *verifier_; }
 
     rpc::Server& server() { return server_; }
@@ -230,6 +233,7 @@ private:
     std::unique_ptr<replication::ReplicaManager> replicas_;
     std::unique_ptr<coordinator::Service> groups_;
     std::unique_ptr<coordinator::TransactionService> transactions_;
+    std::unique_ptr<Shares> shares_;
     std::unique_ptr<Verifier> verifier_;
     ControllerChannel* channel_ = nullptr;
     ControllerApis* apis_ = nullptr;

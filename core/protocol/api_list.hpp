@@ -47,6 +47,20 @@
 #include "core/protocol/messages/security/describe_user_scram_credentials.hpp"
 #include "core/protocol/messages/security/sasl_authenticate.hpp"
 #include "core/protocol/messages/security/sasl_handshake.hpp"
+#include "core/protocol/messages/share/alter_share_group_offsets.hpp"
+#include "core/protocol/messages/share/delete_share_group_offsets.hpp"
+#include "core/protocol/messages/share/delete_share_group_state.hpp"
+#include "core/protocol/messages/share/describe_share_group_offsets.hpp"
+#include "core/protocol/messages/share/initialize_share_group_state.hpp"
+#include "core/protocol/messages/share/read_share_group_state.hpp"
+#include "core/protocol/messages/share/read_share_group_state_summary.hpp"
+#include "core/protocol/messages/share/share_acknowledge.hpp"
+#include "core/protocol/messages/share/share_fetch.hpp"
+#include "core/protocol/messages/share/share_group_describe.hpp"
+#include "core/protocol/messages/share/share_group_heartbeat.hpp"
+#include "core/protocol/messages/share/write_share_group_state.hpp"
+#include "core/protocol/messages/streams/streams_group_describe.hpp"
+#include "core/protocol/messages/streams/streams_group_heartbeat.hpp"
 #include "core/protocol/messages/tokens/describe_delegation_token.hpp"
 #include "core/protocol/messages/topics/describe_topic_partitions.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
@@ -113,7 +127,21 @@ using OtherApis = ApiList<ProduceRequest,
                           AlterReplicaLogDirsRequest,
                           DescribeClientQuotasRequest,
                           DescribeUserScramCredentialsRequest,
-                          ListConfigResourcesRequest>;
+                          ListConfigResourcesRequest,
+                          ShareGroupHeartbeatRequest,
+                          ShareGroupDescribeRequest,
+                          ShareFetchRequest,
+                          ShareAcknowledgeRequest,
+                          InitializeShareGroupStateRequest,
+                          ReadShareGroupStateRequest,
+                          WriteShareGroupStateRequest,
+                          DeleteShareGroupStateRequest,
+                          ReadShareGroupStateSummaryRequest,
+                          DescribeShareGroupOffsetsRequest,
+                          AlterShareGroupOffsetsRequest,
+                          DeleteShareGroupOffsetsRequest,
+                          StreamsGroupHeartbeatRequest,
+                          StreamsGroupDescribeRequest>;
 
 using AllApis = decltype(joined(ControllerApis{}, OtherApis{}));
 

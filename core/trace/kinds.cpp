@@ -12,6 +12,7 @@
 #include "core/trace/kinds/records.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/simulated/wire.hpp"
+#include "core/trace/kinds/simulated/worker.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
@@ -122,10 +123,13 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::MemberRemoved,
                           kinds::OffsetCommitted,
                           kinds::CommitRefused,
+                          kinds::ShareLoaded,
+                          kinds::ShareChanged,
                           kinds::PartitionsChanged,
                           kinds::ReadingResumed,
                           kinds::RecordProcessed,
                           kinds::CommitAnswered,
+                          kinds::WorkReported,
                           kinds::TransactionChanged,
                           kinds::TransactionRefused,
                           kinds::MarkerConfirmed,

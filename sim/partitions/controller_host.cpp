@@ -1,6 +1,7 @@
 #include "sim/partitions/controller_host.hpp"
 
 #include "core/metadata/controller/invariants.hpp"
+#include "core/metadata/image/features.hpp"
 
 #include <fmt/format.h>
 
@@ -86,11 +87,8 @@ BrokerEpoch ControllerHost::enroll(NodeId broker, BrokerEpoch clean_epoch) {
     request.cluster_id = "cluster";
     request.incarnation_id = {7, ++incarnations_};
     request.listeners.push_back({"PLAINTEXT", "localhost", 9092, 0});
-    request.features = {{"eligible.leader.replicas.version", 0, 1},
-                        {"group.version", 0, 1},
-                        {"kraft.version", 0, 1},
-                        {"metadata.version", 7, 30},
-                        {"transaction.version", 0, 2}};
+    for (const auto& [name, levels] : metadata::supported_features())
+        request.features.push_back({std::string(name), levels.first, levels.last});
     request.log_dirs = {Uuid{9, static_cast<std::uint64_t>(broker.value())}};
     request.previous_broker_epoch = clean_epoch;
     const auto response = ask<protocol::BrokerRegistrationResponse>(std::move(request));

@@ -210,6 +210,7 @@ std::set<std::string> allowed_for(const std::string& folder) {
 // Machines are values: no I/O interface reaches them.
 bool is_machine(const std::string& path) {
     static const std::vector<std::string> places{"core/coordinator/group/",
+                                                 "core/coordinator/share/",
                                                  "core/coordinator/transaction/",
                                                  "core/metadata/image/",
                                                  "core/metadata/configs/",

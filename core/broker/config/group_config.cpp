@@ -10,9 +10,9 @@ namespace glasslog::broker {
 namespace {
 
 // Reads settings into their options, and keeps the first error.
-class GroupSettings {
+class OptionReader {
 public:
-    GroupSettings(const std::string& where, const Properties& properties)
+    OptionReader(const std::string& where, const Properties& properties)
         : where_(where), properties_(properties) {}
 
     void read(const char* key,
@@ -58,7 +58,7 @@ private:
     Expected<void, InputError> result_;
 };
 
-void read_classic(GroupSettings& settings, coordinator::ClassicOptions& options) {
+void read_classic(OptionReader& settings, coordinator::ClassicOptions& options) {
     settings.read("group.min.session.timeout.ms", options.session_timeout_min, 0);
     settings.read("group.max.session.timeout.ms", options.session_timeout_max);
     settings.read("group.initial.rebalance.delay.ms", options.initial_rebalance_delay, 0);
@@ -68,7 +68,7 @@ void read_classic(GroupSettings& settings, coordinator::ClassicOptions& options)
                      "at least group.min.session.timeout.ms");
 }
 
-void read_consumer(GroupSettings& settings, coordinator::ConsumerOptions& options) {
+void read_consumer(OptionReader& settings, coordinator::ConsumerOptions& options) {
     settings.read("group.consumer.session.timeout.ms", options.session_timeout);
     settings.read("group.consumer.heartbeat.interval.ms", options.heartbeat_interval);
     settings.read("group.consumer.assignment.interval.ms", options.assignment_interval, 0);
@@ -102,7 +102,47 @@ void read_consumer(GroupSettings& settings, coordinator::ConsumerOptions& option
                      "uniform, range or both; assignors in Java cannot be loaded");
 }
 
-void read_offsets(GroupSettings& settings, coordinator::OffsetOptions& options) {
+void read_share(OptionReader& settings, coordinator::ShareOptions& options) {
+    settings.read("group.share.session.timeout.ms", options.session_timeout);
+    settings.read("group.share.heartbeat.interval.ms", options.heartbeat_interval);
+    settings.read("group.share.assignment.interval.ms", options.assignment_interval, 0);
+    settings.read("group.share.record.lock.duration.ms", options.lock_duration);
+    settings.read("group.share.delivery.count.limit", options.delivery_count_max, 1, 25);
+    settings.read("group.share.partition.max.record.locks", options.lock_count_max, 1, 10'000);
+    settings.read("group.share.max.size", options.member_count_max, 1, 1000);
+    settings.read("group.share.max.share.sessions", options.session_count_max);
+    settings.require(options.heartbeat_interval < options.session_timeout,
+                     "group.share.heartbeat.interval.ms",
+                     "less than group.share.session.timeout.ms");
+    coordinator::ShareStateOptions& state = options.state;
+    settings.read("share.coordinator.state.topic.num.partitions", state.partition_count);
+    settings.read("share.coordinator.state.topic.replication.factor",
+                  state.replication_factor,
+                  1,
+                  INT16_MAX);
+    settings.read("share.coordinator.state.topic.min.isr", state.min_isr);
+    settings.read("share.coordinator.state.topic.segment.bytes", state.segment_bytes, 1 << 20);
+    settings.read("share.coordinator.snapshot.update.records.per.snapshot",
+                  state.updates_per_snapshot,
+                  0);
+    settings.read("share.coordinator.write.timeout.ms", state.write_timeout);
+}
+
+void read_streams(OptionReader& settings, coordinator::StreamsOptions& options) {
+    settings.read("group.streams.session.timeout.ms", options.session_timeout);
+    settings.read("group.streams.heartbeat.interval.ms", options.heartbeat_interval);
+    settings.read("group.streams.assignment.interval.ms", options.assignment_interval, 0);
+    settings.read("group.streams.initial.rebalance.delay.ms", options.initial_rebalance_delay, 0);
+    settings.read("group.streams.num.standby.replicas", options.standby_count, 0, 100);
+    settings.read("group.streams.max.size", options.member_count_max);
+    settings.require(options.heartbeat_interval < options.session_timeout,
+                     "group.streams.heartbeat.interval.ms",
+                     "less than group.streams.session.timeout.ms");
+    const std::string protocols = settings.word("group.coordinator.rebalance.protocols", "streams");
+    options.is_enabled = std::ranges::count(split_list(protocols, ','), "streams") > 0;
+}
+
+void read_offsets(OptionReader& settings, coordinator::OffsetOptions& options) {
     settings.read("offsets.topic.num.partitions", options.partition_count);
     settings.read("offsets.topic.replication.factor", options.replication_factor, 1, INT16_MAX);
     settings.read("offsets.topic.segment.bytes", options.segment_bytes, 1 << 20);
@@ -112,7 +152,7 @@ void read_offsets(GroupSettings& settings, coordinator::OffsetOptions& options) 
     settings.read("offsets.retention.check.interval.ms", options.retention_check_interval);
 }
 
-void read_transactions(GroupSettings& settings, coordinator::transaction::Options& options) {
+void read_transactions(OptionReader& settings, coordinator::transaction::Options& options) {
     coordinator::transaction::TopicOptions& topic = options.topic;
     settings.read("transaction.state.log.num.partitions", topic.partition_count);
     settings.read("transaction.state.log.replication.factor",
@@ -135,10 +175,14 @@ Expected<void, InputError> read_groups(const std::string& where, Config& config)
         config.groups.offsets.replication_factor = 1;
         config.transactions.topic.replication_factor = 1;
         config.transactions.topic.min_isr = 1;
+        config.groups.share.state.replication_factor = 1;
+        config.groups.share.state.min_isr = 1;
     }
-    GroupSettings settings(where, config.properties);
+    OptionReader settings(where, config.properties);
     read_classic(settings, config.groups.classic);
     read_consumer(settings, config.groups.consumer);
+    read_share(settings, config.groups.share);
+    read_streams(settings, config.groups.streams);
     read_offsets(settings, config.groups.offsets);
     settings.read("glasslog.groups.memory.bytes", config.groups.memory_bytes_max, 1, INT64_MAX);
     read_transactions(settings, config.transactions);

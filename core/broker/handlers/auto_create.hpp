@@ -10,9 +10,12 @@ namespace glasslog::broker {
 class Reactor;
 
 // Asks the controller in the background; the client repeats its request. __consumer_offsets gets
-// the settings offsets.topic.*, __transaction_state transaction.state.log.*, all others the
-// defaults of the cluster.
+// the settings offsets.topic.*, __transaction_state transaction.state.log.*,
+// __share_group_state share.coordinator.state.topic.*, all others the defaults of the cluster.
 void auto_create_topic(Reactor& reactor, const std::string& name);
+
+// Creates __share_group_state, or logs why it cannot.
+void prepare_share_state_topic(Reactor& reactor);
 
 // offsets.topic.replication.factor. In ZooKeeper mode without this setting, at most the number of
 // live brokers, as in Kafka before 0.11, whose server.properties does not have it.

@@ -1,5 +1,6 @@
 // FindCoordinator: the coordinator of a group is the leader of its partition of __consumer_offsets;
-// that of a transactional id is found in the same way in __transaction_state.
+// that of a transactional id is found in the same way in __transaction_state, and that of a
+// partition of a share group in __share_group_state.
 
 #include "core/protocol/messages/groups/find_coordinator.hpp"
 
@@ -8,6 +9,7 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/group_driver/service.hpp"
+#include "core/coordinator/share/state_coordinator.hpp"
 #include "core/coordinator/transaction_driver/transaction_topic.hpp"
 #include "core/trace/log.hpp"
 
@@ -39,6 +41,11 @@ std::optional<CoordinatorTopic> coordinator_topic(const Reactor& reactor, KeyTyp
                                 "offsets.topic.replication.factor",
                                 offsets_replication_factor(reactor)};
     }
+    if (type == KeyType::share && !reactor.config().zookeeper) {
+        return CoordinatorTopic{coordinator::share::state_topic,
+                                "share.coordinator.state.topic.replication.factor",
+                                reactor.config().groups.share.state.replication_factor};
+    }
     if (type != KeyType::transaction) return std::nullopt;
     return CoordinatorTopic{coordinator::transaction_topic,
                             "transaction.state.log.replication.factor",
@@ -64,15 +71,9 @@ std::string prepare_topic(Reactor& reactor, const CoordinatorTopic& topic) {
 }
 
 // A key of a share group is GROUP:TOPIC-ID:PARTITION.
-FoundCoordinator unsupported_coordinator(const FindCall& call, const std::string& key) {
-    const auto type = static_cast<KeyType>(call.body.key_type);
-    const bool is_share = type == KeyType::share && call.version >= protocol::Version(6) &&
-                          std::ranges::count(key, ':') >= 2;
-    if (!is_share)
-        return no_coordinator(key, WireError::invalid_request, "the key or its type is invalid");
-    return no_coordinator(key,
-                          WireError::unsupported_version,
-                          "share groups are not supported yet");
+bool is_valid_key(const FindCall& call, const std::string& key) {
+    if (static_cast<KeyType>(call.body.key_type) != KeyType::share) return true;
+    return call.version >= protocol::Version(6) && std::ranges::count(key, ':') >= 2;
 }
 
 std::vector<FoundCoordinator> find_coordinators(Reactor& reactor, const FindCall& call) {
@@ -80,13 +81,17 @@ std::vector<FoundCoordinator> find_coordinators(Reactor& reactor, const FindCall
     const auto type = static_cast<KeyType>(call.body.key_type);
     const std::optional<CoordinatorTopic> wanted = coordinator_topic(reactor, type);
     const metadata::Topic* topic = wanted ? image.find_topic(wanted->name) : nullptr;
-    std::string missing = type == KeyType::group
-                              ? "the group's partition of __consumer_offsets has no leader"
-                              : "the id's partition of __transaction_state has no leader";
-    if (wanted && topic == nullptr) missing = prepare_topic(reactor, *wanted);
+    const auto is_valid = [&](const std::string& key) { return wanted && is_valid_key(call, key); };
+    std::string missing =
+        fmt::format("the key's partition of {} has no leader", wanted ? wanted->name : "");
+    if (topic == nullptr && std::ranges::any_of(call.body.coordinator_keys, is_valid))
+        missing = prepare_topic(reactor, *wanted);
     const ClientView view(image, call.listener);
     const auto find_one = [&](const std::string& key) {
-        if (!wanted) return unsupported_coordinator(call, key);
+        if (!is_valid(key))
+            return no_coordinator(key,
+                                  WireError::invalid_request,
+                                  "the key or its type is invalid");
         NodeId leader = no_node;
         if (topic != nullptr)
             leader =
@@ -121,6 +126,10 @@ void handle_find_coordinator(Reactor& reactor, FindCall call) {
 }
 
 }  // namespace
+
+void prepare_share_state_topic(Reactor& reactor) {
+    prepare_topic(reactor, *coordinator_topic(reactor, KeyType::share));
+}
 
 Routes find_coordinator_routes() {
     return routes_to<handle_find_coordinator>;

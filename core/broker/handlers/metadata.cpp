@@ -8,6 +8,7 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/group_driver/service.hpp"
+#include "core/coordinator/share/state_coordinator.hpp"
 #include "core/coordinator/transaction_driver/transaction_topic.hpp"
 #include "core/metadata/controller/topics/topic_name.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
@@ -387,11 +388,26 @@ protocol::CreateTopicsRequest::Topic transaction_topic_to_create(
                         {"unclean.leader.election.enable", "false"}}};
 }
 
+protocol::CreateTopicsRequest::Topic share_topic_to_create(
+    const coordinator::ShareStateOptions& options) {
+    return {.name = std::string(coordinator::share::state_topic),
+            .num_partitions = static_cast<std::int32_t>(options.partition_count),
+            .replication_factor = static_cast<std::int16_t>(options.replication_factor),
+            .configs = {{"cleanup.policy", "delete"},
+                        {"compression.type", "producer"},
+                        {"min.insync.replicas", std::to_string(options.min_isr)},
+                        {"retention.bytes", "-1"},
+                        {"retention.ms", "-1"},
+                        {"segment.bytes", std::to_string(options.segment_bytes)}}};
+}
+
 protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
                                                      const std::string& name) {
     const Config& config = reactor.config();
     if (name == coordinator::transaction_topic)
         return transaction_topic_to_create(config.transactions.topic);
+    if (name == coordinator::share::state_topic)
+        return share_topic_to_create(config.groups.share.state);
     if (name != coordinator::offsets_topic)
         return {.name = name, .num_partitions = -1, .replication_factor = -1};
     const coordinator::OffsetOptions& options = config.groups.offsets;

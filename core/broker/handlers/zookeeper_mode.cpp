@@ -66,6 +66,10 @@ const Route* find_in(Routes family, protocol::ApiKey key) {
 
 bool is_served_with_zookeeper(const protocol::Api& api) {
     if (std::ranges::count(of_kraft, api.key) > 0) return false;
+    for (const auto family :
+         {share_fetch_routes, share_group_routes, share_state_routes, streams_routes}) {
+        if (find_in(family(), api.key) != nullptr) return false;
+    }
     return api.served_on.broker || std::ranges::count(of_brokers, api.key) > 0 ||
            find_in(control_request_routes, api.key) != nullptr;
 }

@@ -159,6 +159,8 @@ void write_group_metrics(const NodeSample& sample, std::string& text) {
     out.metric("group_count", "Groups that this broker coordinates");
     out.value(groups_in(classic), one_label("protocol", "classic"));
     out.value(groups_in(consumer), one_label("protocol", "consumer"));
+    out.value(groups_in(sample.share_groups), one_label("protocol", "share"));
+    out.value(groups_in(sample.streams_groups), one_label("protocol", "streams"));
     out.metric("consumer_group_count", "Groups of the consumer protocol");
     for (const char* state : {"Empty", "Assigning", "Reconciling", "Stable"})
         out.value(groups_in(consumer, state), one_label("state", state));

@@ -78,10 +78,13 @@ void sample_replicas(const replication::ReplicaManager& replicas, NodeSample& sa
 }
 
 void sample_groups(const coordinator::Service& service, NodeSample& sample) {
+    const std::array by_type{&sample.classic_groups,
+                             &sample.consumer_groups,
+                             &sample.share_groups,
+                             &sample.streams_groups};
     for (const coordinator::State* shard : service.states()) {
         for (const auto& [id, group] : shard->groups) {
-            GroupCounts& counts =
-                group.is_consumer_group() ? sample.consumer_groups : sample.classic_groups;
+            GroupCounts& counts = *by_type.at(static_cast<std::size_t>(group.type()));
             ++counts[std::string(group.summary().state)];
         }
     }

@@ -56,6 +56,8 @@ struct NodeSample {
     ActivityCounters activity;
     GroupCounts classic_groups;
     GroupCounts consumer_groups;
+    GroupCounts share_groups;
+    GroupCounts streams_groups;
     std::map<protocol::ApiKey, rpc::RequestTimes> requests;
     std::map<std::string, std::int64_t> quota_violation_counts;  // by the name of the quota
 

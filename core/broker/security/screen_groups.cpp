@@ -31,21 +31,6 @@ bool may_describe_topic(const Access& access, const std::string& name, const Uui
                       AclResource::topic(known == nullptr ? name : known->name));
 }
 
-// Removes the groups on which the operation is denied, and returns their results.
-template <typename Result>
-std::vector<Result> take_denied_groups(const Access& access,
-                                       AclOperation operation,
-                                       std::vector<std::string>& ids) {
-    std::vector<Result> denied;
-    remove_denied(access, ids, [&](const std::string& id) {
-        if (access.require(operation, AclResource::group(id))) return false;
-        denied.emplace_back().group_id = id;
-        denied.back().error_code = WireError::group_authorization_failed;
-        return true;
-    });
-    return denied;
-}
-
 AclResource resource_of_key(std::int8_t type, const std::string& key) {
     if (type == 0) return AclResource::group(key);
     return type == 1 ? AclResource::transaction(key) : AclResource::cluster();

@@ -88,6 +88,21 @@ std::vector<Result> take_denied_topics(const Access& access,
     return denied;
 }
 
+// Removes the groups on which the operation is denied, and returns their results.
+template <typename Result>
+std::vector<Result> take_denied_groups(const Access& access,
+                                       AclOperation operation,
+                                       std::vector<std::string>& ids) {
+    std::vector<Result> denied;
+    remove_denied(access, ids, [&](const std::string& id) {
+        if (access.require(operation, AclResource::group(id))) return false;
+        denied.emplace_back().group_id = id;
+        denied.back().error_code = protocol::WireError::group_authorization_failed;
+        return true;
+    });
+    return denied;
+}
+
 template <typename Result>
 void append_results(std::vector<Result>& results, std::vector<Result>& denied) {
     std::ranges::move(denied, std::back_inserter(results));

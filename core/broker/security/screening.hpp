@@ -66,7 +66,21 @@ concept HasOwnScreening = OneOf<Body,
                                 protocol::AlterReplicaLogDirsRequest,
                                 protocol::ElectLeadersRequest,
                                 protocol::AlterPartitionReassignmentsRequest,
-                                protocol::CreateDelegationTokenRequest>;
+                                protocol::CreateDelegationTokenRequest,
+                                protocol::ShareGroupHeartbeatRequest,
+                                protocol::ShareGroupDescribeRequest,
+                                protocol::ShareFetchRequest,
+                                protocol::ShareAcknowledgeRequest,
+                                protocol::DescribeShareGroupOffsetsRequest,
+                                protocol::AlterShareGroupOffsetsRequest,
+                                protocol::DeleteShareGroupOffsetsRequest,
+                                protocol::InitializeShareGroupStateRequest,
+                                protocol::ReadShareGroupStateRequest,
+                                protocol::WriteShareGroupStateRequest,
+                                protocol::DeleteShareGroupStateRequest,
+                                protocol::ReadShareGroupStateSummaryRequest,
+                                protocol::StreamsGroupHeartbeatRequest,
+                                protocol::StreamsGroupDescribeRequest>;
 
 // Defined for each of them in screen_*.cpp. Removes the denied entries from `body`.
 template <HasOwnScreening Body>

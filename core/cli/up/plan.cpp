@@ -84,7 +84,9 @@ std::string replication_text(std::int64_t broker_count) {
         "min.insync.replicas={1}\n"
         "offsets.topic.replication.factor={0}\n"
         "transaction.state.log.replication.factor={0}\n"
-        "transaction.state.log.min.isr={1}\n",
+        "transaction.state.log.min.isr={1}\n"
+        "share.coordinator.state.topic.replication.factor={0}\n"
+        "share.coordinator.state.topic.min.isr={1}\n",
         copies,
         least);
 }

@@ -4,6 +4,7 @@
 #include "core/coordinator/group/step.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace glasslog::coordinator {
 namespace {
@@ -30,6 +31,10 @@ void resume(Step& step) {
         clear_classic_group(step);
         group.topics_version.reset();
         resume_consumer_timers(step);
+    } else if (group.type() == GroupType::share) {
+        resume_share_group(step);
+    } else if (group.type() == GroupType::streams) {
+        resume_streams_group(step);
     } else if (group.classic.members.empty() && group.classic.generation == 0) {
         restore_generation(step);
     } else {
@@ -87,6 +92,37 @@ Unexpected<Failure> group_not_found(const Step& step) {
     return fail(WireError::group_id_not_found, fmt::format("Group {} not found.", step.id()));
 }
 
+Status check_type(const Step& step, GroupType type) {
+    constexpr std::array names{"classic", "consumer", "share", "streams"};
+    if (step.is_new) return group_not_found(step);
+    if (step.group.type() == type) return {};
+    return fail(WireError::group_id_not_found,
+                fmt::format("Group {} is not a {} group.",
+                            step.id(),
+                            names.at(static_cast<std::size_t>(type))));
+}
+
+// Smaller groups get a new target at once. For larger ones, a target for each joining member would
+// take quadratic time (KIP-1263).
+bool may_assign(const Step& step, std::size_t member_count, Duration interval) {
+    constexpr std::size_t small_group_members_max = 32;
+    const std::optional<Instant>& last = step.group.assigned_at;
+    return !last || member_count <= small_group_members_max || step.context.now - *last >= interval;
+}
+
+std::int64_t metadata_hash(const std::set<std::string>& topics, const metadata::Image& image) {
+    std::uint64_t hash = 0;
+    for (const std::string& name : topics) {
+        if (const metadata::Topic* topic = image.find_topic(name))
+            hash += StableHash()
+                        .add(topic->id.high)
+                        .add(topic->id.low)
+                        .add(topic->partitions.size())
+                        .value();
+    }
+    return static_cast<std::int64_t>(hash);
+}
+
 Status check_memory(const Step& step) {
     if (!step.is_full) return {};
     return fail(WireError::coordinator_not_available,
@@ -115,9 +151,9 @@ Status check_identity(const Group& group, const Identity& who) {
         return fail(WireError::fenced_instance_id,
                     "Another member has joined with the same group.instance.id.");
     }
-    const bool is_member = group.is_consumer_group()
-                               ? group.stored.members.contains(who.member_id)
-                               : group.classic.members.contains(who.member_id);
+    const bool is_member = group.stored.members.contains(who.member_id) ||
+                           group.classic.members.contains(who.member_id) ||
+                           group.stored.streams.members.contains(who.member_id);
     if (is_member && (current || !who.instance_id)) return {};
     return fail(WireError::unknown_member_id, "The member is not in the group.");
 }
@@ -183,6 +219,10 @@ Outcome Coordinator::on_timer(const Context& context) {
         on_offsets_timer(step, timer);
     } else if (step.group.is_consumer_group()) {
         on_consumer_timer(step, timer);
+    } else if (step.group.type() == GroupType::share) {
+        on_share_timer(step, timer);
+    } else if (step.group.type() == GroupType::streams) {
+        on_streams_timer(step, timer);
     } else {
         on_classic_timer(step, timer);
     }
@@ -218,14 +258,17 @@ Step Coordinator::begin_step(const std::string& id, const Context& context) {
         context.is_reactor_full || state_.memory_bytes >= options_.memory_bytes_max;
     const auto [entry, is_new] = state_.groups.try_emplace(id);
     if (!is_new) state_.memory_bytes -= group_bytes(id, entry->second);
-    return {options_, context, entry->second, {.group = id}, is_new, is_full};
+    return {options_, context, entry->second, {.group = id}, is_new, is_full, state_.share_epoch};
 }
 
 Outcome Coordinator::finish_step(Step& step) {
     Group& group = step.group;
     const bool is_unused = step.is_new && group.is_blank();
-    const bool may_differ = !group.is_consumer_group() || !has_only_offsets(step.outcome.records);
+    const bool may_differ =
+        group.type() == GroupType::classic || !has_only_offsets(step.outcome.records);
     if (!is_unused && may_differ) step.report_state();
+    if (const auto& share = group.stored.share.epoch)
+        state_.share_epoch = std::max(state_.share_epoch, share->epoch);
     if (group.stored.pending.empty()) {
         state_.with_pending.erase(step.id());
     } else {

@@ -50,6 +50,10 @@ struct State {
     Deadlines<std::string> timers;       // the earliest of each group
     std::set<std::string> with_pending;  // the groups that have offsets of open transactions
     std::int64_t memory_bytes = 0;       // an estimate
+
+    // The highest of any share group since loading. A new group continues from it, so that it
+    // fences the leaders that still have the state of a deleted group with its name.
+    std::int32_t share_epoch = 1;
 };
 
 struct Step;

@@ -18,18 +18,11 @@ Described::Assignment described(const Partitions& partitions, const metadata::Im
     return assignment;
 }
 
-Status check_type(const Step& step, std::string_view type) {
-    if (step.is_new) return group_not_found(step);
-    if (step.group.summary().type == type) return {};
-    return fail(WireError::group_id_not_found,
-                fmt::format("Group {} is not a {} group.", step.id(), type));
-}
-
 }  // namespace
 
 // Metadata and assignments are only returned of a stable group.
 Status handle(Step& step, const DescribeClassicGroup&) {
-    TRY(check_type(step, "classic"));
+    TRY(check_type(step, GroupType::classic));
     const ClassicGroup& group = step.group.classic;
     const bool is_stable = group.state == ClassicState::stable;
     protocol::DescribeGroupsResponse::Group response{
@@ -49,7 +42,7 @@ Status handle(Step& step, const DescribeClassicGroup&) {
 
 Status handle(Step& step, const DescribeConsumerGroup&) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
-    TRY(check_type(step, "consumer"));
+    TRY(check_type(step, GroupType::consumer));
     const StoredGroup& stored = step.group.stored;
     Described::Group response{.group_id = step.id(),
                               .group_state = std::string(step.group.summary().state),
@@ -78,10 +71,10 @@ Status handle(Step& step, const DescribeConsumerGroup&) {
 protocol::ListGroupsResponse list_groups(const State& state) {
     protocol::ListGroupsResponse response;
     for (const auto& [id, group] : state.groups) {
+        const bool is_classic = group.type() == GroupType::classic;
         response.groups.push_back({.group_id = id,
-                                   .protocol_type = group.is_consumer_group()
-                                                        ? std::string(consumer_protocol_type)
-                                                        : group.classic.protocol_type,
+                                   .protocol_type = is_classic ? group.classic.protocol_type
+                                                               : std::string(group.reported.type),
                                    .group_state = std::string(group.reported.state),
                                    .group_type = std::string(group.reported.type)});
     }
@@ -100,6 +93,8 @@ void report_group(Step& step) {
         step.emit(trace::kinds::MemberJoined{step.id(), id, member.client_id});
         report_consumer_assignment(step, id);
     }
+    report_share_members(step);
+    report_streams_members(step);
     for (const auto& [partition, offset] : step.group.stored.offsets) {
         step.emit(trace::kinds::OffsetCommitted{step.id(),
                                                 "",

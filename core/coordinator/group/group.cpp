@@ -37,6 +37,18 @@ std::string_view consumer_state(const StoredGroup& group) {
     return is_stable ? "Stable" : "Reconciling";
 }
 
+std::string_view streams_state(const Group& group) {
+    const StreamsTables& tables = group.stored.streams;
+    if (tables.members.empty()) return "Empty";
+    if (group.streams.topology.problem) return "NotReady";
+    if (tables.epoch->epoch > tables.assignment_epoch()) return "Assigning";
+    const bool is_stable = std::ranges::all_of(tables.assignments, [&](const auto& entry) {
+        return entry.second.state == streams_member_stable &&
+               entry.second.member_epoch == tables.assignment_epoch();
+    });
+    return is_stable ? "Stable" : "Reconciling";
+}
+
 }  // namespace
 
 Bytes ClassicMember::metadata_for(const std::optional<std::string>& name) const {
@@ -90,7 +102,25 @@ std::optional<std::string> ClassicGroup::elect_protocol() const {
     return std::ranges::max_element(votes, {}, &NameCounts::value_type::second)->first;
 }
 
+GroupType Group::type() const {
+    if (stored.share.epoch) return GroupType::share;
+    if (stored.streams.epoch) return GroupType::streams;
+    return is_consumer_group() ? GroupType::consumer : GroupType::classic;
+}
+
+bool Group::has_members() const {
+    return !stored.members.empty() || !classic.members.empty() || !stored.share.members.empty() ||
+           !stored.streams.members.empty();
+}
+
 GroupSummary Group::summary() const {
+    if (const auto& epoch = stored.share.epoch)
+        return {"share",
+                has_members() ? "Stable" : "Empty",
+                epoch->epoch,
+                stored.share.members.size()};
+    if (const auto& epoch = stored.streams.epoch)
+        return {"streams", streams_state(*this), epoch->epoch, stored.streams.members.size()};
     if (is_consumer_group())
         return {"consumer", consumer_state(stored), stored.epoch->epoch, stored.members.size()};
     constexpr std::array names{"Empty", "PreparingRebalance", "CompletingRebalance", "Stable"};

@@ -1,11 +1,12 @@
 #pragma once
 
-// Group: the state of one group at its coordinator. A consumer group (KIP-848) is completely in
+// Group: the state of one group at its coordinator. Consumer, share and streams groups are in
 // `stored`. A classic group is in `classic`, and only the result of each rebalance is stored. A
 // group that has only offsets is an empty classic group.
 
 #include "core/coordinator/group/deadlines.hpp"
 #include "core/coordinator/group/stored_group.hpp"
+#include "core/coordinator/group/streams/topology.hpp"
 
 #include <set>
 #include <string_view>
@@ -103,9 +104,33 @@ struct GroupSummary {
     friend bool operator==(const GroupSummary&, const GroupSummary&) = default;
 };
 
+enum class GroupType : std::uint8_t { classic, consumer, share, streams };
+
+// What the coordinator of a share group has only in memory.
+struct ShareGroup {
+    Instant work_at;      // the earliest time for the next ShareWork
+    Instant busy_until;   // a handler has ShareWork, which other work must not overtake
+    Instant hurry_until;  // members send heartbeats more often while they wait for new partitions
+};
+
+// The states of a member of a streams group in the log.
+inline constexpr std::int8_t streams_member_stable = 1;
+inline constexpr std::int8_t streams_member_revoking = 2;
+inline constexpr std::int8_t streams_member_waiting = 3;
+
+// What the coordinator of a streams group has only in memory.
+struct StreamsGroup {
+    ResolvedTopology topology;                    // for Group::topics_version
+    Instant assign_at;                            // the end of the initial delay
+    std::optional<std::int32_t> endpoints_epoch;  // nullopt after a change
+    std::optional<std::string> shutdown_by;       // the member that has asked all to end
+};
+
 struct Group {
     StoredGroup stored;
-    ClassicGroup classic;  // empty in a consumer group
+    ClassicGroup classic;  // empty in a group of another type
+    ShareGroup share;
+    StreamsGroup streams;
     Deadlines<TimerKey> timers;
     WallTime changed_at;                          // when the classic state last changed
     std::optional<Instant> assigned_at;           // when this coordinator last computed a target
@@ -114,7 +139,8 @@ struct Group {
 
     bool is_consumer_group() const { return stored.epoch.has_value(); }
 
-    bool has_members() const { return !stored.members.empty() || !classic.members.empty(); }
+    GroupType type() const;
+    bool has_members() const;
 
     bool is_blank() const { return memory_bytes() == 0; }
 

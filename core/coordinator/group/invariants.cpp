@@ -1,6 +1,7 @@
 // What holds in every state of a coordinator, and between two states. docs/groups.md, "Invariants".
 
 #include "core/coordinator/group/coordinator.hpp"
+#include "core/coordinator/group/streams/tasks.hpp"
 
 #include <algorithm>
 
@@ -62,9 +63,56 @@ Violation check_consumer(const Group& group) {
     return std::nullopt;
 }
 
+template <typename Tables>
+Violation check_members(const Group& group, const Tables& tables) {
+    if (!group.classic.members.empty() || group.stored.classic || group.stored.epoch)
+        return "one-group-type";
+    if (tables.assignment_epoch() > tables.epoch->epoch) return "epochs-ordered";
+    for (const auto& [id, member] : tables.members) {
+        if (!group.timers.contains({TimerKind::session, id})) return "session-ends";
+        if (row_or_empty(tables.assignments, id).member_epoch > tables.assignment_epoch())
+            return "epochs-ordered";
+    }
+    return std::nullopt;
+}
+
+Violation check_streams(const Group& group) {
+    const StreamsTables& tables = group.stored.streams;
+    Tasks active;
+    std::set<std::pair<std::string, Task>> in_process;
+    for (const auto& [id, assignment] : tables.assignments) {
+        const RoleTasks owned = owned_tasks(assignment);
+        for (const Task& task : owned.active) {
+            if (!active.insert(task).second) return "single-owner";
+        }
+        for (const Tasks* role : {&owned.active, &owned.standby}) {
+            const auto is_first = [&, &member = id](const Task& task) {
+                return in_process.emplace(row_or_empty(tables.members, member).process_id, task)
+                    .second;
+            };
+            if (!std::ranges::all_of(*role, is_first)) return "one-copy-per-process";
+        }
+    }
+    return check_members(group, tables);
+}
+
+Violation check_group(const Group& group) {
+    switch (group.type()) {
+        case GroupType::classic:
+            return check_classic(group);
+        case GroupType::consumer:
+            return check_consumer(group);
+        case GroupType::share:
+            return check_members(group, group.stored.share);
+        case GroupType::streams:
+            return check_streams(group);
+    }
+    UNREACHABLE();
+}
+
 // Negative epochs mark a static member that restarts.
 bool has_lower_epoch(const Group& before, const Group& after) {
-    if (before.is_consumer_group() != after.is_consumer_group()) return false;
+    if (before.type() != after.type()) return false;
     if (after.summary().generation < before.summary().generation) return true;
     return std::ranges::any_of(after.stored.assignments, [&](const auto& entry) {
         const std::int32_t epoch = entry.second.epoch;
@@ -77,9 +125,7 @@ bool has_lower_epoch(const Group& before, const Group& after) {
 Violation check_invariants(const State& state) {
     for (const auto& [id, group] : state.groups) {
         if (state.timers.next() > group.timers.next()) return "timers-fire";
-        const Violation violation =
-            group.is_consumer_group() ? check_consumer(group) : check_classic(group);
-        if (violation) return violation;
+        if (const Violation violation = check_group(group)) return violation;
     }
     return std::nullopt;
 }

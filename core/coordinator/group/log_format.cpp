@@ -67,6 +67,24 @@ Bytes value_bytes(const CurrentAssignment& current) {
                         .partitions_pending_revocation = with_epochs(current.revoking)});
 }
 
+// The keys of share groups and streams groups have the fields of those of consumer groups, and the
+// type of their value.
+template <typename Key, typename Value>
+struct KeyFor {
+    static constexpr std::int16_t key = Value::key;
+
+    Key fields;
+};
+
+template <typename Key>
+Bytes key_bytes(const Key& key) {
+    if constexpr (requires { key.fields; }) {
+        return prefixed(Key::key, key.fields, 0);
+    } else {
+        return prefixed(Key::key, key, 0);
+    }
+}
+
 struct KeyOf {
     const std::string& group;
 
@@ -88,6 +106,16 @@ struct KeyOf {
     AssignmentKey operator()(const AssignmentRecord& row) const { return {group, row.key}; }
 
     RegexKey operator()(const RegexRecord& row) const { return {group, row.key}; }
+
+    template <typename Value>
+    KeyFor<GroupEpochKey, Value> operator()(const Single<Value>&) const {
+        return {{group}};
+    }
+
+    template <typename Value>
+    KeyFor<MemberKey, Value> operator()(const MemberRow<Value>& row) const {
+        return {{group, row.key}};
+    }
 };
 
 struct RecordBytes {
@@ -98,8 +126,7 @@ struct RecordBytes {
 RecordBytes encode_record(const std::string& group, const Record& record) {
     return std::visit(
         [&](const auto& row) {
-            const auto key = KeyOf{group}(row);
-            return RecordBytes{prefixed(key.key, key, 0),
+            return RecordBytes{key_bytes(KeyOf{group}(row)),
                                row.value ? value_bytes(*row.value) : Bytes()};
         },
         record);
@@ -194,6 +221,30 @@ Decoded decode_record(const protocol::RecordView& record) {
             return decode_row<AssignmentKey, AssignmentValue, AssignmentRecord>(record);
         case RegexKey::key:
             return decode_row<RegexKey, RegexMatches, RegexRecord>(record);
+        case ShareEpoch::key:
+            return decode_single<GroupEpochKey, ShareEpoch>(record);
+        case ShareTargetEpoch::key:
+            return decode_single<GroupEpochKey, ShareTargetEpoch>(record);
+        case ShareTopics::key:
+            return decode_single<GroupEpochKey, ShareTopics>(record);
+        case StreamsEpoch::key:
+            return decode_single<GroupEpochKey, StreamsEpoch>(record);
+        case StreamsTargetEpoch::key:
+            return decode_single<GroupEpochKey, StreamsTargetEpoch>(record);
+        case Topology::key:
+            return decode_single<GroupEpochKey, Topology>(record);
+        case ShareMember::key:
+            return decode_row<MemberKey, ShareMember, MemberRow<ShareMember>>(record);
+        case ShareTarget::key:
+            return decode_row<MemberKey, ShareTarget, MemberRow<ShareTarget>>(record);
+        case ShareAssignment::key:
+            return decode_row<MemberKey, ShareAssignment, MemberRow<ShareAssignment>>(record);
+        case StreamsMember::key:
+            return decode_row<MemberKey, StreamsMember, MemberRow<StreamsMember>>(record);
+        case StreamsTarget::key:
+            return decode_row<MemberKey, StreamsTarget, MemberRow<StreamsTarget>>(record);
+        case StreamsAssignment::key:
+            return decode_row<MemberKey, StreamsAssignment, MemberRow<StreamsAssignment>>(record);
         default:
             return std::optional<GroupRecord>();
     }

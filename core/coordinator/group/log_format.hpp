@@ -28,7 +28,7 @@ std::optional<Bytes> encode_batch(const std::string& group,
                                   const BatchProducer& producer = {});
 
 // Builds the groups from the batches of a partition, in the order of the log. Skips records of
-// other types, such as those of share groups. Offsets in a transaction count when it commits,
+// unknown types. Offsets in a transaction count when it commits,
 // unless a later record has replaced them.
 class LogReplay {
 public:

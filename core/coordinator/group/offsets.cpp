@@ -72,8 +72,16 @@ protocol::OffsetCommitResponse select_offsets(const Step& step,
 
 // An older epoch is valid for partitions that the member has owned ever since (KIP-1251).
 bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& offsets) {
-    const CurrentAssignment& current = step.group.stored.assignment_of(request.member_id);
     const std::int32_t epoch = request.generation_id_or_member_epoch;
+    if (step.group.type() == GroupType::streams) {
+        const std::int32_t own =
+            row_or_empty(step.group.stored.streams.assignments, request.member_id).member_epoch;
+        return epoch == own ||
+               (epoch < own && std::ranges::all_of(offsets, [&](const auto& entry) {
+                    return has_task_since(step.group, request.member_id, entry.first, epoch);
+                }));
+    }
+    const CurrentAssignment& current = step.group.stored.assignment_of(request.member_id);
     if (epoch >= current.epoch) return epoch == current.epoch;
     return std::ranges::all_of(offsets, [&](const auto& entry) {
         const TopicIdPartition partition{step.context.image.find_topic(entry.first.topic)->id,
@@ -90,18 +98,19 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
     const Group& group = step.group;
     const std::int32_t generation = request.generation_id_or_member_epoch;
     const bool knows_epochs = step.client.version >= first_with_member_epoch;
+    if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
     if (step.options.rules.commit_fencing == CommitFencing::none) return {};
     if (generation < 0 && !group.has_members()) return {};
     if (step.is_new)
         return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
-    if (!group.is_consumer_group()) {
+    if (group.type() == GroupType::classic) {
         if (generation != group.classic.generation) return fail(WireError::illegal_generation);
         if (group.classic.state != ClassicState::completing_rebalance) return {};
         return fail(WireError::rebalance_in_progress);
     }
     const bool is_classic =
-        group.stored.members.at(request.member_id).classic_member_metadata.has_value();
+        row_or_empty(group.stored.members, request.member_id).classic_member_metadata.has_value();
     if (!is_classic && !knows_epochs) return fail(WireError::unsupported_version);
     if (is_valid_epoch(step, request, offsets)) return {};
     return fail(is_classic ? WireError::illegal_generation : WireError::stale_member_epoch);
@@ -113,12 +122,14 @@ Status check_producer(const Step& step, const Commit& request, const NewOffsets&
     const Group& group = step.group;
     const std::int32_t generation = request.generation_id_or_member_epoch;
     const bool is_anonymous = request.member_id.empty() && !request.group_instance_id;
+    if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
     if (step.options.rules.commit_fencing == CommitFencing::none) return {};
     if (generation < 0 && (is_anonymous || !group.has_members())) return {};
     if (step.is_new) return fail(WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
-    const bool is_current = group.is_consumer_group() ? is_valid_epoch(step, request, offsets)
-                                                      : generation == group.classic.generation;
+    const bool is_current = group.type() == GroupType::classic
+                                ? generation == group.classic.generation
+                                : is_valid_epoch(step, request, offsets);
     return is_current ? Status() : fail(WireError::illegal_generation);
 }
 
@@ -203,9 +214,14 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
 
 Status check_fetcher(const Group& group, const protocol::OffsetFetchRequest::Group& request) {
     const std::string id = request.member_id.value_or("");
-    if (!group.is_consumer_group() || (id.empty() && request.member_epoch < 0)) return {};
+    const bool is_streams = group.type() == GroupType::streams;
+    if ((!group.is_consumer_group() && !is_streams) || (id.empty() && request.member_epoch < 0))
+        return {};
     TRY(check_identity(group, {id}));
-    if (request.member_epoch == group.stored.assignment_of(id).epoch) return {};
+    const std::int32_t epoch = is_streams
+                                   ? row_or_empty(group.stored.streams.assignments, id).member_epoch
+                                   : group.stored.assignment_of(id).epoch;
+    if (request.member_epoch == epoch) return {};
     return fail(WireError::stale_member_epoch);
 }
 
@@ -278,6 +294,8 @@ void delete_group(Step& step, std::string reason) {
     while (!stored.pending.empty())
         delete_offset(step, stored.pending.begin()->first);
     if (step.group.is_consumer_group()) delete_consumer_records(step);
+    if (stored.share.epoch) delete_share_records(step);
+    if (stored.streams.epoch) delete_streams_records(step);
     if (stored.classic) step.write(ClassicRecord{});
     step.reason = std::move(reason);
     step.is_deleted = true;
@@ -287,9 +305,10 @@ void delete_group(Step& step, std::string reason) {
 bool has_expired(const Step& step, const CommittedOffset& offset) {
     const std::int64_t now = step.context.wall.milliseconds();
     if (offset.expire_timestamp != -1) return now >= offset.expire_timestamp;
-    const auto& target = step.group.stored.target_epoch;
-    const std::int64_t changed =
-        target ? target->assignment_timestamp : step.group.changed_at.milliseconds();
+    const StoredGroup& stored = step.group.stored;
+    std::int64_t changed = step.group.changed_at.milliseconds();
+    if (stored.target_epoch) changed = stored.target_epoch->assignment_timestamp;
+    if (stored.streams.target_epoch) changed = stored.streams.target_epoch->assignment_timestamp;
     const std::int64_t emptied = step.group.has_members() ? 0 : changed;
     return now - step.options.offsets.retention_minutes * 60'000 >=
            std::max(offset.commit_timestamp, emptied);
@@ -321,7 +340,7 @@ Status handle(Step& step, const protocol::OffsetFetchRequest::Group& request) {
 
 Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
-    if (step.is_new) return group_not_found(step);
+    if (step.is_new || step.group.type() == GroupType::share) return group_not_found(step);
     const auto subscribed = subscribed_topics(step.group, step.context.image);
     if (!subscribed) return fail(WireError::non_empty_group);
     protocol::OffsetDeleteResponse response;
@@ -345,6 +364,11 @@ Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
 Status handle(Step& step, const DeleteGroup&) {
     if (step.is_new) return group_not_found(step);
     if (step.group.has_members()) return fail(WireError::non_empty_group);
+    if (step.group.type() == GroupType::share) TRY(check_idle_share_group(step));
+    if (ShareWork work = delete_share_topics(step); !work.is_empty()) {
+        step.reply(std::move(work));
+        return {};
+    }
     delete_group(step, "it was deleted");
     step.reply(GroupDeleted{});
     return {};
@@ -354,6 +378,7 @@ Status handle(Step& step, const DeleteGroup&) {
 void on_offsets_timer(Step& step, const TimerKey& timer) {
     constexpr std::size_t tombstones_per_step_max = 900;  // fit in a batch, also with long names
     const Group& group = step.group;
+    if (group.type() == GroupType::share) return;  // it stays until it is deleted
     const bool is_retention = timer.kind == TimerKind::retention;
     const ClassicState state = group.classic.state;
     const bool is_settled = (state == ClassicState::empty || state == ClassicState::stable) &&

@@ -3,6 +3,7 @@
 // Requests to the coordinator of a group, and their responses. Most are the messages of the wire.
 // A message that names several groups becomes one request for each group.
 
+#include "core/coordinator/group/consumer/assignment.hpp"
 #include "core/log/producer_state.hpp"
 #include "core/protocol/messages/groups/consumer_group_describe.hpp"
 #include "core/protocol/messages/groups/consumer_group_heartbeat.hpp"
@@ -15,6 +16,10 @@
 #include "core/protocol/messages/groups/offset_delete.hpp"
 #include "core/protocol/messages/groups/offset_fetch.hpp"
 #include "core/protocol/messages/groups/sync_group.hpp"
+#include "core/protocol/messages/share/share_group_describe.hpp"
+#include "core/protocol/messages/share/share_group_heartbeat.hpp"
+#include "core/protocol/messages/streams/streams_group_describe.hpp"
+#include "core/protocol/messages/streams/streams_group_heartbeat.hpp"
 
 #include <optional>
 #include <string>
@@ -28,7 +33,39 @@ struct DescribeClassicGroup {};
 
 struct DescribeConsumerGroup {};
 
+struct DescribeShareGroup {};
+
+struct DescribeStreamsGroup {};
+
+// The response is ShareWork while a share group has state at the share coordinators.
 struct DeleteGroup {};
+
+// What the handler of a request must send to the share coordinators. It then reports ShareWorkDone.
+struct ShareWork {
+    std::int32_t state_epoch = 0;
+    std::map<TopicIdPartition, Offset> starts = {};  // to initialize; no_offset: a leader chooses
+    Partitions removed = {};
+
+    bool is_empty() const { return starts.empty() && removed.empty(); }
+};
+
+// The part that has succeeded. The response is empty ShareWork.
+struct ShareWorkDone {
+    Partitions initialized;
+    std::set<Uuid> removed;
+};
+
+// AlterShareGroupOffsets and DeleteShareGroupOffsets. Their response is ShareWork.
+struct AlterShareOffsets {
+    std::map<TopicIdPartition, Offset> starts;
+};
+
+struct DeleteShareOffsets {
+    std::set<Uuid> topics;
+};
+
+// The response is Partitions: those that have a state.
+struct ListSharePartitions {};
 
 // All groups of one partition of __consumer_offsets.
 struct ListGroups {};
@@ -71,7 +108,15 @@ struct Request {
                               DeleteGroup,
                               ListGroups,
                               CommitInTransaction,
-                              CompleteOffsets>;
+                              CompleteOffsets,
+                              protocol::ShareGroupHeartbeatRequest,
+                              DescribeShareGroup,
+                              ShareWorkDone,
+                              AlterShareOffsets,
+                              DeleteShareOffsets,
+                              ListSharePartitions,
+                              protocol::StreamsGroupHeartbeatRequest,
+                              DescribeStreamsGroup>;
 
     std::string group;
     Client client;
@@ -88,6 +133,17 @@ struct GroupDeleted {};
 
 struct OffsetsCompleted {};
 
+struct ShareHeartbeatResult {
+    protocol::ShareGroupHeartbeatResponse response;
+    ShareWork work = {};
+};
+
+// missing: the internal topics that the handler should create.
+struct StreamsHeartbeatResult {
+    protocol::StreamsGroupHeartbeatResponse response;
+    std::vector<protocol::StreamsTopic> missing = {};
+};
+
 // A Failure, or the response to the request, in the order of Request::Body. Both kinds of commits
 // have an OffsetCommitResponse.
 using Response = std::variant<Failure,
@@ -103,6 +159,12 @@ using Response = std::variant<Failure,
                               protocol::ConsumerGroupDescribeResponse::Group,
                               GroupDeleted,
                               protocol::ListGroupsResponse,
-                              OffsetsCompleted>;
+                              OffsetsCompleted,
+                              ShareHeartbeatResult,
+                              protocol::ShareGroupDescribeResponse::Group,
+                              ShareWork,
+                              Partitions,
+                              StreamsHeartbeatResult,
+                              protocol::StreamsGroupDescribeResponse::Group>;
 
 }  // namespace glasslog::coordinator

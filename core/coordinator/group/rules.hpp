@@ -12,9 +12,20 @@ enum class CommitFencing : std::uint8_t { by_generation, none };
 // at_once: assigns a partition to its new owner before the old one has revoked it (KIP-848).
 enum class Handover : std::uint8_t { after_revocation, at_once };
 
+// The mistakes of the leader of a partition for a share group.
+enum class ShareMistake : std::uint8_t {
+    none,
+    start_unwritten,   // writes the start offset only with the first acknowledgement, as Kafka 4.3
+    reply_unwritten,   // confirms an acknowledgement before it is written
+    foreign_release,   // lets a member acknowledge the records of another
+    start_over_locks,  // moves the start offset past records that are still acquired
+    no_delivery_limit,
+};
+
 struct Rules {
     CommitFencing commit_fencing = CommitFencing::by_generation;
     Handover handover = Handover::after_revocation;
+    ShareMistake share = ShareMistake::none;
 };
 
 }  // namespace glasslog::coordinator

@@ -5,6 +5,8 @@
 
 #include "core/base/expected.hpp"
 #include "core/coordinator/group/coordinator.hpp"
+#include "core/coordinator/group/group_settings.hpp"
+#include "core/coordinator/group/streams/tasks.hpp"
 
 namespace glasslog::coordinator {
 
@@ -13,8 +15,9 @@ struct Step {
     const Context& context;
     Group& group;
     Outcome outcome;
-    bool is_new = false;   // the group did not exist; it is dropped again if it stays blank
-    bool is_full = false;  // the coordinator has reached its memory limit
+    bool is_new = false;           // the group did not exist; it is dropped again if it stays blank
+    bool is_full = false;          // the coordinator has reached its memory limit
+    std::int32_t share_epoch = 1;  // State::share_epoch
     bool is_deleted = false;
     bool has_new_member = false;
     Client client = {};  // of the request
@@ -23,6 +26,8 @@ struct Step {
     std::vector<Record> undo = {};
 
     const std::string& id() const { return outcome.group; }
+
+    GroupSettings settings() const { return {context.image, id()}; }
 
     // Applies the record, and adds it to the outcome.
     void write(Record record);
@@ -41,6 +46,25 @@ using Status = Expected<void, Failure>;
 
 Unexpected<Failure> fail(WireError error, std::optional<std::string> message = std::nullopt);
 Unexpected<Failure> group_not_found(const Step& step);
+
+// GROUP_ID_NOT_FOUND unless the group exists and has this type.
+Status check_type(const Step& step, GroupType type);
+
+// True if the coordinator should compute a target now. interval: between two for a large group.
+bool may_assign(const Step& step, std::size_t member_count, Duration interval);
+
+inline bool is_blank_name(const std::optional<std::string>& name) {
+    return name && name->find_first_not_of(" \t\r\n") == std::string::npos;
+}
+
+// Special member epochs in heartbeats.
+inline constexpr std::int32_t joins = 0;
+inline constexpr std::int32_t leaves = -1;
+inline constexpr std::int32_t restarts = -2;  // a static member, which keeps its partitions
+
+// Changes when one of the topics is created, deleted or extended. Kafka uses another function, so
+// a group that moves between the two brokers gets one additional epoch.
+std::int64_t metadata_hash(const std::set<std::string>& topics, const metadata::Image& image);
 
 // Fails if the coordinator may not store more.
 Status check_memory(const Step& step);
@@ -138,8 +162,7 @@ void update_member(Step& step, const std::string& id, ConsumerMember member);
 // Updates the epoch and the target of the group if necessary, and reconciles this member.
 void advance_member(Step& step, const std::string& id, const std::optional<Partitions>& reported);
 
-// Changes when a subscribed topic is created, deleted or extended. Kafka uses another function, so
-// a group that moves between the two brokers gets one additional epoch.
+// Of the subscribed topics.
 std::int64_t metadata_hash(const Step& step);
 
 // True while some subscribed topics are not known yet.
@@ -176,6 +199,67 @@ void downgrade_for(Step& step, const protocol::JoinGroupRequest& request);
 Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request);
 Status sync_consumer_group(Step& step, const protocol::SyncGroupRequest& request);
 Status heartbeat_consumer_group(Step& step, const protocol::HeartbeatRequest& request);
+
+// --- share_group.cpp
+
+Status handle(Step& step, const protocol::ShareGroupHeartbeatRequest& request);
+Status handle(Step& step, const DescribeShareGroup& request);
+void resume_share_group(Step& step);
+void on_share_timer(Step& step, const TimerKey& timer);
+void report_share_members(Step& step);
+void delete_share_records(Step& step);
+
+// Creates the group if it does not exist.
+void begin_share_epoch(Step& step, std::string reason);
+
+// --- share_topics.cpp
+
+Status handle(Step& step, const ShareWorkDone& request);
+Status handle(Step& step, const AlterShareOffsets& request);
+Status handle(Step& step, const DeleteShareOffsets& request);
+Status handle(Step& step, const ListSharePartitions& request);
+
+// Fails unless this is a share group without members, and without work in progress.
+Status check_idle_share_group(const Step& step);
+
+// Stores that the partitions of these topics need a state, and drops deleted topics.
+void note_share_topics(Step& step, const std::set<std::string>& subscribed);
+
+// What is unfinished, unless a handler is probably working on it.
+ShareWork take_share_work(Step& step);
+
+// The partitions that have a state.
+Partitions initialized_partitions(const Group& group);
+
+// Begins to delete the state of all topics. Empty if no topic has one.
+ShareWork delete_share_topics(Step& step);
+
+// --- streams_heartbeat.cpp
+
+Status handle(Step& step, const protocol::StreamsGroupHeartbeatRequest& request);
+
+// --- streams_group.cpp
+
+Status handle(Step& step, const DescribeStreamsGroup& request);
+void resume_streams_group(Step& step);
+void on_streams_timer(Step& step, const TimerKey& timer);
+void report_streams_members(Step& step);
+void delete_streams_records(Step& step);
+void remove_streams_member(Step& step, const std::string& id, const std::string& reason);
+
+// Creates the group if it does not exist.
+void begin_streams_epoch(Step& step, std::string reason);
+
+// Updates the epoch and the target of the group if necessary, and reconciles this member.
+void advance_streams_member(Step& step,
+                            const std::string& id,
+                            const std::optional<RoleTasks>& reported);
+
+// True if the member has had the task that reads this partition ever since `epoch`.
+bool has_task_since(const Group& group,
+                    const std::string& id,
+                    const TopicPartition& partition,
+                    std::int32_t epoch);
 
 // --- offsets.cpp
 

@@ -1,6 +1,7 @@
 #include "core/coordinator/group/stored_group.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/protocol/codec/codec.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -80,6 +81,18 @@ struct Derive {
         }
     }
 
+    // The values of share groups and streams groups.
+    template <typename Value>
+    void operator()(const Value& value) const {
+        add_bytes(8 * std::ssize(protocol::encode(value, protocol::Version(0))));
+    }
+
+    template <typename Value>
+    void operator()(const std::string& id, const Value& value) const {
+        add_bytes(std::ssize(id));
+        (*this)(value);
+    }
+
     // In a compacted log, the new member of an instance can precede the tombstone of the old one.
     void note_instance(const std::string& instance, const std::string& id) const {
         const auto found = group.static_members.find(instance);
@@ -112,27 +125,33 @@ Record replace_in(StoredGroup& group, std::optional<Value>& place, const Single<
     return Single<Value>{std::exchange(place, single.value)};
 }
 
-template <typename Value>
-const Value& row_or_empty(const std::map<std::string, Value>& table, const std::string& key) {
-    static const Value empty;
-    const auto found = table.find(key);
-    return found == table.end() ? empty : found->second;
-}
-
 }  // namespace
 
 Record StoredGroup::apply(const Record& record) {
+    const auto set = [this](auto& table, const auto& row) { return replace_in(*this, table, row); };
     return std::visit(
         overloaded{
-            [&](const OffsetRecord& row) { return replace_in(*this, offsets, row); },
-            [&](const PendingRecord& row) { return replace_in(*this, pending, row); },
-            [&](const ClassicRecord& row) { return replace_in(*this, classic, row); },
-            [&](const GroupEpochRecord& row) { return replace_in(*this, epoch, row); },
-            [&](const TargetEpochRecord& row) { return replace_in(*this, target_epoch, row); },
-            [&](const MemberRecord& row) { return replace_in(*this, members, row); },
-            [&](const TargetRecord& row) { return replace_in(*this, targets, row); },
-            [&](const AssignmentRecord& row) { return replace_in(*this, assignments, row); },
-            [&](const RegexRecord& row) { return replace_in(*this, regexes, row); }},
+            [&](const OffsetRecord& row) { return set(offsets, row); },
+            [&](const PendingRecord& row) { return set(pending, row); },
+            [&](const ClassicRecord& row) { return set(classic, row); },
+            [&](const GroupEpochRecord& row) { return set(epoch, row); },
+            [&](const TargetEpochRecord& row) { return set(target_epoch, row); },
+            [&](const MemberRecord& row) { return set(members, row); },
+            [&](const TargetRecord& row) { return set(targets, row); },
+            [&](const AssignmentRecord& row) { return set(assignments, row); },
+            [&](const RegexRecord& row) { return set(regexes, row); },
+            [&](const Single<ShareEpoch>& row) { return set(share.epoch, row); },
+            [&](const Single<ShareTargetEpoch>& row) { return set(share.target_epoch, row); },
+            [&](const Single<ShareTopics>& row) { return set(share.topics, row); },
+            [&](const MemberRow<ShareMember>& row) { return set(share.members, row); },
+            [&](const MemberRow<ShareTarget>& row) { return set(share.targets, row); },
+            [&](const MemberRow<ShareAssignment>& row) { return set(share.assignments, row); },
+            [&](const Single<StreamsEpoch>& row) { return set(streams.epoch, row); },
+            [&](const Single<StreamsTargetEpoch>& row) { return set(streams.target_epoch, row); },
+            [&](const Single<Topology>& row) { return set(streams.topics, row); },
+            [&](const MemberRow<StreamsMember>& row) { return set(streams.members, row); },
+            [&](const MemberRow<StreamsTarget>& row) { return set(streams.targets, row); },
+            [&](const MemberRow<StreamsAssignment>& row) { return set(streams.assignments, row); }},
         record);
 }
 

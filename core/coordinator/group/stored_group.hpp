@@ -10,6 +10,10 @@
 #include "core/protocol/messages/coordinator_log/consumer_group_records.hpp"
 #include "core/protocol/messages/coordinator_log/consumer_member_records.hpp"
 #include "core/protocol/messages/coordinator_log/offset_records.hpp"
+#include "core/protocol/messages/share/group_records.hpp"
+#include "core/protocol/messages/share/member_records.hpp"
+#include "core/protocol/messages/streams/group_records.hpp"
+#include "core/protocol/messages/streams/member_records.hpp"
 
 #include <map>
 #include <optional>
@@ -32,6 +36,20 @@ using GroupEpoch = protocol::ConsumerGroupMetadataValue;
 using TargetEpoch = protocol::ConsumerGroupTargetAssignmentMetadataValue;
 using ConsumerMember = protocol::ConsumerGroupMemberMetadataValue;
 using RegexMatches = protocol::ConsumerGroupRegularExpressionValue;
+
+using ShareEpoch = protocol::ShareGroupMetadataValue;
+using ShareTargetEpoch = protocol::ShareGroupTargetAssignmentMetadataValue;
+using ShareTopics = protocol::ShareGroupStatePartitionMetadataValue;
+using ShareMember = protocol::ShareGroupMemberMetadataValue;
+using ShareTarget = protocol::ShareGroupTargetAssignmentMemberValue;
+using ShareAssignment = protocol::ShareGroupCurrentMemberAssignmentValue;
+
+using StreamsEpoch = protocol::StreamsGroupMetadataValue;
+using StreamsTargetEpoch = protocol::StreamsGroupTargetAssignmentMetadataValue;
+using Topology = protocol::StreamsGroupTopologyValue;
+using StreamsMember = protocol::StreamsGroupMemberMetadataValue;
+using StreamsTarget = protocol::StreamsGroupTargetAssignmentMemberValue;
+using StreamsAssignment = protocol::StreamsGroupCurrentMemberAssignmentValue;
 
 // An offset of an open transaction.
 struct PendingOffset {
@@ -67,6 +85,10 @@ using TargetRecord = Row<std::string, Partitions>;
 using AssignmentRecord = Row<std::string, CurrentAssignment>;
 using RegexRecord = Row<std::string, RegexMatches>;
 
+// A row whose key is a member id.
+template <typename Value>
+using MemberRow = Row<std::string, Value>;
+
 using Record = std::variant<OffsetRecord,
                             ClassicRecord,
                             GroupEpochRecord,
@@ -75,7 +97,19 @@ using Record = std::variant<OffsetRecord,
                             TargetRecord,
                             AssignmentRecord,
                             RegexRecord,
-                            PendingRecord>;
+                            PendingRecord,
+                            Single<ShareEpoch>,
+                            Single<ShareTargetEpoch>,
+                            Single<ShareTopics>,
+                            MemberRow<ShareMember>,
+                            MemberRow<ShareTarget>,
+                            MemberRow<ShareAssignment>,
+                            Single<StreamsEpoch>,
+                            Single<StreamsTargetEpoch>,
+                            Single<Topology>,
+                            MemberRow<StreamsMember>,
+                            MemberRow<StreamsTarget>,
+                            MemberRow<StreamsAssignment>>;
 
 // How many members have each name; absent if there are none.
 using NameCounts = std::map<std::string, std::int32_t>;
@@ -89,6 +123,48 @@ void add_count(std::map<Key, std::int32_t>& counts, const Key& key, std::int32_t
 // The estimate for a node of a map, with the fixed parts of its key and value.
 inline constexpr std::int64_t row_bytes = 256;
 
+// The tables of a share group or of a streams group, with the values as they are in the log.
+template <typename Epoch,
+          typename TargetEpoch,
+          typename Topics,
+          typename Member,
+          typename Target,
+          typename Assignment>
+struct MemberTables {
+    std::optional<Epoch> epoch;
+    std::optional<TargetEpoch> target_epoch;
+    std::optional<Topics> topics;
+    std::map<std::string, Member> members;
+    std::map<std::string, Target> targets;
+    std::map<std::string, Assignment> assignments;
+
+    std::int32_t assignment_epoch() const {
+        return target_epoch ? target_epoch->assignment_epoch : 1;
+    }
+
+    friend bool operator==(const MemberTables&, const MemberTables&) = default;
+};
+
+using ShareTables = MemberTables<ShareEpoch,
+                                 ShareTargetEpoch,
+                                 ShareTopics,
+                                 ShareMember,
+                                 ShareTarget,
+                                 ShareAssignment>;
+using StreamsTables = MemberTables<StreamsEpoch,
+                                   StreamsTargetEpoch,
+                                   Topology,
+                                   StreamsMember,
+                                   StreamsTarget,
+                                   StreamsAssignment>;
+
+template <typename Value>
+const Value& row_or_empty(const std::map<std::string, Value>& table, const std::string& key) {
+    static const Value empty;
+    const auto found = table.find(key);
+    return found == table.end() ? empty : found->second;
+}
+
 struct StoredGroup {
     std::map<TopicPartition, CommittedOffset> offsets;
     std::map<TopicPartition, PendingOffsets> pending;
@@ -101,6 +177,9 @@ struct StoredGroup {
     std::map<std::string, Partitions> targets;
     std::map<std::string, CurrentAssignment> assignments;
     std::map<std::string, RegexMatches> regexes;
+
+    ShareTables share;
+    StreamsTables streams;
 
     // Derived from the tables.
     OwnerCounts owners;

@@ -29,7 +29,10 @@ std::int64_t bytes_to_copy(const State& state, const Request& request, const Opt
     const auto* fetch = std::get_if<protocol::OffsetFetchRequest::Group>(&request.body);
     const bool reads = fetch != nullptr ||
                        std::holds_alternative<DescribeClassicGroup>(request.body) ||
-                       std::holds_alternative<DescribeConsumerGroup>(request.body);
+                       std::holds_alternative<DescribeConsumerGroup>(request.body) ||
+                       std::holds_alternative<DescribeShareGroup>(request.body) ||
+                       std::holds_alternative<DescribeStreamsGroup>(request.body) ||
+                       std::holds_alternative<ListSharePartitions>(request.body);
     if (!reads || !state.groups.contains(request.group)) return 0;
     const std::int64_t whole = state.groups.at(request.group).memory_bytes();
     if (fetch == nullptr || !fetch->topics) return whole;

@@ -265,7 +265,7 @@ std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
     }
     const std::string* start = find_value(values, "share.auto.offset.reset");
     if (start == nullptr || *start == "earliest" || *start == "latest" ||
-        start->starts_with("by_duration:P")) {
+        parse_reset_duration(*start)) {
         return std::nullopt;
     }
     return "share.auto.offset.reset must be earliest, latest, or a duration like by_duration:PT1H";

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 namespace glasslog::metadata {
@@ -204,6 +205,29 @@ std::int64_t parse_scaled(std::string_view text, int decimal_count) {
     if (count <= 0) return 0;
     digits.resize(static_cast<std::size_t>(count), '0');
     return parse_integer(digits).value_or(INT64_MAX);
+}
+
+std::optional<std::int64_t> parse_reset_duration(std::string_view text) {
+    constexpr std::string_view prefix = "by_duration:P";
+    constexpr std::array<std::pair<char, std::int64_t>, 5> units{
+        {{'D', 86'400}, {'T', 0}, {'H', 3600}, {'M', 60}, {'S', 1}}};
+    constexpr std::size_t digit_count_max = 9;
+    if (!text.starts_with(prefix) || text.ends_with('P') || text.ends_with('T'))
+        return std::nullopt;
+    text.remove_prefix(prefix.size());
+    std::int64_t ms = 0;
+    for (const auto& [letter, seconds] : units) {
+        const std::size_t length =
+            text.find_first_not_of(letter == 'S' ? "0123456789." : "0123456789");
+        if (length == std::string_view::npos || text[length] != letter) {
+            if (letter == 'T') break;
+            continue;
+        }
+        if ((length == 0) != (letter == 'T') || length > digit_count_max) return std::nullopt;
+        if (length > 0) ms += parse_scaled(text.substr(0, length), 3) * seconds;
+        text.remove_prefix(length + 1);
+    }
+    return text.empty() ? std::optional(ms) : std::nullopt;
 }
 
 bool is_true(std::string_view text) {

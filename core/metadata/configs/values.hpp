@@ -22,6 +22,10 @@ std::optional<std::int64_t> parse_integer(std::string_view text);
 // [0, INT64_MAX]: 250 for "2.5E-1" with three decimals.
 std::int64_t parse_scaled(std::string_view text, int decimal_count);
 
+// The milliseconds of "by_duration:PT1H30M": days, hours, minutes and seconds as in ISO 8601.
+// nullopt for any other text. Source: KIP-1106.
+std::optional<std::int64_t> parse_reset_duration(std::string_view text);
+
 // In upper or lower case.
 bool is_true(std::string_view text);
 

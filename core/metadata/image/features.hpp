@@ -1,7 +1,6 @@
 #pragma once
 
-// The feature levels that this node supports. Other features of Kafka 4.3 (share.version,
-// streams.version) are not implemented yet. Source: KIP-584.
+// The feature levels that this node supports. Source: KIP-584.
 
 #include "core/metadata/image/image.hpp"
 
@@ -18,6 +17,10 @@ inline constexpr std::string_view metadata_version = "metadata.version";
 inline constexpr std::string_view elr_version = "eligible.leader.replicas.version";
 // 1: groups can use the consumer protocol (KIP-848).
 inline constexpr std::string_view group_version = "group.version";
+// 1: share groups (KIP-932).
+inline constexpr std::string_view share_version = "share.version";
+// 1: streams groups (KIP-1071).
+inline constexpr std::string_view streams_version = "streams.version";
 // 1: values of __transaction_state have tagged fields. 2: producers get a new epoch for each
 // transaction, and leaders add partitions for them (KIP-890).
 inline constexpr std::string_view transaction_version = "transaction.version";
@@ -32,6 +35,8 @@ inline constexpr std::array supported_feature_table{
     SupportedFeature{group_version, {0, 1}},
     SupportedFeature{kraft_version, {0, 1}},
     SupportedFeature{metadata_version, {7, 30}},  // 3.3-IV3 … 4.3-IV0
+    SupportedFeature{share_version, {0, 1}},
+    SupportedFeature{streams_version, {0, 1}},
     SupportedFeature{transaction_version, {0, 2}},
 };
 

@@ -11,8 +11,8 @@
 
 namespace glasslog::trace::kinds {
 
-// protocol: "classic" or "consumer". state: Kafka's name; "Dead" when the group is deleted.
-// generation: in the consumer protocol, the group epoch.
+// protocol: "classic", "consumer", "share" or "streams". state: Kafka's name; "Dead" when the group
+// is deleted. generation: in the consumer protocol, the group epoch.
 struct GroupChanged {
     static constexpr KindFacts kind{200, "group_changed", Level::state};
 
@@ -127,6 +127,57 @@ struct CommitRefused {
         w.field("member", self.member);
         w.field("generation", self.generation);
         w.field("error", self.error);
+    }
+};
+
+// The leader of a partition has read its state for a share group. The events that follow replace
+// all earlier ones.
+struct ShareLoaded {
+    static constexpr KindFacts kind{207, "share_loaded", Level::state};
+
+    std::string group;
+    std::string topic;
+    PartitionIndex partition;
+    LeaderEpoch leader_epoch;
+    Offset start;
+
+    static void walk(auto& self, auto& w) {
+        w.field("group", self.group);
+        w.field("topic", self.topic);
+        w.field("partition", self.partition);
+        w.field("leader_epoch", self.leader_epoch);
+        w.field("start", self.start);
+    }
+};
+
+// The records [first, last] have a new state: "available", "acquired", "acknowledged" or
+// "archived". member: that has acquired or acknowledged them; may be empty. lock_ms: of acquired
+// records. start: the start offset after the step.
+struct ShareChanged {
+    static constexpr KindFacts kind{208, "share_changed", Level::state};
+
+    std::string group;
+    std::string topic;
+    PartitionIndex partition;
+    Offset first;
+    Offset last;
+    std::string state;
+    std::int16_t deliveries = 0;
+    std::string member;
+    std::int64_t lock_ms = 0;
+    Offset start;
+
+    static void walk(auto& self, auto& w) {
+        w.field("group", self.group);
+        w.field("topic", self.topic);
+        w.field("partition", self.partition);
+        w.field("first", self.first);
+        w.field("last", self.last);
+        w.field("state", self.state);
+        w.field("deliveries", self.deliveries);
+        w.field("member", self.member);
+        w.field("lock_ms", self.lock_ms);
+        w.field("start", self.start);
     }
 };
 

@@ -43,6 +43,8 @@ TEST(ServiceTest, BeginsAnEmptyLogLikeKafka) {
                                                    {"group.version", 1},
                                                    {"kraft.version", 1},
                                                    {"metadata.version", 30},
+                                                   {"share.version", 1},
+                                                   {"streams.version", 1},
                                                    {"transaction.version", 2}}));
     EXPECT_EQ(lab.image().configs_of({ConfigResourceType::broker, ""}).at("min.insync.replicas"),
               "1");
@@ -94,8 +96,8 @@ TEST(ServiceTest, WritesTheFeatureLevelsBeforeTheFirstRegistration) {
 
     lab.lab().run_until([&] { return epoch.has_value(); }, Duration::seconds(10));
 
-    // 0 to 2: control records. 3 to 6: feature levels. 7: min.insync.replicas for the ELR.
-    EXPECT_EQ(epoch, BrokerEpoch(8));
+    // 0 to 2: control records. 3 to 8: feature levels. 9: min.insync.replicas for the ELR.
+    EXPECT_EQ(epoch, BrokerEpoch(10));
 }
 
 // Upgrades of kraft.version from 0 to 1, with other updates in the same request.

@@ -52,16 +52,12 @@ TEST(ApiTest, AdvertisesTheVersionsOfAKafkaController) {
     expect_kafkas_versions(ListenerKind::controller, "wire/advertised_by_controllers.txt");
 }
 
-TEST(ApiTest, ServesAllApisOfAKafkaBrokerExceptThoseOfMissingFeatures) {
+TEST(ApiTest, ServesAllApisOfAKafkaBroker) {
     for (const std::string& line : golden_lines("wire/advertised_by_brokers.txt")) {
-        bool is_missing = false;
-        for (const char* word : {"Share", "Streams"})
-            is_missing = is_missing || line.find(word) != std::string::npos;
-
         const Api* api = find_api(ApiKey{static_cast<std::int16_t>(std::stoi(line))});
 
         ASSERT_NE(api, nullptr) << line;
-        EXPECT_EQ(api->served_on.broker, !is_missing) << line;
+        EXPECT_TRUE(api->served_on.broker) << line;
     }
 }
 

@@ -57,6 +57,8 @@ class Node:
             "inter.broker.listener.name": "SASL_PLAINTEXT", "group.initial.rebalance.delay.ms": 0,
             "offsets.topic.num.partitions": 1, "offsets.topic.replication.factor": 1, "transaction.state.log.min.isr": 1,
             "transaction.state.log.num.partitions": 1, "transaction.state.log.replication.factor": 1,
+            "share.coordinator.state.topic.num.partitions": 1, "share.coordinator.state.topic.min.isr": 1,
+            "share.coordinator.state.topic.replication.factor": 1,
             "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:admin",
             "delegation.token.secret.key": "a-token-key", "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER",
             "sasl.mechanism.inter.broker.protocol": "PLAIN", "sasl.mechanism.controller.protocol": "PLAIN",

@@ -31,7 +31,7 @@ HERE = Path(__file__).resolve().parent
 GOLDEN = PEER.parents[1] / "golden/security"
 
 # docs/security.md has the reasons.
-UNSERVED_APIS = re.compile(r"\w*(Share|Streams|Telemetry)\w* ")
+OTHER_RIGHTS = re.compile(r"\w*Telemetry\w* |ShareFetch 1 lacking \['READ Topic:\w+'\]: \{\},")
 OTHER_LOGINS = {"request between handshake and token", "renewal begun, then a request instead of the token",
                 "SCRAM, user with no credential for this mechanism", "SCRAM, unknown user",
                 "length 524288 before the login, nothing follows", "token of 524000 bytes"}
@@ -65,7 +65,7 @@ def create_topic(admin, name):
 def rights(start, _):
     with start() as node:
         problems = [line for line in judge("authz.py", "--against", GOLDEN / "authorization.jsonl.gz", node.base)
-                    if not UNSERVED_APIS.match(line)]
+                    if not OTHER_RIGHTS.match(line)]
     for extra, words in (("", []), ("allow.everyone.if.no.acl.found=true", ["allow"])):
         with start(extra=extra) as node:
             problems += judge("rules.py", "--against", GOLDEN / "rules.jsonl.gz", node.base, *words)

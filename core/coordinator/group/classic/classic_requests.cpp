@@ -165,6 +165,7 @@ template <typename Message>
 Status check_generation(const Step& step, const Message& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     TRY(check_identity(step.group, {request.member_id, request.group_instance_id}));
+    if (step.group.type() == GroupType::streams) return fail(WireError::unknown_member_id);
     std::int32_t generation = step.group.classic.generation;
     if (step.group.is_consumer_group()) {
         if (!step.group.stored.members.at(request.member_id).classic_member_metadata)
@@ -233,6 +234,12 @@ bool needs_member_id(const Step& step, const JoinGroupRequest& request) {
 
 Status handle(Step& step, const JoinGroupRequest& request) {
     TRY(check_join_request(step, request));
+    if (step.group.type() == GroupType::streams && !step.group.has_members()) {
+        if (!request.member_id.empty()) return fail(WireError::unknown_member_id);
+        delete_streams_records(step);
+    }
+    if (step.group.type() == GroupType::share || step.group.type() == GroupType::streams)
+        return fail(WireError::inconsistent_group_protocol);
     if (step.group.is_consumer_group()) downgrade_for(step, request);
     if (step.group.is_consumer_group()) return join_consumer_group(step, request);
     TRY(check_admission(step, request));
@@ -284,6 +291,8 @@ Status handle(Step& step, const protocol::HeartbeatRequest& request) {
 }
 
 Status handle(Step& step, const protocol::LeaveGroupRequest& request) {
+    if (step.group.type() == GroupType::share || step.group.type() == GroupType::streams)
+        return fail(WireError::unknown_member_id);
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     protocol::LeaveGroupResponse response;
     std::set<std::string> leaving;

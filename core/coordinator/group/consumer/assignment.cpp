@@ -158,6 +158,44 @@ std::vector<Partitions> assign_range(std::span<const Subscriber> members, const 
     return targets;
 }
 
+std::vector<Partitions> assign_simple(std::span<const Subscriber> members,
+                                      const TopicSizes& sizes) {
+    std::vector<Partitions> targets = assign_uniform(members, sizes);
+    OwnerCounts sharers;
+    for (const Partitions& target : targets) {
+        for (const TopicIdPartition& partition : target)
+            sharers[partition] = 1;
+    }
+    // Each round adds at most one member to a partition, and prefers those that had it before.
+    const auto share = [&](std::size_t member, const Partitions& choices, std::int32_t count) {
+        for (const TopicIdPartition& partition : choices) {
+            if (!targets[member].empty()) return;
+            const auto found = sharers.find(partition);
+            if (found == sharers.end() || found->second >= count ||
+                !members[member].topics.contains(partition.topic))
+                continue;
+            ++found->second;
+            targets[member].insert(partition);
+        }
+    };
+    std::map<std::size_t, Partitions> waiting;  // with the partitions of their topics
+    for (std::size_t member = 0; member < members.size(); ++member) {
+        for (const Uuid& topic : members[member].topics) {
+            for (std::int32_t index = 0; targets[member].empty() && index < sizes.at(topic);
+                 ++index)
+                waiting[member].insert({topic, PartitionIndex(index)});
+        }
+    }
+    for (std::int32_t count = 2; !waiting.empty(); ++count) {
+        for (const auto& [member, choices] : waiting)
+            share(member, members[member].previous, count);
+        for (const auto& [member, choices] : waiting)
+            share(member, choices, count);
+        std::erase_if(waiting, [&](const auto& entry) { return !targets[entry.first].empty(); });
+    }
+    return targets;
+}
+
 std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
                                            const Target& target,
                                            const std::optional<Partitions>& reported,

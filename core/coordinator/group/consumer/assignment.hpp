@@ -44,6 +44,9 @@ std::vector<Partitions> assign_uniform(std::span<const Subscriber> members,
                                        const TopicSizes& sizes);
 std::vector<Partitions> assign_range(std::span<const Subscriber> members, const TopicSizes& sizes);
 
+// For share groups. As uniform, but members that would have nothing share a partition of others.
+std::vector<Partitions> assign_simple(std::span<const Subscriber> members, const TopicSizes& sizes);
+
 // The numbers are those in __consumer_offsets.
 enum class MemberState : std::int8_t {
     stable = 0,

@@ -4,27 +4,12 @@
 
 #include "core/coordinator/group/consumer/subscriptions.hpp"
 #include "core/coordinator/group/step.hpp"
-#include "core/metadata/configs/values.hpp"
 
 #include <algorithm>
 #include <tuple>
 
 namespace glasslog::coordinator {
 namespace {
-
-// Smaller groups get a new target at once. For larger ones, a target for each joining member would
-// take quadratic time (KIP-1263).
-constexpr std::size_t small_group_members_max = 32;
-
-// A setting of this group, from `kafka-configs --entity-type groups`.
-Duration group_setting(const Step& step, std::string_view key, Duration fallback) {
-    const auto& values =
-        step.context.image.configs_of({metadata::ConfigResourceType::group, step.id()});
-    const auto found = values.find(key);
-    if (found == values.end()) return fallback;
-    const std::int64_t ms = metadata::parse_integer(found->second).value_or(-1);
-    return ms < 0 || ms > INT32_MAX ? fallback : Duration::milliseconds(ms);
-}
 
 // As in Kafka, the first assignment of a member does not contain the topics of a new expression.
 void resolve_regexes(Step& step) {
@@ -97,11 +82,10 @@ void compute_target(Step& step) {
 bool is_target_due(const Step& step) {
     const Group& group = step.group;
     if (group.stored.epoch->epoch == group.stored.assignment_epoch()) return false;
-    if (!group.assigned_at || group.stored.members.size() <= small_group_members_max) return true;
-    return step.context.now - *group.assigned_at >=
-           group_setting(step,
-                         "consumer.assignment.interval.ms",
-                         step.options.consumer.assignment_interval);
+    return may_assign(step,
+                      group.stored.members.size(),
+                      step.settings().time("consumer.assignment.interval.ms",
+                                           step.options.consumer.assignment_interval));
 }
 
 // The target of a member without the topics that it no longer subscribes to. They differ while the
@@ -131,17 +115,7 @@ bool has_unresolved_regex(const StoredGroup& stored) {
 }
 
 std::int64_t metadata_hash(const Step& step) {
-    std::uint64_t hash = 0;
-    const auto names = subscribed_topics(step.group, step.context.image);
-    for (const std::string& name : *names) {
-        if (const metadata::Topic* topic = step.context.image.find_topic(name))
-            hash += StableHash()
-                        .add(topic->id.high)
-                        .add(topic->id.low)
-                        .add(topic->partitions.size())
-                        .value();
-    }
-    return static_cast<std::int64_t>(hash);
+    return metadata_hash(*subscribed_topics(step.group, step.context.image), step.context.image);
 }
 
 Status check_room(const Step& step) {
@@ -243,15 +217,13 @@ void delete_consumer_records(Step& step) {
 Duration session_timeout_of(const Step& step, const std::string& id) {
     if (const auto& classic = step.group.stored.members.at(id).classic_member_metadata)
         return Duration::milliseconds(classic->session_timeout_ms);
-    return group_setting(step,
-                         "consumer.session.timeout.ms",
-                         step.options.consumer.session_timeout);
+    return step.settings().time("consumer.session.timeout.ms",
+                                step.options.consumer.session_timeout);
 }
 
 Duration heartbeat_interval_of(const Step& step) {
-    return group_setting(step,
-                         "consumer.heartbeat.interval.ms",
-                         step.options.consumer.heartbeat_interval);
+    return step.settings().time("consumer.heartbeat.interval.ms",
+                                step.options.consumer.heartbeat_interval);
 }
 
 // The one that most members have requested.

@@ -12,15 +12,6 @@ namespace {
 using Beat = protocol::ConsumerGroupHeartbeatRequest;
 using BeatResponse = protocol::ConsumerGroupHeartbeatResponse;
 
-// Special member epochs.
-constexpr std::int32_t joins = 0;
-constexpr std::int32_t leaves = -1;
-constexpr std::int32_t restarts = -2;  // a static member, which keeps its partitions
-
-bool is_blank_name(const std::optional<std::string>& name) {
-    return name && name->find_first_not_of(" \t\r\n") == std::string::npos;
-}
-
 // nullptr if the request is well-formed.
 const char* beat_complaint(const Step& step, const Beat& beat) {
     const bool needs_id = step.client.version >= protocol::Version(1) || beat.member_epoch != joins;
@@ -203,6 +194,7 @@ void advance_and_reply(Step& step,
 
 Status handle(Step& step, const Beat& request) {
     TRY(check_beat(step, request));
+    if (step.group.type() != GroupType::classic) TRY(check_type(step, GroupType::consumer));
     const Identity who{request.member_id.empty() ? step.context.random.text() : request.member_id,
                        request.instance_id};
     if (request.member_epoch == joins) {

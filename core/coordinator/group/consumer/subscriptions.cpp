@@ -90,6 +90,8 @@ std::optional<std::set<std::string>> subscribed_topics(const Group& group,
         add(name);
     for (const auto& [regex, matches] : group.stored.regexes)
         std::ranges::for_each(matches.topics, add);
+    if (const auto& topology = group.stored.streams.topics; topology && group.has_members())
+        std::ranges::for_each(topology_topics(*topology), add);
     for (const auto& [id, member] : group.classic.members) {
         if (group.classic.protocol_type != consumer_protocol_type) return std::nullopt;
         const auto subscription = decode_subscription(member.protocols.front().metadata);

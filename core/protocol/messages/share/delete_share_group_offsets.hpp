@@ -14,7 +14,6 @@ struct DeleteShareGroupOffsetsRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{92};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct DeleteShareGroupOffsetsResponse;
     static constexpr VersionRange versions{0, 0};
     static constexpr Version flexible_from{0};

@@ -15,7 +15,6 @@ struct DeleteShareGroupStateRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{86};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct DeleteShareGroupStateResponse;
     static constexpr VersionRange versions{0, 0};
     static constexpr Version flexible_from{0};

@@ -14,7 +14,6 @@ struct DescribeShareGroupOffsetsRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{90};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct DescribeShareGroupOffsetsResponse;
     static constexpr VersionRange versions{0, 1};
     static constexpr Version flexible_from{0};

@@ -15,7 +15,6 @@ struct InitializeShareGroupStateRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{83};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct InitializeShareGroupStateResponse;
     static constexpr VersionRange versions{0, 0};
     static constexpr Version flexible_from{0};

@@ -14,7 +14,6 @@ struct ReadShareGroupStateRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{84};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct ReadShareGroupStateResponse;
     static constexpr VersionRange versions{0, 0};
     static constexpr Version flexible_from{0};

@@ -14,7 +14,6 @@ struct ReadShareGroupStateSummaryRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{87};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct ReadShareGroupStateSummaryResponse;
     static constexpr VersionRange versions{0, 1};
     static constexpr Version flexible_from{0};

@@ -15,7 +15,6 @@ struct ShareAcknowledgeRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{79};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct ShareAcknowledgeResponse;
     static constexpr VersionRange versions{1, 2};
     static constexpr Version flexible_from{0};

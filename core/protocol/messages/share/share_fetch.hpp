@@ -17,7 +17,6 @@ struct ShareFetchRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{78};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct ShareFetchResponse;
     static constexpr VersionRange versions{1, 2};
     static constexpr Version flexible_from{0};

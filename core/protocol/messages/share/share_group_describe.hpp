@@ -16,7 +16,6 @@ struct ShareGroupDescribeRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{77};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct ShareGroupDescribeResponse;
     static constexpr VersionRange versions{1, 1};
     static constexpr Version flexible_from{0};

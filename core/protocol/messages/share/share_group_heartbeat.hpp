@@ -14,7 +14,6 @@ struct ShareGroupHeartbeatRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{76};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct ShareGroupHeartbeatResponse;
     static constexpr VersionRange versions{1, 1};
     static constexpr Version flexible_from{0};

@@ -15,7 +15,6 @@ struct WriteShareGroupStateRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{85};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct WriteShareGroupStateResponse;
     static constexpr VersionRange versions{0, 1};
     static constexpr Version flexible_from{0};

@@ -19,7 +19,6 @@ struct StreamsGroupDescribeRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{89};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct StreamsGroupDescribeResponse;
     static constexpr VersionRange versions{0, 1};
     static constexpr VersionRange advertised{0, 0};  // version 1 is from Kafka 4.4

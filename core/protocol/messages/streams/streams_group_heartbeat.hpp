@@ -16,7 +16,6 @@ struct StreamsGroupHeartbeatRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{88};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct StreamsGroupHeartbeatResponse;
     static constexpr VersionRange versions{0, 1};
     static constexpr VersionRange advertised{0, 0};  // version 1 is from Kafka 4.4

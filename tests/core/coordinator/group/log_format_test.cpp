@@ -65,12 +65,13 @@ TEST(GroupLogFormatTest, WritesEachRecordWithTheBytesOfKafka) {
     }
 }
 
-TEST(GroupLogFormatTest, SkipsTheRecordsOfShareGroups) {
+TEST(GroupLogFormatTest, ReadsTheRecordsOfAShareGroup) {
     const StoredGroups groups =
         replayed(batches_in(support::golden("groups/offsets-2.log").view()));
 
     EXPECT_TRUE(groups.contains("new-regex"));
-    EXPECT_FALSE(groups.contains("share-group"));
+    EXPECT_TRUE(groups.at("share-group").share.epoch.has_value());
+    EXPECT_EQ(groups.at("share-group").share.topics->initialized_topics.size(), 1U);
 }
 
 // The log has two transactions, each with one offset and its marker.

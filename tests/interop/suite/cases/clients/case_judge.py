@@ -8,7 +8,7 @@ from suite.outcome import Failure, check, say
 
 AREAS = ("produce", "idempotence", "fetch", "list-offsets", "metadata", "topics", "delete-records",
          "wire", "controller", "configs", "admin", "fetch-session", "find-coordinator",
-         "groups-classic", "groups-consumer", "offsets", "transactions")
+         "groups-classic", "groups-consumer", "groups-share", "groups-streams", "offsets", "transactions")
 # The cases that need a controller's listener; each must be in the report.
 AT_CONTROLLER = {("admin", 641), ("wire", 707), ("wire", 708)}
 EXCEPTIONS = place.HERE / "judge_exceptions.txt"

@@ -1,9 +1,9 @@
 // The APIs of groups and their offsets. A handler passes one request for each group to the reactor
 // that owns the group's partition of __consumer_offsets, and converts between versions.
 
+#include "core/broker/handlers/groups/group_calls.hpp"
 #include "core/broker/handlers/routes.hpp"
-#include "core/broker/scatter.hpp"
-#include "core/coordinator/group_driver/service.hpp"
+#include "core/broker/handlers/share/share_work.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/protocol/messages/groups/delete_groups.hpp"
 
@@ -17,54 +17,6 @@ using coordinator::Failure;
 using coordinator::groups_per_request_max;
 using protocol::Version;
 using protocol::WireError;
-using GroupResponse = coordinator::Response;
-using GroupResponses = std::vector<GroupResponse>;
-
-struct GroupPart {
-    PartitionIndex partition;
-    coordinator::Request request;
-};
-
-void ask_coordinator(Reactor& there, GroupPart part, AnswerDone<GroupResponse> done) {
-    there.groups().ask(part.partition, std::move(part.request), std::move(done));
-}
-
-// Without the topic, any reactor returns NOT_COORDINATOR.
-Owned<GroupPart> group_part(const Reactor& reactor, coordinator::Request request) {
-    const metadata::Topic* topic = reactor.image().find_topic(coordinator::offsets_topic);
-    if (topic == nullptr)
-        return {reactor.runtime().reactor, {PartitionIndex(-1), std::move(request)}};
-    const PartitionIndex index = coordinator::partition_of(request.group, topic->partitions.size());
-    return {replication::reactor_of({topic->id, index}, reactor.runtime().reactor_count),
-            {index, std::move(request)}};
-}
-
-// Does not use Reactor::ask(): thousands of JoinGroup requests can wait for minutes, and must not
-// use up the limit that Produce depends on. The shards limit them.
-void ask_group(Reactor& reactor, coordinator::Request request, AnswerDone<GroupResponse> done) {
-    Owned<GroupPart> owned = group_part(reactor, std::move(request));
-    const ReactorId home = reactor.runtime().reactor;
-    const std::uint64_t token = reactor.parked().park<GroupResponse>(1, std::move(done));
-    auto work = [home, token, part = std::move(owned.part)](Reactor& there) mutable {
-        ask_coordinator(there, std::move(part), [&there, home, token](GroupResponse response) {
-            there.tell(home, [token, response = std::move(response)](Reactor& back) mutable {
-                back.parked().resume(token, std::move(response));
-            });
-        });
-    };
-    if (owned.owner == home) return work(reactor);
-    reactor.tell(owned.owner, std::move(work));
-}
-
-// The result, or `failed` with the error.
-template <typename Result>
-Result result_or(GroupResponse& response, Result failed) {
-    const Failure* failure = std::get_if<Failure>(&response);
-    if (failure == nullptr) return std::get<Result>(std::move(response));
-    failed.error_code = failure->error;
-    if constexpr (requires { failed.error_message; }) failed.error_message = failure->message;
-    return failed;
-}
 
 bool has_consumer_protocol(const Reactor& reactor) {
     return reactor.config().groups.consumer.is_enabled &&
@@ -127,10 +79,9 @@ Body kept_of(const Body& body) {
 
 template <typename Body>
 void handle_in_group(Reactor& reactor, Call<Body> call) {
-    coordinator::Request request{
-        call.body.group_id,
-        {std::move(call.client_id), "/" + call.access.requester().host, call.version},
-        std::exchange(call.body, kept_of(call.body))};
+    coordinator::Request request{call.body.group_id,
+                                 client_of(call),
+                                 std::exchange(call.body, kept_of(call.body))};
     ask_group(
         reactor,
         std::move(request),
@@ -162,18 +113,6 @@ void handle_consumer_heartbeat(Reactor& reactor,
 
 // -------------------------------------------------------------------- requests for several groups
 
-// A group is returned once, so that a short request cannot cause an enormous response.
-std::vector<Owned<GroupPart>> parts_for(const Reactor& reactor,
-                                        std::vector<std::string>& ids,
-                                        const coordinator::Request::Body& body) {
-    std::set<std::string> seen;
-    std::erase_if(ids, [&](const std::string& id) { return !seen.insert(id).second; });
-    std::vector<Owned<GroupPart>> parts;
-    for (const std::string& id : ids)
-        parts.push_back(group_part(reactor, {.group = id, .body = body}));
-    return parts;
-}
-
 // Before version 6, an unknown group is dead, without an error (KIP-1043).
 void respond_all(Call<protocol::DescribeGroupsRequest>& call, GroupResponses& results) {
     protocol::DescribeGroupsResponse response;
@@ -185,20 +124,6 @@ void respond_all(Call<protocol::DescribeGroupsRequest>& call, GroupResponses& re
             group.group_state = "Dead";
             if (call.version < Version(6)) group.error_code = WireError::none;
         }
-        if (call.body.include_authorized_operations && group.error_code == WireError::none)
-            group.authorized_operations =
-                call.access.operations(AclResource::group(group.group_id));
-        response.groups.push_back(std::move(group));
-    }
-    call.answer(response);
-}
-
-void respond_all(Call<protocol::ConsumerGroupDescribeRequest>& call, GroupResponses& results) {
-    protocol::ConsumerGroupDescribeResponse response;
-    for (std::size_t i = 0; i < results.size(); ++i) {
-        auto group = result_or(
-            results[i],
-            protocol::ConsumerGroupDescribeResponse::Group{.group_id = call.body.group_ids[i]});
         if (call.body.include_authorized_operations && group.error_code == WireError::none)
             group.authorized_operations =
                 call.access.operations(AclResource::group(group.group_id));
@@ -292,11 +217,14 @@ void respond_all(Call<protocol::ListGroupsRequest>& call, GroupResponses& result
 }
 
 template <typename Body>
-void ask_groups(Reactor& reactor, Call<Body>& call, std::vector<Owned<GroupPart>> parts) {
+void ask_groups(Reactor& reactor,
+                Call<Body>& call,
+                std::vector<Owned<GroupPart>> parts,
+                PartWork<GroupPart, GroupResponse> work = ask_coordinator) {
     scatter<GroupPart, GroupResponse>(
         reactor,
         std::move(parts),
-        ask_coordinator,
+        work,
         [call = std::move(call)](GroupResponses results) mutable { respond_all(call, results); });
 }
 
@@ -308,20 +236,42 @@ void handle_describe_groups(Reactor& reactor, Call<protocol::DescribeGroupsReque
 }
 
 void handle_consumer_describe(Reactor& reactor, Call<protocol::ConsumerGroupDescribeRequest> call) {
-    if (call.body.group_ids.size() > groups_per_request_max)
-        return call.responder.close_connection();
-    auto parts = parts_for(reactor, call.body.group_ids, coordinator::DescribeConsumerGroup{});
-    if (has_consumer_protocol(reactor)) return ask_groups(reactor, call, std::move(parts));
-    GroupResponses refused(parts.size(), Failure{WireError::unsupported_version});
-    respond_all(call, refused);
+    describe_groups(reactor,
+                    std::move(call),
+                    coordinator::DescribeConsumerGroup{},
+                    has_consumer_protocol(reactor));
+}
+
+// A share group is deleted after its state at the share coordinators.
+void delete_at_coordinator(Reactor& there, GroupPart part, AnswerDone<GroupResponse> done) {
+    ask_coordinator(
+        there,
+        part,
+        [&there, part, done = std::move(done)](GroupResponse first) mutable {
+            auto* const work = std::get_if<coordinator::ShareWork>(&first);
+            if (work == nullptr) return done(std::move(first));
+            do_share_work(there,
+                          part.request.group,
+                          *work,
+                          [&there, part, done = std::move(done)](auto /*errors*/) mutable {
+                              ask_coordinator(
+                                  there,
+                                  std::move(part),
+                                  [done = std::move(done)](GroupResponse second) mutable {
+                                      const bool has_state =
+                                          std::holds_alternative<coordinator::ShareWork>(second);
+                                      done(has_state ? Failure{WireError::coordinator_not_available}
+                                                     : std::move(second));
+                                  });
+                          });
+        });
 }
 
 void handle_delete_groups(Reactor& reactor, Call<protocol::DeleteGroupsRequest> call) {
     if (call.body.groups_names.size() > groups_per_request_max)
         return call.responder.close_connection();
-    ask_groups(reactor,
-               call,
-               parts_for(reactor, call.body.groups_names, coordinator::DeleteGroup{}));
+    auto parts = parts_for(reactor, call.body.groups_names, coordinator::DeleteGroup{});
+    ask_groups(reactor, call, std::move(parts), delete_at_coordinator);
 }
 
 protocol::OffsetFetchRequest::Group single_group(const protocol::OffsetFetchRequest& request) {

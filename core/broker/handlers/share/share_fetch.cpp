@@ -1,0 +1,459 @@
+// ShareFetch and ShareAcknowledge. A request first checks its session, then passes its
+// acknowledgements to the leaders. Meanwhile a ShareFetch asks one partition after another for
+// records, so that all together keep its limits, and waits if it has got none.
+// Sources: KIP-932, KIP-1206, KIP-1222.
+
+#include "core/broker/handlers/leader_hints.hpp"
+#include "core/broker/handlers/routes.hpp"
+#include "core/broker/handlers/share/shares.hpp"
+#include "core/broker/metrics/activity.hpp"
+#include "core/broker/quotas/client_quotas.hpp"
+#include "core/broker/scatter.hpp"
+
+namespace glasslog::broker {
+namespace {
+
+using coordinator::share::Acknowledgement;
+using coordinator::share::AcknowledgeType;
+using coordinator::share::ShareKey;
+using protocol::ShareFetchResponse;
+using protocol::WireError;
+using replication::PartitionId;
+using ShareFetchCall = Call<protocol::ShareFetchRequest>;
+using AcknowledgeErrors = std::map<PartitionId, WireError>;
+
+// Special session epochs.
+constexpr std::int32_t opens_session = 0;
+constexpr std::int32_t closes_session = -1;
+
+constexpr std::size_t session_partitions_max = 10'000;
+constexpr std::size_t session_name_bytes_max = 1024;  // of its group id, and of its member id
+constexpr Duration share_wait_max = Duration::seconds(300);
+
+template <typename Body>
+ShareSession::Key session_key(const Call<Body>& call) {
+    return {call.connection, call.body.group_id.value_or(""), call.body.member_id.value_or("")};
+}
+
+bool has_valid_names(const ShareSession::Key& key) {
+    const auto is_valid = [](const std::string& name) {
+        return !name.empty() && name.size() <= session_name_bytes_max;
+    };
+    return is_valid(key.group) && is_valid(key.member);
+}
+
+// Counts the request in its session.
+Expected<ShareSession*, WireError> continue_session(Reactor& reactor,
+                                                    const ShareSession::Key& key,
+                                                    std::int32_t epoch) {
+    ShareSession* const session = reactor.shares().find_session(key);
+    if (session == nullptr) return Unexpected{WireError::share_session_not_found};
+    if (epoch == closes_session) return session;
+    if (epoch != session->next_epoch) return Unexpected{WireError::invalid_share_session_epoch};
+    session->next_epoch = epoch == INT32_MAX ? 1 : epoch + 1;
+    return session;
+}
+
+WireError share_partition_error(const Reactor& reactor,
+                                const Access& access,
+                                const PartitionId& id) {
+    const metadata::Topic* const topic = reactor.image().find_topic(id.topic);
+    if (topic == nullptr) return WireError::unknown_topic_id;
+    if (!access.require(AclOperation::read, AclResource::topic(topic->name)))
+        return WireError::topic_authorization_failed;
+    return topic->find(id.index) == nullptr ? WireError::unknown_topic_or_partition
+                                            : WireError::none;
+}
+
+// The entry of a partition in a response. Partitions must come in order.
+template <typename Response>
+typename Response::Partition& entry_for(Response& response, const PartitionId& id) {
+    if (response.responses.empty() || response.responses.back().topic_id != id.topic)
+        response.responses.push_back({id.topic});
+    response.responses.back().partitions.push_back({id.index});
+    return response.responses.back().partitions.back();
+}
+
+std::int32_t lock_ms(const Reactor& reactor, const std::string& group) {
+    const auto settings =
+        coordinator::share::ShareSettings::of(reactor.image(), group, reactor.config().groups);
+    return static_cast<std::int32_t>(
+        std::min<std::int64_t>(settings.limits.lock_duration.milliseconds(), INT32_MAX));
+}
+
+// -------------------------------------------------------------------------------- acknowledgements
+
+struct AcknowledgePart {
+    ShareKey key;
+    coordinator::share::SessionId session;
+    std::vector<Acknowledgement> acknowledgements;
+};
+
+// A batch has one type for all its offsets, or one for each. nullopt if the batches are malformed.
+template <typename Batch>
+std::optional<std::vector<Acknowledgement>> acknowledgements_in(const std::vector<Batch>& batches,
+                                                                bool may_renew) {
+    const auto last_type =
+        static_cast<std::int8_t>(may_renew ? AcknowledgeType::renew : AcknowledgeType::reject);
+    std::vector<Acknowledgement> all;
+    for (const auto& [first, last, types] : batches) {
+        const Offset lowest = all.empty() ? Offset(0) : all.back().range.last + 1;
+        if (first < lowest || last < first || last > coordinator::share::all_offsets.last)
+            return std::nullopt;
+        if (types.size() != 1 && std::ssize(types) != last - first + 1) return std::nullopt;
+        for (Offset next = first; const std::int8_t type : types) {
+            if (type < 0 || type > last_type) return std::nullopt;
+            const Offset end = types.size() == 1 ? last : next;
+            if (next == first || all.back().type != AcknowledgeType(type))
+                all.push_back({{next, end}, AcknowledgeType(type)});
+            all.back().range.last = end;
+            next = end + 1;
+        }
+    }
+    return all;
+}
+
+void acknowledge_at_leader(Reactor& there, AcknowledgePart part, AnswerDone<WireError> done) {
+    there.shares().leaders().acknowledge(part.key,
+                                         part.session,
+                                         part.acknowledgements,
+                                         std::move(done));
+}
+
+// `done` gets a result for each partition that has acknowledgements.
+template <typename Body>
+void acknowledge_all(Reactor& reactor,
+                     const Call<Body>& call,
+                     const ShareSession& session,
+                     AnswerDone<AcknowledgeErrors> done) {
+    AcknowledgeErrors errors;
+    std::vector<PartitionId> sent;
+    std::vector<Owned<AcknowledgePart>> parts;
+    for (const auto& topic : call.body.topics) {
+        for (const auto& [index, batches] : topic.partitions) {
+            const PartitionId id{topic.topic_id, index};
+            if (batches.empty()) continue;
+            auto all = acknowledgements_in(batches, call.body.is_renew_ack);
+            const WireError error = all && !errors.contains(id)
+                                        ? share_partition_error(reactor, call.access, id)
+                                        : WireError::invalid_request;
+            errors[id] = error;
+            if (error != WireError::none) continue;
+            sent.push_back(id);
+            parts.push_back(
+                {replication::reactor_of(id, reactor.runtime().reactor_count),
+                 {{*call.body.group_id, id.topic, index}, session.id, std::move(*all)}});
+        }
+    }
+    scatter<AcknowledgePart, WireError>(
+        reactor,
+        std::move(parts),
+        acknowledge_at_leader,
+        [errors = std::move(errors), sent = std::move(sent), done = std::move(done)](
+            const std::vector<WireError>& results) mutable {
+            for (std::size_t i = 0; i < results.size(); ++i) {
+                if (errors[sent[i]] == WireError::none) errors[sent[i]] = results[i];
+            }
+            done(std::move(errors));
+        });
+}
+
+void handle_share_acknowledge(Reactor& reactor, Call<protocol::ShareAcknowledgeRequest> call) {
+    const ShareSession::Key key = session_key(call);
+    const std::int32_t epoch = call.body.share_session_epoch;
+    if (!has_share_groups(reactor))
+        return call.answer(
+            {.error_code = WireError::unsupported_version, .error_message = share_groups_disabled});
+    if (!has_valid_names(key)) return call.answer({.error_code = WireError::invalid_request});
+    if (epoch == opens_session)
+        return call.answer({.error_code = WireError::invalid_share_session_epoch});
+    const auto session = continue_session(reactor, key, epoch);
+    if (!session) return call.answer({.error_code = session.error()});
+    auto kept = std::make_unique<Call<protocol::ShareAcknowledgeRequest>>(std::move(call));
+    const auto& asked = *kept;
+    acknowledge_all(reactor,
+                    asked,
+                    **session,
+                    [&reactor, call = std::move(kept)](const AcknowledgeErrors& errors) {
+                        protocol::ShareAcknowledgeResponse response{
+                            .acquisition_lock_timeout_ms = lock_ms(reactor, *call->body.group_id)};
+                        LeaderHints hints(reactor.image(), call->listener, response);
+                        for (const auto& [id, error] : errors) {
+                            auto& entry = entry_for(response, id);
+                            entry.error_code = error;
+                            hints.add(id.topic, id.index, entry);
+                        }
+                        call->answer(response);
+                    });
+    if (epoch == closes_session) reactor.shares().close_session(key);
+}
+
+// ---------------------------------------------------------------------------------------- fetching
+
+// A ShareFetch in progress. It is owned by the callbacks that wait for it, and closes the
+// connection if they are dropped.
+class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
+public:
+    ShareFetch(Reactor& reactor, ShareFetchCall call, const ShareSession& session)
+        : reactor_(reactor),
+          call_(std::move(call)),
+          key_(session_key(call_)),
+          session_id_(session.id),
+          deadline_(reactor.runtime().clock.now() +
+                    std::min(Duration::milliseconds(call_.body.max_wait_ms), share_wait_max)) {}
+
+    ~ShareFetch() { reactor_.release_fetch_bytes(reserved_bytes_); }
+
+    void start(ShareSession& session) {
+        acknowledge_all(reactor_,
+                        call_,
+                        session,
+                        [self = shared_from_this()](AcknowledgeErrors errors) {
+                            self->acknowledged_ = std::move(errors);
+                            const bool has_error = std::ranges::any_of(
+                                *self->acknowledged_,
+                                [](const auto& entry) { return entry.second != WireError::none; });
+                            if (has_error) self->deadline_ = Instant();
+                            if (has_error) self->reactor_.parked().resume(self->waiting_, true);
+                            self->respond();
+                        });
+        if (call_.body.share_session_epoch == opens_session) {
+            for (const PartitionId& id : session.partitions)
+                fetched_[id];  // the first response lists all
+        }
+        call_.body.topics = {};
+        call_.body.forgotten_topics_data = {};
+        const Duration delay =
+            reactor_.quotas().delay(QuotaKind::fetched_bytes, call_.quota_client());
+        call_.responder.throttle(delay);
+        const bool fetches = call_.body.share_session_epoch != closes_session &&
+                             !call_.body.is_renew_ack && call_.body.max_records > 0 &&
+                             delay == Duration();
+        fetches ? begin_round() : end_fetching();
+    }
+
+private:
+    // Null after the session has ended.
+    ShareSession* session() const {
+        ShareSession* const found = reactor_.shares().find_session(key_);
+        return found != nullptr && found->id == session_id_ ? found : nullptr;
+    }
+
+    ReactorId owner_of(const PartitionId& id) const {
+        return replication::reactor_of(id, reactor_.runtime().reactor_count);
+    }
+
+    // Each round begins at another partition, so that none starves.
+    void begin_round() {
+        ShareSession* const own = session();
+        if (own == nullptr || own->partitions.empty()) return end_fetching();
+        round_.clear();
+        for (const PartitionId& id : own->partitions) {
+            const WireError error = share_partition_error(reactor_, call_.access, id);
+            if (error == WireError::none) round_.push_back(id);
+            if (error != WireError::none) take(id, {error});
+        }
+        if (!round_.empty())
+            std::rotate(round_.begin(),
+                        round_.begin() + static_cast<std::ptrdiff_t>(own->turn++ % round_.size()),
+                        round_.end());
+        own->used.insert(round_.begin(), round_.end());
+        // At most half of the free memory, as for a Fetch.
+        const rpc::Server& server = reactor_.server();
+        const std::size_t left = std::min(server.answer_bytes_left(), server.memory_bytes_left());
+        const auto room =
+            static_cast<std::int64_t>((left - std::min(left, reactor_.fetch_bytes_reserved())) / 2);
+        bytes_left_ = std::max<std::int64_t>(
+            std::min<std::int64_t>({call_.body.max_bytes, reactor_.config().fetch_bytes_max, room}),
+            1);
+        records_left_ = call_.body.max_records;
+        reserved_bytes_ = static_cast<std::size_t>(std::min<std::int64_t>(bytes_left_, 1 << 20));
+        reactor_.reserve_fetch_bytes(reserved_bytes_);
+        acquire_from(0);
+    }
+
+    void acquire_from(std::size_t next) {
+        if (next == round_.size() || records_left_ <= 0 || bytes_left_ <= 0 || session() == nullptr)
+            return end_round();
+        const PartitionId id = round_[next];
+        const bool is_strict = call_.body.share_acquire_mode == 1;
+        auto work = [key = ShareKey{key_.group, id.topic, id.index},
+                     demand = coordinator::share::Demand{session_id_,
+                                                         key_.member,
+                                                         records_left_,
+                                                         bytes_left_,
+                                                         is_strict}](
+                        Reactor& there,
+                        AnswerDone<coordinator::share::Fetched> reply) {
+            there.shares().leaders().acquire(key, demand, std::move(reply));
+        };
+        const bool is_asked = reactor_.ask<coordinator::share::Fetched>(
+            owner_of(id),
+            std::move(work),
+            [self = shared_from_this(), id, next](coordinator::share::Fetched fetched) {
+                self->take(id, std::move(fetched));
+                self->acquire_from(next + 1);
+            });
+        ignore(is_asked, "the connection closes, which ends the session");
+    }
+
+    void take(const PartitionId& id, coordinator::share::Fetched fetched) {
+        if (fetched.error == WireError::none && fetched.acquired.empty()) return;
+        has_result_ = true;
+        bytes_left_ -= std::ssize(fetched.records);
+        for (const auto& acquired : fetched.acquired)
+            records_left_ -= acquired.range.count();
+        fetched_[id] = std::move(fetched);
+    }
+
+    void end_round() {
+        reactor_.release_fetch_bytes(std::exchange(reserved_bytes_, 0));
+        ShareSession* const own = session();
+        if (has_result_ || own == nullptr || reactor_.is_stopping() ||
+            reactor_.runtime().clock.now() >= deadline_)
+            return end_fetching();
+        wait(*own);
+    }
+
+    // The first of the reactors, the timer and the end of the session resumes the token.
+    void wait(ShareSession& own) {
+        const replication::WaitId id = reactor_.next_wait_id();
+        std::map<ReactorId, std::vector<ShareKey>> keys;
+        for (const PartitionId& partition : round_)
+            keys[owner_of(partition)].push_back({key_.group, partition.topic, partition.index});
+        std::vector<ReactorId> owners;
+        for (const auto& [owner, unused] : keys)
+            owners.push_back(owner);
+        const std::uint64_t token =
+            reactor_.parked().park<bool>(1, [self = shared_from_this(), owners, id](bool) {
+                self->timer_.cancel();
+                for (const ReactorId owner : owners)
+                    self->reactor_.tell(owner, [id](Reactor& there) {
+                        there.shares().leaders().cancel_wait(id);
+                    });
+                self->begin_round();
+            });
+        own.waiting = waiting_ = token;
+        timer_ = reactor_.runtime().executor.at(deadline_, [&home = reactor_, token] {
+            home.parked().resume(token, true);
+        });
+        for (auto& [owner, some] : keys) {
+            reactor_.tell(
+                owner,
+                [id, token, home = reactor_.runtime().reactor, own_keys = std::move(some)](
+                    Reactor& there) mutable {
+                    there.shares().leaders().wait(id, std::move(own_keys), [&there, home, token] {
+                        there.tell(home,
+                                   [token](Reactor& back) { back.parked().resume(token, true); });
+                    });
+                });
+        }
+    }
+
+    void end_fetching() {
+        has_fetched_ = true;
+        respond();
+    }
+
+    void respond() {
+        if (!has_fetched_ || !acknowledged_ || std::exchange(has_responded_, true)) return;
+        for (const auto& [id, error] : *acknowledged_)
+            fetched_[id];
+        ShareFetchResponse response{.acquisition_lock_timeout_ms = lock_ms(reactor_, key_.group)};
+        LeaderHints hints(reactor_.image(), call_.listener, response);
+        std::int64_t bytes = 0;
+        for (auto& [id, fetched] : fetched_) {
+            ShareFetchResponse::Partition& entry = entry_for(response, id);
+            entry.error_code = fetched.error;
+            if (acknowledged_->contains(id)) entry.acknowledge_error_code = acknowledged_->at(id);
+            hints.add(id.topic, id.index, entry);
+            for (const auto& [range, count] : fetched.acquired)
+                entry.acquired_records.push_back({range.first, range.last, count});
+            bytes += std::ssize(fetched.records);
+            if (!fetched.records.empty())
+                reactor_.activity().count(id.topic, {.fetched_bytes = std::ssize(fetched.records)});
+            entry.records = std::move(fetched.records);
+        }
+        if (bytes > 0)
+            call_.responder.throttle(
+                reactor_.quotas().charge(QuotaKind::fetched_bytes, call_.quota_client(), bytes));
+        call_.answer(response);
+    }
+
+    Reactor& reactor_;
+    ShareFetchCall call_;
+    ShareSession::Key key_;
+    coordinator::share::SessionId session_id_;
+    Instant deadline_;
+    std::vector<PartitionId> round_;
+    std::int64_t records_left_ = 0;
+    std::int64_t bytes_left_ = 0;
+    std::size_t reserved_bytes_ = 0;
+    std::map<PartitionId, coordinator::share::Fetched> fetched_;
+    std::optional<AcknowledgeErrors> acknowledged_;
+    bool has_result_ = false;  // records or an error
+    bool has_fetched_ = false;
+    bool has_responded_ = false;
+    std::uint64_t waiting_ = 0;  // the token in Parked
+    runtime::Timer timer_;
+};
+
+bool is_well_formed(const protocol::ShareFetchRequest& request) {
+    const auto has_acknowledgements = [](const auto& topic) {
+        return std::ranges::any_of(topic.partitions, [](const auto& one) {
+            return !one.acknowledgement_batches.empty();
+        });
+    };
+    if (request.share_session_epoch == opens_session &&
+        std::ranges::any_of(request.topics, has_acknowledgements))
+        return false;
+    if (request.share_acquire_mode != 0 && request.share_acquire_mode != 1) return false;
+    return !request.is_renew_ack || (request.max_wait_ms == 0 && request.min_bytes == 0 &&
+                                     request.max_bytes == 0 && request.max_records == 0);
+}
+
+// Returns false if the session would have too many partitions.
+bool update_partitions(ShareSession& session, const protocol::ShareFetchRequest& request) {
+    for (const auto& topic : request.topics) {
+        for (const auto& partition : topic.partitions) {
+            session.partitions.insert({topic.topic_id, partition.partition_index});
+            if (session.partitions.size() > session_partitions_max) return false;
+        }
+    }
+    for (const auto& topic : request.forgotten_topics_data) {
+        for (const PartitionIndex index : topic.partitions)
+            session.partitions.erase({topic.topic_id, index});
+    }
+    return session.used.size() <= session_partitions_max;
+}
+
+void handle_share_fetch(Reactor& reactor, ShareFetchCall call) {
+    const ShareSession::Key key = session_key(call);
+    const std::int32_t epoch = call.body.share_session_epoch;
+    if (!has_share_groups(reactor))
+        return call.answer(
+            {.error_code = WireError::unsupported_version, .error_message = share_groups_disabled});
+    if (!has_valid_names(key) || !is_well_formed(call.body))
+        return call.answer({.error_code = WireError::invalid_request});
+    if (!reactor.is_connected(call.connection))
+        return;  // it has waited for the start of the broker
+    const auto found = epoch == opens_session ? reactor.shares().open_session(key)
+                                              : continue_session(reactor, key, epoch);
+    if (!found) return call.answer({.error_code = found.error()});
+    const std::size_t count = found.value() == nullptr ? 0 : (*found)->partitions.size();
+    if (*found == nullptr || !update_partitions(**found, call.body) ||
+        ((*found)->partitions.size() > count && reactor.shares().is_full())) {
+        reactor.shares().close_session(key);
+        return call.answer({.error_code = WireError::share_session_limit_reached});
+    }
+    std::make_shared<ShareFetch>(reactor, std::move(call), **found)->start(**found);
+    if (epoch == closes_session) reactor.shares().close_session(key);
+}
+
+}  // namespace
+
+Routes share_fetch_routes() {
+    return routes_to<handle_share_fetch, handle_share_acknowledge>;
+}
+
+}  // namespace glasslog::broker

@@ -1,0 +1,331 @@
+#include "core/coordinator/share_driver/share_leader.hpp"
+
+#include "core/coordinator/group/group_settings.hpp"
+#include "core/replication/replica_manager.hpp"
+#include "core/trace/kinds/group.hpp"
+#include "core/trace/log.hpp"
+
+namespace glasslog::coordinator::share {
+namespace {
+
+using protocol::IsolationLevel;
+using protocol::WireError;
+
+// What a member can do about an error of the share coordinator. After NOT_LEADER_OR_FOLLOWER it
+// reads the metadata and tries again.
+WireError error_for_members(WireError error) {
+    if (error == WireError::unknown_topic_or_partition) return error;
+    const bool is_temporary = error == WireError::fenced_leader_epoch ||
+                              error == WireError::fenced_state_epoch ||
+                              error == WireError::coordinator_not_available;
+    return is_temporary ? WireError::not_leader_or_follower : WireError::unknown_server_error;
+}
+
+bool is_aborted(const protocol::BatchView& batch, const log::AbortedTransactions& aborted) {
+    return batch.is_transactional() && std::ranges::any_of(aborted, [&](const auto& one) {
+               return one.producer_id == batch.producer_id() &&
+                      one.first_offset <= batch.last_offset() &&
+                      batch.base_offset() <= one.last_offset;
+           });
+}
+
+}  // namespace
+
+ShareSettings ShareSettings::of(const metadata::Image& image,
+                                const std::string& group,
+                                const Options& options) {
+    const GroupSettings own(image, group);
+    const ShareOptions& usual = options.share;
+    const bool is_committed = own.text("share.isolation.level", "") == "read_committed";
+    return {{own.time("share.record.lock.duration.ms", usual.lock_duration),
+             own.number("share.delivery.count.limit", usual.delivery_count_max),
+             own.number("share.partition.max.record.locks", usual.lock_count_max),
+             options.rules.share},
+            is_committed ? IsolationLevel::read_committed : IsolationLevel::read_uncommitted,
+            metadata::is_true(own.text("share.renew.acknowledge.enable", "true"))};
+}
+
+// ----------------------------------------------------------------------------------------- loading
+
+ShareLeader::ShareLeader(Surroundings& surroundings, ShareKey key, LeaderEpoch epoch)
+    : surroundings_(surroundings), key_(std::move(key)), epoch_(epoch) {
+    surroundings_.channel.send({StateRequest::Kind::read, key_, -1, epoch_},
+                               gate_.wrap([this](const StateResult& result) {
+                                   if (error_ != WireError::none) return;
+                                   if (result.error != WireError::none)
+                                       return fail(error_for_members(result.error));
+                                   state_epoch_ = result.state_epoch;
+                                   result.progress.start == no_offset ? choose_start()
+                                                                      : begin(result.progress);
+                               }));
+}
+
+// The start is written before any record is delivered. Otherwise the next leader would choose
+// "latest" again, and skip the records that have arrived since.
+void ShareLeader::choose_start() {
+    const std::string_view reset =
+        GroupSettings(*surroundings_.image, key_.group).text("share.auto.offset.reset", "latest");
+    std::int64_t timestamp = reset == "latest" ? -1 : -2;
+    if (const auto ms = metadata::parse_reset_duration(reset))
+        timestamp =
+            std::max<std::int64_t>(surroundings_.runtime.clock.wall().milliseconds() - *ms, 0);
+    auto chosen = [this](const replication::ListOffsetReply& reply) {
+        if (error_ != WireError::none) return;
+        const Progress first{reply.offset == no_offset ? readable_end() : reply.offset};
+        if (reply.error != WireError::none || first.start == no_offset)
+            return fail(WireError::not_leader_or_follower);
+        if (surroundings_.options.rules.share == ShareMistake::start_unwritten) return begin(first);
+        surroundings_.channel.send(
+            {StateRequest::Kind::write, key_, state_epoch_, epoch_, first, 0},
+            gate_.wrap([this, first](const StateResult& result) {
+                if (result.error != WireError::none) fail(error_for_members(result.error));
+                if (error_ == WireError::none) begin(first);
+            }));
+    };
+    surroundings_.replicas.list_offset(
+        {{key_.topic, key_.index}, timestamp, epoch_, {}, settings().isolation},
+        gate_.wrap(chosen));
+}
+
+void ShareLeader::begin(const Progress& stored) {
+    partition_.emplace(stored, settings().limits);
+    const metadata::Topic* const topic = surroundings_.image->find_topic(key_.topic);
+    trace::emit(
+        surroundings_.runtime.trace,
+        trace::kinds::ShareLoaded{key_.group, topic->name, key_.index, epoch_, stored.start});
+    settle();
+}
+
+// ----------------------------------------------------------------------------------------- reading
+
+void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
+    if (sessions_.try_emplace(demand.session, demand.member).second) check_stored();
+    readers_.push_back({std::move(demand), std::move(done)});
+    read();
+}
+
+// The session of a former member can keep this leader while an operator changes or deletes the
+// offsets of the group.
+void ShareLeader::check_stored() {
+    if (!partition_ || std::exchange(is_checking_, true)) return;
+    surroundings_.channel.send(
+        {StateRequest::Kind::summary, key_},
+        gate_.wrap([this](const StateResult& stored) {
+            is_checking_ = false;
+            if (stored.error == WireError::none && stored.state_epoch != state_epoch_)
+                fail(WireError::not_leader_or_follower);
+        }));
+}
+
+void ShareLeader::read() {
+    while (!is_reading_ && !readers_.empty()) {
+        const Demand& demand = readers_.front().demand;
+        const std::optional<Offset> from = partition_ ? partition_->next_offset() : std::nullopt;
+        if (!from || *from >= readable_end() || !sessions_.contains(demand.session)) {
+            reply(std::move(readers_.front()), {error_});
+            readers_.pop_front();
+            continue;
+        }
+        const ShareSettings now = settings();
+        const std::int64_t wanted =
+            2 * record_bytes_ * std::min(demand.record_count_max, now.limits.lock_count_max);
+        const auto bytes = static_cast<std::int32_t>(
+            std::min<std::int64_t>({wanted, demand.bytes_max, INT32_MAX}));
+        is_reading_ = true;
+        surroundings_.replicas.fetch(
+            {.partitions = {{{key_.topic, key_.index}, *from, epoch_, no_leader_epoch, bytes}},
+             .isolation = now.isolation},
+            gate_.wrap([this, from](const std::vector<replication::ReadResult>& results) {
+                if (error_ != WireError::none) return;
+                Reader reader = std::move(readers_.front());
+                readers_.pop_front();
+                is_reading_ = false;
+                Fetched fetched = offer(reader.demand, *from, results.front());
+                reply(std::move(reader), std::move(fetched));
+                settle();
+                read();
+            }));
+    }
+}
+
+Fetched ShareLeader::offer(const Demand& demand,
+                           Offset from,
+                           const replication::ReadResult& result) {
+    if (result.error == WireError::offset_out_of_range) {
+        const replication::State* const log = surroundings_.replicas.find({key_.topic, key_.index});
+        if (log != nullptr) partition_->follow_log_start(log->log_start);
+        return {};
+    }
+    if (result.error != WireError::none) return {result.error};
+    stalled_at_ = result.records.empty() ? result.seen.upto : no_offset;
+    if (result.records.empty() || !sessions_.contains(demand.session)) return {};
+    std::vector<LogBatch> batches;
+    std::vector<Bytes> contents;
+    for (const Bytes& part : result.records.parts()) {
+        std::size_t at = 0;
+        while (const auto batch = protocol::BatchView::read(part.view().subspan(at))) {
+            const bool is_hidden = batch->is_control() || batch->record_count() == 0 ||
+                                   is_aborted(*batch, result.aborted);
+            batches.push_back({{batch->base_offset(), batch->last_offset()}, is_hidden});
+            contents.push_back(part.slice(at, batch->size()));
+            at += batch->size();
+        }
+    }
+    const std::int64_t count = batches.back().range.last + 1 - batches.front().range.first;
+    record_bytes_ = 1 + std::ssize(result.records) / count;
+    partition_->set_limits(settings().limits);
+    Fetched fetched{.acquired = partition_->acquire(
+                        {demand.session, from, batches, demand.record_count_max, demand.is_strict},
+                        surroundings_.runtime.clock.now())};
+    auto next = fetched.acquired.begin();
+    for (std::size_t i = 0; i < batches.size(); ++i) {
+        while (next != fetched.acquired.end() && next->range.last < batches[i].range.first)
+            ++next;
+        if (next != fetched.acquired.end() && next->range.first <= batches[i].range.last)
+            fetched.records.append(std::move(contents[i]));
+    }
+    return fetched;
+}
+
+Offset ShareLeader::readable_end() const {
+    const replication::State* const log = surroundings_.replicas.find({key_.topic, key_.index});
+    if (log == nullptr) return no_offset;
+    return settings().isolation == IsolationLevel::read_committed ? log->last_stable_offset()
+                                                                  : log->high_watermark;
+}
+
+bool ShareLeader::is_ready() const {
+    if (error_ != WireError::none) return true;
+    const std::optional<Offset> from = partition_ ? partition_->next_offset() : std::nullopt;
+    return from && *from < readable_end() && stalled_at_ != readable_end();
+}
+
+bool ShareLeader::awaits_records() const {
+    return partition_ && partition_->next_offset().has_value();
+}
+
+// ----------------------------------------------------------------------------------------- writing
+
+void ShareLeader::acknowledge(SessionId session,
+                              std::span<const Acknowledgement> all,
+                              Acknowledged done) {
+    if (!partition_)
+        return reply(std::move(done),
+                     error_ == WireError::none ? WireError::invalid_record_state : error_);
+    const ShareSettings now = settings();
+    const auto renewed = std::ranges::count(all, AcknowledgeType::renew, &Acknowledgement::type);
+    if (renewed > 0 && !now.may_renew)
+        return reply(std::move(done), WireError::invalid_record_state);
+    partition_->set_limits(now.limits);
+    const WireError error =
+        partition_->acknowledge(session, all, surroundings_.runtime.clock.now());
+    const bool waits = error == WireError::none && renewed < std::ssize(all) &&
+                       now.limits.mistake != ShareMistake::reply_unwritten;
+    // Records below the start may be part of the current write.
+    if (waits && (partition_->has_unwritten() || is_writing_)) {
+        (partition_->has_unwritten() ? unwritten_ : writing_).push_back(std::move(done));
+    } else {
+        reply(std::move(done), error);
+    }
+    report(session);
+    settle();
+}
+
+void ShareLeader::end_session(SessionId session) {
+    if (sessions_.erase(session) == 0) return;
+    if (partition_) partition_->end_session(session);
+    settle();
+}
+
+// After every step of the machine.
+void ShareLeader::settle() {
+    surroundings_.on_change(key_);
+    if (!partition_) return;
+    report({});
+    write();
+    const Instant due = partition_->wake_at();
+    if (due >= timer_at_) return;
+    timer_at_ = due;
+    timer_ = surroundings_.runtime.executor.at(due, gate_.wrap([this] {
+        timer_at_ = Instant::never();
+        partition_->expire_locks(surroundings_.runtime.clock.now());
+        settle();
+    }));
+}
+
+void ShareLeader::write() {
+    if (is_writing_ || !partition_->has_unwritten()) return;
+    is_writing_ = true;
+    writing_ = std::exchange(unwritten_, {});
+    StateRequest request{StateRequest::Kind::write, key_, state_epoch_, epoch_};
+    request.progress = *partition_->take_unwritten();
+    request.finished_count = partition_->finished_count();
+    surroundings_.channel.send(std::move(request), gate_.wrap([this](const StateResult& result) {
+        is_writing_ = false;
+        if (result.error != WireError::none) return fail(error_for_members(result.error));
+        for (Acknowledged& done : std::exchange(writing_, {}))
+            reply(std::move(done), WireError::none);
+        settle();
+    }));
+}
+
+void ShareLeader::report(SessionId actor) {
+    runtime::Trace& sink = surroundings_.runtime.trace;
+    const auto changes = partition_->take_changes();
+    if (!sink.wants(runtime::TraceLevel::state)) return;
+    const Instant now = surroundings_.runtime.clock.now();
+    for (const auto& [range, record] : changes) {
+        const bool is_locked = record.delivery.state == RecordState::acquired;
+        const auto member = sessions_.find(is_locked ? record.owner : actor);
+        trace::emit(
+            sink,
+            trace::kinds::ShareChanged{key_.group,
+                                       surroundings_.image->find_topic(key_.topic)->name,
+                                       key_.index,
+                                       range.first,
+                                       range.last,
+                                       std::string(name(record.delivery.state)),
+                                       record.delivery.count,
+                                       member == sessions_.end() ? "" : member->second,
+                                       is_locked ? (record.lock_end - now).milliseconds() : 0,
+                                       partition_->state().start});
+    }
+}
+
+void ShareLeader::fail(WireError error) {
+    if (error_ != WireError::none) return;
+    error_ = error;
+    partition_.reset();
+    timer_.cancel();
+    for (Reader& reader : std::exchange(readers_, {}))
+        reply(std::move(reader), {error});
+    is_reading_ = false;
+    for (auto* waiting : {&writing_, &unwritten_}) {
+        for (Acknowledged& done : std::exchange(*waiting, {}))
+            reply(std::move(done), error);
+    }
+    surroundings_.on_change(key_);
+}
+
+bool ShareLeader::is_unused() const {
+    return sessions_.empty() && readers_.empty() && !is_writing_;
+}
+
+// The callbacks belong to the caller, and may outlive this leader.
+void ShareLeader::reply(Acknowledged done, WireError error) {
+    surroundings_.runtime.executor.post(
+        surroundings_.gate.wrap([done = std::move(done), error]() mutable { done(error); }));
+}
+
+void ShareLeader::reply(Reader reader, Fetched fetched) {
+    surroundings_.runtime.executor.post(surroundings_.gate.wrap(
+        [done = std::move(reader.done), fetched = std::move(fetched)]() mutable {
+            done(std::move(fetched));
+        }));
+}
+
+ShareSettings ShareLeader::settings() const {
+    return ShareSettings::of(*surroundings_.image, key_.group, surroundings_.options);
+}
+
+}  // namespace glasslog::coordinator::share

@@ -1,0 +1,129 @@
+#include "core/protocol/api_list.hpp"
+#include "tests/core/broker/broker_lab.hpp"
+
+namespace glasslog::broker::test {
+namespace {
+
+using protocol::ShareFetchRequest;
+using protocol::ShareFetchResponse;
+using protocol::WireError;
+
+// The group "g" starts at offset 0 of "jobs", which has three records.
+class ShareFetchTest : public testing::Test {
+protected:
+    ShareFetchTest() {
+        lab.create(admin, "jobs", 1);
+        for (int i = 0; i < 3; ++i)
+            lab.produce(admin, "jobs", 0, 10);
+        jobs = lab.reactor().image().find_topic("jobs")->id;
+        ask(admin, protocol::FindCoordinatorRequest{.coordinator_keys = {"g"}});
+        lab.run_for(Duration::seconds(1));
+        rewind();
+    }
+
+    template <typename Request>
+    typename Request::Response ask(rpc::Client& connection, const Request& request) {
+        return lab.ask<typename Request::Response>(connection, request).value();
+    }
+
+    void rewind() {
+        const auto set = ask(
+            admin,
+            protocol::AlterShareGroupOffsetsRequest{"g",
+                                                    {{"jobs", {{PartitionIndex(0), Offset(0)}}}}});
+        EXPECT_EQ(set.responses.at(0).partitions.at(0).error_code, WireError::none);
+    }
+
+    // accepted: the offsets up to this one.
+    ShareFetchRequest share_fetch(std::int32_t epoch,
+                                  std::optional<std::int64_t> accepted = {}) const {
+        ShareFetchRequest request{"g", "m", epoch, 1000, 1, 1 << 20, 100, 100};
+        request.topics.push_back({jobs, {{PartitionIndex(0)}}});
+        if (accepted)
+            request.topics[0].partitions[0].acknowledgement_batches.push_back(
+                {Offset(0), Offset(*accepted), {1}});
+        return request;
+    }
+
+    static std::int64_t acquired_count(const ShareFetchResponse& response) {
+        if (response.responses.empty()) return 0;
+        std::int64_t count = 0;
+        for (const auto& acquired : response.responses[0].partitions.at(0).acquired_records)
+            count += acquired.last_offset - acquired.first_offset + 1;
+        return count;
+    }
+
+    BrokerLab lab{2,
+                  {{"offsets.topic.num.partitions", "1"},
+                   {"share.coordinator.state.topic.num.partitions", "1"},
+                   {"group.share.partition.max.record.locks", "3"}}};
+    rpc::Client& admin = lab.connect();
+    rpc::Client& worker = lab.connect();
+    Uuid jobs;
+};
+
+// KAFKA-19227.
+TEST_F(ShareFetchTest, AWaitingFetchGetsANewRecordAfterOthersHaveMadeRoom) {
+    ask(worker, share_fetch(0));
+    ShareFetchRequest patient = share_fetch(0);
+    patient.max_wait_ms = 20'000;
+    const auto waiting = lab.begin<ShareFetchResponse>(lab.connect(), patient);
+    lab.run_for(Duration::seconds(1));
+    ask(worker, share_fetch(-1, 2));
+
+    lab.produce(admin, "jobs", 0, 10);
+
+    ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }, Duration::seconds(1)));
+    EXPECT_EQ(acquired_count(*waiting->response), 1);
+}
+
+TEST_F(ShareFetchTest, RespondsOnceWhenTheTopicIsDeletedDuringAnAcknowledgement) {
+    for (int round = 0; round < 40; ++round) {
+        rpc::Client& member = lab.connect();
+        ASSERT_EQ(acquired_count(ask(member, share_fetch(0))), 3);
+        const auto deleted = lab.begin<protocol::DeleteTopicsResponse>(
+            admin,
+            protocol::DeleteTopicsRequest{.topics = {{"jobs"}}, .timeout_ms = 5000});
+        lab.run_for(Duration::microseconds(100 * round));
+
+        EXPECT_EQ(ask(member, share_fetch(1, 2)).error_code, WireError::none);
+
+        ASSERT_TRUE(lab.run_until([&] { return deleted->is_over; }));
+        lab.create(admin, "jobs", 1);
+        for (int i = 0; i < 3; ++i)
+            lab.produce(admin, "jobs", 0, 10);
+        jobs = lab.reactor().image().find_topic("jobs")->id;
+        rewind();
+    }
+}
+
+TEST_F(ShareFetchTest, TheSessionOfAFormerMemberDoesNotDefeatAReset) {
+    ask(worker, share_fetch(0));
+    ask(worker, share_fetch(1, 2));
+
+    rewind();
+
+    rpc::Client& next = lab.connect();
+    std::int64_t count = acquired_count(ask(next, share_fetch(0)));
+    lab.run_for(Duration::seconds(1));
+    count += acquired_count(ask(next, share_fetch(1)));
+    EXPECT_EQ(count, 3);
+}
+
+TEST_F(ShareFetchTest, LimitsThePartitionsOfAllSessionsTogether) {
+    ShareFetchRequest wide = share_fetch(0);
+    for (std::int32_t index = 1; index < 10'000; ++index)
+        wide.topics[0].partitions.push_back({PartitionIndex(index)});
+    wide.max_records = 0;
+    WireError error = WireError::none;
+
+    for (int member = 0; member < 30 && error == WireError::none; ++member) {
+        wide.member_id = std::to_string(member);
+        error = ask(worker, wide).error_code;
+    }
+
+    EXPECT_EQ(error, WireError::share_session_limit_reached);
+}
+
+}  // namespace
+}  // namespace glasslog::broker::test
