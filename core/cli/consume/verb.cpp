@@ -1,6 +1,7 @@
 // glasslog consume: prints the records of a topic, one per line.
 
 #include "core/cli/consume/reading.hpp"
+#include "core/cli/consume/working.hpp"
 #include "core/cli/json.hpp"
 #include "core/cli/schema/decoding.hpp"
 #include "core/cli/session.hpp"
@@ -21,6 +22,7 @@ namespace {
 
 struct ConsumeFlags {
     ReadFlags read;
+    ShareFlags share;
     bool is_json = false;
     std::string key_separator = "\t";
     bool prints_key = false;
@@ -108,7 +110,8 @@ bool print_consumed(const std::vector<client::ConsumedRecord>& records,
 ExitCode run(ConsumeFlags flags) {
     if (::isatty(STDOUT_FILENO) != 0) flags.prints_schema_ids = true;
     // A member whose pipe is closed must still leave its group.
-    if (flags.read.member.group.has_value()) os::survive_closed_output();
+    const bool is_shared = flags.share.group || flags.share.acknowledge;
+    if (flags.read.member.group || is_shared) os::survive_closed_output();
     std::optional<schema::RegistryConfig> registry;
     if (flags.registry) {
         registry = {*flags.registry, Duration::milliseconds(flags.read.client.timeout_ms)};
@@ -116,9 +119,11 @@ ExitCode run(ConsumeFlags flags) {
         flags.read.poll_records_max = 1;
     }
     RecordDecoder decoder(registry);
-    return decoder.finish(read_records("consume", flags.read, [&](const auto& records, Duration) {
+    const RecordSink print = [&](const auto& records, Duration) {
         return print_consumed(records, flags, decoder);
-    }));
+    };
+    return decoder.finish(is_shared ? work_on_records(flags.read, flags.share, print)
+                                    : read_records("consume", flags.read, print));
 }
 
 void add_output_flags(CLI::App& verb, ConsumeFlags& flags) {
@@ -189,6 +194,7 @@ void add_consume_verb(CLI::App& app, Action& action) {
         ->capture_default_str()
         ->check(CLI::IsMember({"read_uncommitted", "read_committed"}));
     add_member_flags(*verb, flags->read.member);
+    add_share_flags(*verb, flags->share);
     add_output_flags(*verb, *flags);
     add_client_flags(*verb, flags->read.client);
     verb->footer(
@@ -197,6 +203,7 @@ void add_consume_verb(CLI::App& app, Action& action) {
         "  glasslog consume orders --partition 0 --offset 100 --max-messages 10 --json\n"
         "  glasslog consume orders --group billing --from-beginning --print-rebalances\n"
         "  glasslog consume 'orders.*' --regex --group audit --group-protocol consumer\n"
+        "  glasslog consume jobs --share workers\n"
         "  glasslog consume orders --from-beginning --isolation-level read_committed\n"
         "  glasslog consume orders --schema-registry http://localhost:8081\n"
         "  glasslog consume orders --print-timestamp --key-separator :");

@@ -9,6 +9,7 @@ namespace glasslog::cli {
 namespace {
 
 std::optional<Offset> consumer_lag(const PartitionProgress& progress) {
+    if (progress.unfinished) return Offset(*progress.unfinished);
     if (!progress.committed || !progress.end) return std::nullopt;
     return Offset(*progress.end - *progress.committed);
 }
@@ -97,6 +98,11 @@ std::string group_text(const client::GroupDescription& group,
                               offset_cell(one.end),
                               offset_cell(consumer_lag(one)),
                               one.member_id});
+    }
+    if (type == "share") {  // a partition can have several members
+        partitions[0][1] = "START";
+        for (auto& row : partitions)
+            row.pop_back();
     }
     std::string text = aligned_text(head);
     if (!group.members.empty()) text += fmt::format("\n{}", aligned_text(members));

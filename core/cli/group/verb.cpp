@@ -33,6 +33,7 @@ struct GroupFlags {
     bool executes = false;
     bool is_tolerant = false;  // --if-exists
     bool is_json = false;
+    bool is_share = false;  // for a group that does not exist yet
 };
 
 class GroupCommand {
@@ -67,17 +68,29 @@ private:
     Session session_;
     client::Admin admin_;
     client::GroupAdmin group_;
-    std::size_t member_count_ = 0;  // set by check_before_reset()
+    std::size_t member_count_ = 0;        // set by check_before_reset()
+    bool is_share_ = flags_.is_share;     // set by description()
+    client::ShareOffsets share_offsets_;  // set by committed()
 };
 
 Expected<client::GroupDescription, ClientError> GroupCommand::description() {
-    return session_.wait<client::GroupDescription>(
-        [this](auto done) { group_.describe(std::move(done)); });
+    auto group = TRY(session_.wait<client::GroupDescription>(
+        [this](auto done) { group_.describe(std::move(done)); }));
+    is_share_ = group.summary.type == "share";
+    return group;
 }
 
+// Of a share group, its start offsets.
 Expected<CommittedOffsets, ClientError> GroupCommand::committed() {
-    return session_.wait<CommittedOffsets>(
-        [this](auto done) { group_.list_offsets(std::move(done)); });
+    if (!is_share_)
+        return session_.wait<CommittedOffsets>(
+            [this](auto done) { group_.list_offsets(std::move(done)); });
+    share_offsets_ = TRY(session_.wait<client::ShareOffsets>(
+        [this](auto done) { group_.list_share_offsets(std::move(done)); }));
+    CommittedOffsets starts;
+    for (const auto& [partition, offset] : share_offsets_)
+        starts[partition].offset = offset.start;
+    return starts;
 }
 
 Expected<void, ClientError> GroupCommand::refresh() {
@@ -147,6 +160,11 @@ GroupCommand::Outcome GroupCommand::describe() {
     std::ranges::sort(group.members, {}, &client::MemberDescription::member_id);
     const auto offsets = TRY(committed());
     std::vector<PartitionProgress> progress = progress_of(group, offsets);
+    for (PartitionProgress& one : progress) {
+        const auto found = share_offsets_.find(one.partition);
+        if (found != share_offsets_.end() && found->second.lag >= 0)
+            one.unfinished = found->second.lag;
+    }
     const auto has_ends = add_ends(progress);
     fmt::print(
         "{}",
@@ -253,16 +271,20 @@ GroupCommand::Outcome GroupCommand::reset() {
                         partition.text() + " has no committed offset to shift; use --to-offset");
     }
     const auto after = TRY(targets(partitions, before));
+    const auto alter =
+        is_share_ ? &client::GroupAdmin::alter_share_offsets : &client::GroupAdmin::alter_offsets;
     if (flags_.executes)
-        TRY(session_.wait<void>([&](auto done) { group_.alter_offsets(after, std::move(done)); }));
+        TRY(session_.wait<void>([&](auto done) { (group_.*alter)(after, std::move(done)); }));
     print_reset(before, after);
     return ExitCode::done;
 }
 
 GroupCommand::Outcome GroupCommand::remove() {
     const auto partitions = TRY(selected({}));
+    if (!flags_.topics.empty()) ignore(description(), "the deletion has the same error");
     const auto deleted = session_.wait<void>([&](auto done) {
         if (flags_.topics.empty()) return group_.delete_group(std::move(done));
+        if (is_share_) return group_.delete_share_offsets(flags_.topics, std::move(done));
         group_.delete_offsets(partitions, std::move(done));
     });
     if (!deleted && flags_.is_tolerant && deleted.error().code == WireError::group_id_not_found) {
@@ -321,19 +343,20 @@ void add_reset_flags(CLI::App& verb, GroupFlags& flags) {
                      "The first record at or after this time, in milliseconds since 1970 UTC")
         ->check(CLI::NonNegativeNumber);
     target->add_option("--shift-by N", flags.shift, "Forwards, or backwards if N is negative");
+    verb.add_flag("--share", flags.is_share, "If the group does not exist, create a share group");
     verb.add_flag("--execute", flags.executes, "Commit the new offsets (default: only show them)");
     verb.add_flag("--json", flags.is_json, "Print a JSON array");
     verb.footer(
         "Examples:\n"
         "  glasslog group reset billing --to-earliest --execute\n"
+        "  glasslog group reset workers --share --topic jobs --to-earliest --execute\n"
         "  glasslog group reset billing --topic orders --partition 2 --shift-by -100");
 }
 
 }  // namespace
 
 void add_group_verb(CLI::App& app, Action& action) {
-    CLI::App* group =
-        app.add_subcommand("group", "List, describe, reset and delete consumer groups");
+    CLI::App* group = app.add_subcommand("group", "List, describe, reset and delete groups");
     group->require_subcommand(1);
     group->footer(
         "Examples:\n"

@@ -1,6 +1,6 @@
 #pragma once
 
-// Admin client for consumer groups and their committed offsets.
+// Admin client for groups of all types, and their offsets.
 
 #include "core/client/group/committed_offsets.hpp"
 #include "core/client/retries.hpp"
@@ -14,7 +14,7 @@ namespace glasslog::client {
 
 struct GroupSummary {
     std::string group_id;
-    std::string type;   // "classic", "consumer"
+    std::string type;   // "classic", "consumer", "share", "streams"
     std::string state;  // "Stable", "Empty", ...
 };
 
@@ -33,6 +33,14 @@ struct GroupDescription {
     CoordinatorAddress coordinator = {};
 };
 
+// Of a partition in a share group. lag: the unfinished records; -1 if it is unknown.
+struct ShareOffset {
+    Offset start;
+    std::int64_t lag = -1;
+};
+
+using ShareOffsets = std::map<TopicPartition, ShareOffset>;
+
 // The groups that one broker coordinates. The broker must be in the view of the cluster.
 void list_groups(Retries& retries, NodeId broker, ClientDone<std::vector<GroupSummary>> done);
 
@@ -42,7 +50,8 @@ public:
     GroupAdmin(Cluster& cluster, const std::string& group_id)
         : timeout_(cluster.config().request_timeout), retries_(cluster), link_(cluster, group_id) {}
 
-    // A group of either protocol. Error: GROUP_ID_NOT_FOUND.
+    // A group of any type. The members of a streams group have the partitions of their active
+    // tasks. Error: GROUP_ID_NOT_FOUND.
     void describe(ClientDone<GroupDescription> done);
 
     // Empty for a group that does not exist.
@@ -57,7 +66,16 @@ public:
     // Also deletes the offsets. Errors: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND.
     void delete_group(ClientDone<void> done);
 
+    // The same three for a share group. Partitions without a start offset are left out.
+    // NON_EMPTY_GROUP: the group has members.
+    void list_share_offsets(ClientDone<ShareOffsets> done);
+    void alter_share_offsets(const CommittedOffsets& offsets, ClientDone<void> done);
+    void delete_share_offsets(const std::vector<std::string>& topics, ClientDone<void> done);
+
 private:
+    template <typename Request, typename... Others>
+    void describe_with(ClientDone<GroupDescription> done);
+
     template <typename Out, typename Request>
     void ask(const Request& request, ClientDone<Out> done);
 

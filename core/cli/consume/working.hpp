@@ -1,0 +1,20 @@
+#pragma once
+
+// Reads a topic as a member of a share group, for `glasslog consume --share`.
+
+#include "core/cli/consume/reading.hpp"
+
+namespace glasslog::cli {
+
+struct ShareFlags {
+    std::optional<std::string> group;
+    std::optional<std::string> acknowledge;  // accept, release or reject
+};
+
+// --share and the options that depend on it.
+void add_share_flags(CLI::App& verb, ShareFlags& flags);
+
+// Like read_records(). Records are acknowledged after the sink has taken them.
+ExitCode work_on_records(const ReadFlags& flags, const ShareFlags& share, const RecordSink& sink);
+
+}  // namespace glasslog::cli
