@@ -62,6 +62,12 @@ std::uint64_t seed_count() {
 const std::string& expected_failure(const std::string& file) {
     static const std::map<std::string, std::string> reasons{
         {"regressions/deleted-marker-twin.scenario", "last-stable(orders-0) == high-watermark"},
+        {"regressions/share/first-start-twin.scenario", "no-record-passed violated"},
+        {"regressions/share/unwritten-acceptance-twin.scenario", "accepted-stays"},
+        {"lessons/twins/queue-or-log.scenario", "expected idle(workers) == 0"},
+        {"lessons/twins/poison-record.scenario", "delivery-limit violated"},
+        {"lessons/twins/lock-timeout.scenario", "worked-once violated"},
+        {"lessons/twins/shared-order.scenario", "worked-in-order violated"},
         {"lessons/twins/acks.scenario", "expected lost(p1) == 0"},
         {"lessons/twins/cut-off-leader.scenario", "no follower took over"},
         {"lessons/twins/leader-crash.scenario", "no follower took over"},

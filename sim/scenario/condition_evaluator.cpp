@@ -39,7 +39,8 @@ constexpr std::array relevant{
     kinds::ZnodeChanged::kind.number,       kinds::ZnodeWriteRejected::kind.number,
     kinds::SessionChanged::kind.number,     kinds::WatchFired::kind.number,
     kinds::SessionSeen::kind.number,        kinds::RoleClaimed::kind.number,
-    kinds::TokenChecked::kind.number};
+    kinds::TokenChecked::kind.number,       kinds::ShareLoaded::kind.number,
+    kinds::ShareChanged::kind.number,       kinds::WorkReported::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {
@@ -100,7 +101,7 @@ trace::AnyKind decode_if_relevant(const trace::Event& event) {
 }
 
 bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
-    const bool is_of_group = groups_.see(node, kind);
+    const bool is_of_group = shares_.see(node, kind) || groups_.see(node, kind);
     const bool is_of_ensemble = ensemble_.see(node, kind);
     return see_server(node, kind) || see_transactions(node, kind) || is_of_group || is_of_ensemble;
 }
@@ -323,6 +324,13 @@ std::int64_t ConditionEvaluator::of_writer(const std::string& function,
     return function == "aborts" ? client.aborts : client.fenced;
 }
 
+std::int64_t ConditionEvaluator::of_queue(const std::string& function,
+                                          const std::string& group) const {
+    return shares_.value(function, group, [this](const std::string& name) {
+        return Offset(partition(name).high_watermark);
+    });
+}
+
 std::int64_t ConditionEvaluator::of_topics(const std::string& function,
                                            const std::string& creator) const {
     const auto found = history_.creators().find(creator);
@@ -355,6 +363,7 @@ std::int64_t ConditionEvaluator::call(const Call& call,
     }
     if (function->subject == Subject::group)
         return of_group(call.function, groups_.groups().at(call.argument));
+    if (function->subject == Subject::queue) return of_queue(call.function, call.argument);
     if (call.function == "assigned") return std::ssize(groups_.application(call.argument).owned);
     if (call.function == "processed-by") return groups_.application(call.argument).processed;
     if (function->subject == Subject::server) return of_member(call, bound);

@@ -8,6 +8,7 @@
 #include "sim/scenario/checks/history.hpp"
 #include "sim/scenario/groups/group_history.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/scenario/share/share_history.hpp"
 #include "sim/scenario/zookeeper/ensemble_history.hpp"
 
 #include <cstdint>
@@ -93,6 +94,13 @@ public:
 
     const GroupHistory& group_history() const { return groups_; }
 
+    ShareHistory& share_history() { return shares_; }
+
+    const ShareHistory& share_history() const { return shares_; }
+
+    // A function of conditions about a share group.
+    std::int64_t of_queue(const std::string& function, const std::string& group) const;
+
     EnsembleHistory& ensemble_history() { return ensemble_; }
 
 private:
@@ -111,6 +119,7 @@ private:
 
     const History& history_;
     GroupHistory groups_;
+    ShareHistory shares_;
     EnsembleHistory ensemble_;
     std::map<std::string, ReplicatedPartition> partitions_;
     std::map<NodeId, QuorumMemberValues> members_;

@@ -22,6 +22,11 @@ void compact_with(BrokerRules& rules) {
     rules.storage.compaction = rule;
 }
 
+template <coordinator::ShareMistake mistake>
+void share_with(BrokerRules& rules) {
+    rules.groups.share = mistake;
+}
+
 constexpr std::array mistakes{
     Mistake{
         "keep-torn-tail",
@@ -121,6 +126,11 @@ constexpr std::array mistakes{
         [](BrokerRules& rules) { rules.groups.commit_fencing = coordinator::CommitFencing::none; }},
     Mistake{"assign-before-revocation",
             [](BrokerRules& rules) { rules.groups.handover = coordinator::Handover::at_once; }},
+    Mistake{"share-start-unwritten", share_with<coordinator::ShareMistake::start_unwritten>},
+    Mistake{"share-reply-unwritten", share_with<coordinator::ShareMistake::reply_unwritten>},
+    Mistake{"share-foreign-ack", share_with<coordinator::ShareMistake::foreign_release>},
+    Mistake{"share-start-over-locks", share_with<coordinator::ShareMistake::start_over_locks>},
+    Mistake{"share-no-delivery-limit", share_with<coordinator::ShareMistake::no_delivery_limit>},
     Mistake{"read-past-lso",
             [](BrokerRules& rules) {
                 rules.replication.stable_read = replication::StableReadRule::inclusive;

@@ -12,6 +12,7 @@
 #include "sim/scenario/journal/history_check.hpp"
 #include "sim/scenario/marks/marks.hpp"
 #include "sim/scenario/security/access_checks.hpp"
+#include "sim/scenario/share/worker_program.hpp"
 #include "sim/scenario/step_runner.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
 #include "sim/scenario/testbed.hpp"
@@ -40,6 +41,7 @@ struct Run::Parts {
             expectations.see_broken(promise, text);
         };
         add_applications();
+        watch_workers(scenario, conditions.share_history(), broken);
         if (!conditions.group_history().groups().empty()) group_checks.emplace(conditions, broken);
         if (history.has_transactions())
             transaction_checks.emplace(cluster.world(), history, conditions, broken);
@@ -127,6 +129,7 @@ struct Run::Parts {
     std::size_t next_branch = 0;
 
     void add_applications();
+    void wait_for_queues();
     void attach_extensions();
     void abort_run(const BrokenRule& rule);
     bool run_until(UniqueFunction<bool()> finished, Duration limit);
@@ -240,6 +243,24 @@ void Run::Parts::add_applications() {
     }
 }
 
+void Run::Parts::wait_for_queues() {
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+        if (worker == nullptr ||
+            !cluster.world().is_running(*cluster.world().find_node(load.client)))
+            continue;
+        const auto queued = [&] { return conditions.of_queue("queued", worker->group); };
+        if (run_until([&] { return queued() == 0; }, converge_limit) || is_aborted) continue;
+        expectations.see_broken("queue-drains",
+                                fmt::format("{}: {} records are unfinished {} after the end",
+                                            worker->group,
+                                            queued(),
+                                            converge_limit));
+        break;
+    }
+    conditions.share_history().conclude();
+}
+
 void Run::Parts::attach_extensions() {
     const Testbed::Context context{scenario, history, cluster, expectations, writer.has_value()};
     for (const Use& use : scenario.uses)
@@ -343,7 +364,8 @@ void Run::Parts::wait_for_quiet() {
         return topic.replicas > 1;
     });
     const bool has_internal_replicas =
-        (group_checks || transaction_checks) && scenario.brokers.size() > 1;
+        (group_checks || transaction_checks || !conditions.share_history().is_empty()) &&
+        scenario.brokers.size() > 1;
     if (!is_replicated && !has_internal_replicas) return;
     run_until([this] { return cluster.are_replicas_in_sync() && are_records_committed(); },
               in_sync_limit);
@@ -403,6 +425,12 @@ void Run::Parts::wait_for_groups() {
 // Automatic commits continue after the end, so replicas are compared between two of them.
 bool Run::Parts::are_commits_replicated() const {
     if (!conditions.are_transaction_states_replicated()) return false;
+    for (const char* name : {"__share_group_state-0", "__consumer_offsets-0"}) {
+        if (conditions.share_history().is_empty()) break;
+        if (const PartitionValues values = conditions.partition(name);
+            values.high_watermark < values.log_end)
+            return false;
+    }
     return std::ranges::all_of(conditions.group_history().groups(), [this](const auto& entry) {
         const PartitionValues values = conditions.partition(entry.second.offsets_partition);
         return values.high_watermark >= values.log_end;
@@ -436,6 +464,7 @@ void Run::Parts::check_final_state() {
     wait_for_transactions();
     wait_for_consumers();
     if (group_checks) wait_for_groups();
+    wait_for_queues();
     if (group_checks && transaction_checks) {  // members may have written more
         wait_for_transactions();
         wait_for_consumers();
@@ -534,6 +563,7 @@ void Run::Parts::count_records(RunReport& report) {
         if (std::holds_alternative<MemberLoad>(load.work))
             report.consumed += conditions.group_history().application(load.client).processed;
     }
+    report.consumed += conditions.share_history().processed_count();
 }
 
 RunReport run_scenario(const Scenario& scenario, std::uint64_t seed, RunOptions options) {

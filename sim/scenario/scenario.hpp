@@ -10,6 +10,7 @@
 #include "sim/scenario/ecosystem/loads.hpp"
 #include "sim/scenario/extension.hpp"
 #include "sim/scenario/marks/properties.hpp"
+#include "sim/scenario/share/worker_load.hpp"
 #include "sim/scenario/steps.hpp"
 
 #include <cstdint>
@@ -153,6 +154,7 @@ struct LoadSpec {
     std::variant<ProduceLoad,
                  ConsumeLoad,
                  MemberLoad,
+                 WorkerLoad,
                  TopicsLoad,
                  VotersLoad,
                  ReassignLoad,

@@ -10,6 +10,7 @@
 #include "sim/scenario/groups/group_checks.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
 #include "sim/scenario/security/access_checks.hpp"
+#include "sim/scenario/share/share_history.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
 #include "sim/scenario/transactions/transaction_checks.hpp"
 #include "sim/scenario/zookeeper/checks/zookeeper_checks.hpp"
@@ -27,6 +28,7 @@ const std::string watermark = "high-watermark-sound";
 const std::string quorum_sound = "quorum-sound";            // all theorems about the quorum
 const std::string replication_sound = "replication-sound";  // all theorems about replicas
 const std::string groups_sound = "groups-sound";            // all theorems about groups
+const std::string queues_sound = "queues-sound";            // all theorems about share groups
 const std::string in_order = "consumed-in-order";
 
 }  // namespace
@@ -39,12 +41,15 @@ const std::vector<std::string>& promise_names() {
                                      in_order,
                                      quorum_sound,
                                      replication_sound,
-                                     groups_sound};
+                                     groups_sound,
+                                     queues_sound};
         out.insert(out.end(), quorum_promises().begin(), quorum_promises().end());
         out.insert(out.end(), replica_promises().begin(), replica_promises().end());
         out.insert(out.end(), liveness_promises().begin(), liveness_promises().end());
         out.insert(out.end(), group_promises().begin(), group_promises().end());
         out.insert(out.end(), delivery_promises().begin(), delivery_promises().end());
+        out.insert(out.end(), queue_promises().begin(), queue_promises().end());
+        out.insert(out.end(), work_promises().begin(), work_promises().end());
         out.insert(out.end(), storage_promises().begin(), storage_promises().end());
         out.insert(out.end(), transaction_promises().begin(), transaction_promises().end());
         out.insert(out.end(), zookeeper_promises().begin(), zookeeper_promises().end());
@@ -115,6 +120,8 @@ void Expectations::see_broken(const std::string& promise, const std::string& tex
         violate(replication_sound, promise + ": " + text);
     if (std::ranges::count(group_promises(), promise) > 0)
         violate(groups_sound, promise + ": " + text);
+    if (std::ranges::count(queue_promises(), promise) > 0)
+        violate(queues_sound, promise + ": " + text);
     if (std::ranges::count(quorum_promises(), promise) > 0)
         violate(quorum_sound, promise + ": " + text);
 }

@@ -8,12 +8,29 @@
 #include "sim/scenario/ecosystem/source_program.hpp"
 #include "sim/scenario/groups/member_program.hpp"
 #include "sim/scenario/mistakes.hpp"
+#include "sim/scenario/share/worker_program.hpp"
 #include "sim/scenario/transactions/transactional_program.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace glasslog::sim {
+namespace {
+
+// With the default, a broker without power could block a ReassignLoad for the whole run.
+std::optional<Duration> request_timeout_of(const LoadSpec& load) {
+    using Timeout = std::optional<Duration>;
+    return std::visit(
+        overloaded{[](const ProduceLoad& work) { return Timeout(work.request_timeout); },
+                   [](const ConsumeLoad& work) { return Timeout(work.request_timeout); },
+                   [](const MemberLoad& work) { return Timeout(work.request_timeout); },
+                   [](const WorkerLoad& work) { return Timeout(work.request_timeout); },
+                   [](const ReassignLoad&) { return Timeout(Duration::seconds(2)); },
+                   [](const auto&) { return Timeout(); }},
+        load.work);
+}
+
+}  // namespace
 
 std::unique_ptr<LoadProgram> ScenarioCluster::voters_program(const LoadSpec& load,
                                                              const runtime::Runtime& runtime,
@@ -31,6 +48,7 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                            const runtime::Runtime& runtime) {
     client::ClusterConfig cluster = client_config_;
     cluster.client_id = load.client;
+    cluster.request_timeout = request_timeout_of(load).value_or(cluster.request_timeout);
     for (runtime::Endpoint& broker : cluster.bootstrap) {
         if (scenario_.security.plaintext.contains(load.client)) broker.port = plaintext_port;
     }
@@ -43,7 +61,6 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                 return std::make_unique<TopicsProgram>(runtime, cluster, load, history_);
             },
             [&](const ProduceLoad& work) -> Made {
-                cluster.request_timeout = work.request_timeout;
                 if (work.transaction_records > 0)
                     return std::make_unique<TransactionProgram>(runtime,
                                                                 cluster,
@@ -52,8 +69,7 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                                 history_);
                 return std::make_unique<ProducerProgram>(runtime, cluster, load, history_);
             },
-            [&](const ConsumeLoad& work) -> Made {
-                cluster.request_timeout = work.request_timeout;
+            [&](const ConsumeLoad&) -> Made {
                 return std::make_unique<ConsumerProgram>(runtime,
                                                          cluster,
                                                          load,
@@ -61,7 +77,6 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                          history_);
             },
             [&](const MemberLoad& member) -> Made {
-                cluster.request_timeout = member.request_timeout;
                 if (!member.output.empty())
                     return std::make_unique<ProcessorProgram>(runtime,
                                                               cluster,
@@ -69,6 +84,9 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                               scenario_,
                                                               history_);
                 return std::make_unique<MemberProgram>(runtime, cluster, load, history_);
+            },
+            [&](const WorkerLoad&) -> Made {
+                return std::make_unique<WorkerProgram>(runtime, cluster, load);
             },
             [&](const SourceLoad&) -> Made {
                 return std::make_unique<SourceProgram>(runtime, cluster, load, history_);
@@ -83,8 +101,6 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             [&](const ResourceLoad&) { return ensemble_.load_program(load, runtime, rules); },
             [&](const VotersLoad&) { return voters_program(load, runtime, cluster); },
             [&](const ReassignLoad&) -> Made {
-                // Otherwise a broker without power could block it for the whole run.
-                cluster.request_timeout = Duration::seconds(2);
                 std::vector<NodeId> brokers;
                 for (const std::string& name : scenario_.brokers)
                     brokers.push_back(*world_.find_node(name));

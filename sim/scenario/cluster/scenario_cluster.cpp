@@ -77,6 +77,9 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
         {"transaction.state.log.num.partitions", "1"},
         {"transaction.state.log.replication.factor", std::to_string(offsets_replicas)},
         {"transaction.state.log.min.isr", offsets_replicas == 3 ? "2" : "1"},
+        {"share.coordinator.state.topic.num.partitions", "1"},
+        {"share.coordinator.state.topic.replication.factor", std::to_string(offsets_replicas)},
+        {"share.coordinator.state.topic.min.isr", offsets_replicas == 3 ? "2" : "1"},
         {"glasslog.reactors", std::to_string(is_broker ? scenario.reactors : 1)}};
     for (std::int32_t i = 2; is_broker && i <= scenario.directories; ++i)
         properties["log.dirs"] += fmt::format(",data{}", i);
@@ -386,6 +389,7 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
     const char* const role = std::visit(overloaded{[](const ProduceLoad&) { return "producer"; },
                                                    [](const ConsumeLoad&) { return "consumer"; },
                                                    [](const MemberLoad&) { return "consumer"; },
+                                                   [](const WorkerLoad&) { return "consumer"; },
                                                    [](const SourceLoad&) { return "connector"; },
                                                    [](const JobLoad&) { return "job"; },
                                                    [](const RegistryLoad&) { return "registry"; },
@@ -435,15 +439,11 @@ void ScenarioCluster::start_loads() {
     if (const auto admin = world_.find_node("admin")) world_.stop(*admin);
     if (are_loads_finished_) return;
     for (const LoadSpec& load : scenario_.loads) {
-        const auto* const member = std::get_if<MemberLoad>(&load.work);
-        const auto* const producer = std::get_if<ProduceLoad>(&load.work);
-        const auto* const source = std::get_if<SourceLoad>(&load.work);
-        const auto* const session = std::get_if<SessionLoad>(&load.work);
-        if (session != nullptr && session->starts_later) continue;
-        if (member != nullptr && member->starts_later) continue;
-        if (source != nullptr && source->starts_later) continue;
-        if (producer != nullptr && producer->starts_later) continue;
-        world_.restart(*world_.find_node(load.client));
+        const auto starts_later = [](const auto& work) {
+            if constexpr (requires { work.starts_later; }) return work.starts_later;
+            return false;
+        };
+        if (!std::visit(starts_later, load.work)) world_.restart(*world_.find_node(load.client));
     }
 }
 

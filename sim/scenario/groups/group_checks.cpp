@@ -40,6 +40,7 @@ void GroupChecks::report(const char* promise,
 void GroupChecks::see(NodeId node, const trace::AnyKind& kind) const {
     const GroupHistory& history = conditions_.group_history();
     const auto& groups = history.groups();
+    if (history.is_of_other_group(kind)) return;
     kind.match(
         [&](const trace::kinds::GroupChanged& e) {
             report("generation-monotonic",

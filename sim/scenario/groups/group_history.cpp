@@ -49,8 +49,18 @@ void GroupHistory::add_application(NodeId node,
 }
 
 bool GroupHistory::see(NodeId node, const trace::AnyKind& kind) {
-    if (groups_.empty()) return false;
+    if (groups_.empty() || is_of_other_group(kind)) return false;
     return see_cluster(node, kind) || see_coordinator(node, kind) || see_application(node, kind);
+}
+
+bool GroupHistory::is_of_other_group(const trace::AnyKind& kind) const {
+    const std::string* group = nullptr;
+    kind.match([&](const kinds::GroupLoaded& e) { group = &e.group; },
+               [&](const kinds::GroupChanged& e) { group = &e.group; },
+               [&](const kinds::MemberJoined& e) { group = &e.group; },
+               [&](const kinds::MemberAssigned& e) { group = &e.group; },
+               [&](const kinds::MemberRemoved& e) { group = &e.group; });
+    return group != nullptr && !groups_.contains(*group);
 }
 
 bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {

@@ -23,6 +23,9 @@ public:
     // Returns true if the event may have changed a group.
     bool see(NodeId node, const trace::AnyKind& kind);
 
+    // True for what a coordinator reports about a share group.
+    bool is_of_other_group(const trace::AnyKind& kind) const;
+
     // The offset has a marker or an aborted record, so no group has to process it.
     void hide(const client::TopicPartition& partition, Offset offset);
 

@@ -98,10 +98,12 @@ Expected<Highlight, InputError> take_highlight(TokenReader& line, const Vocabula
     std::vector<std::string> names = words.nodes;
     names.insert(names.end(), words.partitions.begin(), words.partitions.end());
     names.insert(names.end(), words.groups.begin(), words.groups.end());
+    names.insert(names.end(), words.queues.begin(), words.queues.end());
     TRY(line.take_name(
         "high-watermark(PARTITION), last-stable(PARTITION), or a node, partition or group",
         names));
-    const bool is_group = std::ranges::count(words.groups, word) > 0;
+    const bool is_group =
+        std::ranges::count(words.groups, word) + std::ranges::count(words.queues, word) > 0;
     return Highlight{is_group ? HighlightKind::group : HighlightKind::log, word};
 }
 

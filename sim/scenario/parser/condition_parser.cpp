@@ -37,6 +37,8 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
                 return {"a load with transactions", &words.writers};
             case Subject::group:
                 return {"a group", &words.groups};
+            case Subject::queue:
+                return {"a share group", &words.queues};
             case Subject::partition:
                 return {"a partition", &words.partitions};
             case Subject::creator:

@@ -16,6 +16,7 @@
 #include "sim/scenario/parser/step_parser.hpp"
 #include "sim/scenario/parser/token_reader.hpp"
 #include "sim/scenario/security/security_parser.hpp"
+#include "sim/scenario/share/worker_program.hpp"
 #include "sim/scenario/transactions/transaction_parser.hpp"
 #include "sim/scenario/zookeeper/zookeeper_parser.hpp"
 
@@ -321,6 +322,8 @@ private:
         } else if (work == "consume" && line.skip("group")) {
             load.work = TRY(take_member_load(line, topics));
             TRY(check_session(line, load));
+        } else if (work == "consume" && !scenario_.is_zookeeper_mode && line.skip("share")) {
+            load.work = TRY(take_worker_load(line));
         } else if (work == "consume") {
             load.work = TRY(take_consume_load(line, scenario_));
         } else {

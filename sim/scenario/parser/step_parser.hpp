@@ -27,6 +27,7 @@ struct Vocabulary {
     std::vector<std::string> registries;
     std::vector<std::string> sessions;  // loads with a ZooKeeper session
     std::vector<std::string> groups;
+    std::vector<std::string> queues;  // share groups
     std::vector<std::string> topics;
     std::vector<std::string> partitions;  // "orders-0"
     std::vector<std::string> lets;
@@ -64,6 +65,7 @@ enum class Subject : std::uint8_t {
     member,
     writer,
     group,
+    queue,  // a share group
     creator,
     changer,
     mover,

@@ -388,7 +388,7 @@ TEST_F(WindowTest, TheCourseOpensALesson) {
     open_recorded();
     press("Ctrl+L");
     auto* const tree = dialog()->findChild<QTreeWidget*>();
-    EXPECT_EQ(tree->topLevelItemCount(), 13);
+    EXPECT_EQ(tree->topLevelItemCount(), 14);
 
     dialog()->accept();
     settle();

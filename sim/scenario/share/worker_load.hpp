@@ -1,0 +1,28 @@
+#pragma once
+
+// WorkerLoad: what follows `share` in the line `load W consume TOPIC share GROUP …`.
+
+#include "core/base/time.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace glasslog::sim {
+
+// An application in a share group: it polls, works on the records one by one, and acknowledges
+// each. It releases the records on which its work fails.
+struct WorkerLoad {
+    std::string group;
+    std::string from = "earliest";  // or "latest": share.auto.offset.reset
+    std::int64_t poll_records_max = 1;
+    Duration work;                       // for each record
+    std::optional<std::int64_t> poison;  // the offset at which the work always fails
+    std::int64_t fail_every = 0;         // each such delivery fails; 0: none
+    std::int64_t reject_every = 0;       // each such delivery is rejected; 0: none
+    std::optional<Duration> renew_every;
+    Duration request_timeout = Duration::seconds(30);
+    bool starts_later = false;  // by a `restart` step
+};
+
+}  // namespace glasslog::sim

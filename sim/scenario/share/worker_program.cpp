@@ -1,0 +1,165 @@
+#include "sim/scenario/share/worker_program.hpp"
+
+#include "core/trace/kinds/simulated/worker.hpp"
+#include "core/trace/log.hpp"
+#include "sim/scenario/cluster/scenario_cluster.hpp"
+
+namespace glasslog::sim {
+namespace {
+
+constexpr Duration worker_backoff = Duration::milliseconds(200);
+constexpr Duration worker_poll_wait = Duration::milliseconds(500);
+
+}  // namespace
+
+Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line) {
+    WorkerLoad load;
+    load.group = TRY(line.take_word("the name of a share group"));
+    while (!line.is_at_end()) {
+        const std::string word = TRY(line.take_one_of({"from",
+                                                       "batch",
+                                                       "work",
+                                                       "poison",
+                                                       "fail-every",
+                                                       "reject-every",
+                                                       "renew-every",
+                                                       "request-timeout",
+                                                       "later"}));
+        if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
+        if (word == "batch") load.poll_records_max = TRY(line.take_count(1, 10'000));
+        if (word == "work") load.work = TRY(line.take_duration());
+        if (word == "poison") load.poison = TRY(line.take_count(0));
+        if (word == "fail-every") load.fail_every = TRY(line.take_count(1));
+        if (word == "reject-every") load.reject_every = TRY(line.take_count(1));
+        if (word == "renew-every") load.renew_every = TRY(line.take_timeout());
+        if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
+        if (word == "later") load.starts_later = true;
+    }
+    return load;
+}
+
+std::string print_worker_load(const WorkerLoad& load) {
+    std::string out = fmt::format("{} from {} batch {} work {}",
+                                  load.group,
+                                  load.from,
+                                  load.poll_records_max,
+                                  duration_text(load.work));
+    if (load.poison) out += fmt::format(" poison {}", *load.poison);
+    if (load.fail_every > 0) out += fmt::format(" fail-every {}", load.fail_every);
+    if (load.reject_every > 0) out += fmt::format(" reject-every {}", load.reject_every);
+    if (load.renew_every) out += " renew-every " + duration_text(*load.renew_every);
+    out += " request-timeout " + duration_text(load.request_timeout);
+    return load.starts_later ? out + " later" : out;
+}
+
+void watch_workers(const Scenario& scenario, ShareHistory& shares, ShareHistory::Broken broken) {
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+        if (worker == nullptr) continue;
+        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
+        for (std::int32_t i = 0; i < topic->partitions; ++i)
+            shares.add_queue(worker->group, {load.topic, PartitionIndex(i)});
+    }
+    if (shares.is_empty()) return;
+    const std::string& name = scenario.brokers.front();
+    const auto config = broker::config_from(server_properties(scenario, name), name);
+    shares.watch(config->groups.share.delivery_count_max, std::move(broken));
+}
+
+WorkerProgram::WorkerProgram(const runtime::Runtime& runtime,
+                             const client::ClusterConfig& cluster,
+                             const LoadSpec& load)
+    : runtime_(runtime),
+      load_(std::get<WorkerLoad>(load.work)),
+      admin_(runtime, cluster),
+      consumer_(runtime, cluster, {load_.group, {load.topic}}) {}
+
+// The start of a share group is a setting of the group, not of its members.
+void WorkerProgram::start() {
+    if (load_.from == "latest") return poll();
+    admin_.alter_configs({load_.group, protocol::ConfigResourceType::group},
+                         {{"share.auto.offset.reset", load_.from}},
+                         gate_.wrap([this](const auto& set) {
+                             if (set) return poll();
+                             timer_ = runtime_.executor.at(runtime_.clock.now() + worker_backoff,
+                                                           [this] { start(); });
+                         }));
+}
+
+bool WorkerProgram::leave(UniqueFunction<void()> done) {
+    leaving_ = std::move(done);
+    return true;
+}
+
+void WorkerProgram::poll() {
+    if (leaving_) return consumer_.close([this] { runtime_.executor.post(std::move(leaving_)); });
+    consumer_.poll(static_cast<std::size_t>(load_.poll_records_max),
+                   worker_poll_wait,
+                   [this](const auto& polled) {
+                       if (!polled) {
+                           trace::log(runtime_.trace,
+                                      trace::LogLevel::warning,
+                                      "worker",
+                                      polled.error().text());
+                           timer_ = runtime_.executor.at(runtime_.clock.now() + worker_backoff,
+                                                         [this] { poll(); });
+                           return;
+                       }
+                       unfinished_.assign(polled->begin(), polled->end());
+                       for (const client::SharedRecord& shared : unfinished_)
+                           report(shared, "received");
+                       renew();
+                       work_on_next();
+                   });
+}
+
+void WorkerProgram::work_on_next() {
+    if (unfinished_.empty()) {
+        renew_timer_.cancel();
+        return poll();
+    }
+    timer_ = runtime_.executor.at(runtime_.clock.now() + load_.work, [this] {
+        acknowledge(unfinished_.front());
+        unfinished_.pop_front();
+        work_on_next();
+    });
+}
+
+void WorkerProgram::renew() {
+    if (!load_.renew_every) return;
+    renew_timer_ = runtime_.executor.at(runtime_.clock.now() + *load_.renew_every, [this] {
+        for (const client::SharedRecord& shared : unfinished_)
+            consumer_.acknowledge(shared, client::AcknowledgeType::renew, {});
+        renew();
+    });
+}
+
+void WorkerProgram::acknowledge(const client::SharedRecord& shared) {
+    using client::AcknowledgeType;
+    const auto is_turn = [count = ++finished_count_](std::int64_t every) {
+        return every > 0 && count % every == 0;
+    };
+    std::pair outcome{AcknowledgeType::accept, "accepted"};
+    if (is_turn(load_.reject_every)) outcome = {AcknowledgeType::reject, "rejected"};
+    if (is_turn(load_.fail_every) || load_.poison == shared.record.offset.value())
+        outcome = {AcknowledgeType::release, "released"};
+    if (outcome.first == AcknowledgeType::accept) report(shared, "processed");
+    consumer_.acknowledge(shared,
+                          outcome.first,
+                          [this, shared, what = outcome.second](const auto& result) {
+                              report(shared, result ? what : "unconfirmed");
+                          });
+}
+
+void WorkerProgram::report(const client::SharedRecord& shared, const char* what) const {
+    const auto& [topic, index] = shared.record.partition;
+    trace::emit(runtime_.trace,
+                trace::kinds::WorkReported{load_.group,
+                                           topic,
+                                           index,
+                                           shared.record.offset,
+                                           what,
+                                           shared.delivery_count});
+}
+
+}  // namespace glasslog::sim
