@@ -57,6 +57,16 @@ std::int64_t lag_of(const trace::Snapshot& now, const trace::GroupPicture& group
         for (const std::string& partition : member.partitions)
             offsets.try_emplace(partition, 0);
     }
+    // In a share group, records after the start can be finished.
+    for (const auto& [partition, queue] : group.queues) {
+        offsets[partition] =
+            queue.start + std::count_if(queue.records.lower_bound(queue.start),
+                                        queue.records.end(),
+                                        [](const auto& entry) {
+                                            return entry.second.state == "acknowledged" ||
+                                                   entry.second.state == "archived";
+                                        });
+    }
     std::int64_t lag = 0;
     for (const auto& [name, offset] : offsets) {
         if (const auto partition = partition_in("log:" + name))

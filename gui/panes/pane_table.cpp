@@ -176,7 +176,7 @@ std::span<const PaneSpec> pane_specs() {
          [](const Session& s) { return shows(s, "logs"); }},
         {"groups", tr_later("Consumer groups"), "Ctrl+3", make_picture<layout_groups>,
          [](const Session& s) { return shows(s, "groups"); },
-         [](const Session& s) { return groups_height(s.run().all().groups->size()); }},
+         [](const Session& s) { return groups_height(s.run().all()); }},
         {"transactions", tr_later("Transactions"), "Ctrl+Shift+X",
          make_picture<layout_transactions>,
          [](const Session& s) { return shows(s, "transactions"); },

@@ -24,6 +24,9 @@ constexpr double line_height = 19;
 constexpr double name_width_min = 90;  // of a group's name beside its offset
 constexpr std::size_t shown_groups_max = 3;
 constexpr std::size_t shown_offsets_max = 4;  // under one log
+constexpr double queue_height = 46;
+constexpr double queued_width = 78;
+constexpr std::size_t shown_queues_max = 2;  // of one share group
 
 bool is_rebalancing(const GroupPicture& group) {
     return !group.state.empty() && group.state != "Stable" && group.state != "Empty";
@@ -178,11 +181,89 @@ void GroupBox::draw_notes() {
     add_text(at, right(), text, bad);
 }
 
+// The height of the rows under a share group.
+double queues_height(const GroupPicture& group) {
+    return queue_height * double(std::min(group.queues.size(), shown_queues_max));
+}
+
+// Its offset and delivery count, and below them its state, or its member with the time that is
+// left.
+void draw_queued(
+    Scene& scene, const View& view, Offset offset, const trace::QueuedPicture& record, Box box) {
+    Look look = Look::framed(Color::outline, 1, Color::paper, 4);
+    Color color = Color::ink;
+    std::string state = view.tr("available");
+    if (record.state == "acquired") {
+        const std::int64_t tenths =
+            std::max<std::int64_t>((record.lock_end - view.time).milliseconds() + 99, 0) / 100;
+        look = Look::framed(Color::ink, 2, Color::owning, 4);
+        state = record.member + ' ' +
+                (tenths < 100 ? view.tr("%1.%2 s", tenths / 10, tenths % 10)
+                              : std::to_string(tenths / 10) + " s");
+    } else if (record.state == "acknowledged") {
+        look.color = Color::consumed;
+        state = view.tr("accepted");
+    } else if (record.state == "archived") {
+        color = Color::trouble;
+        look = Look::framed(color, 1.6, Color::trouble_pale, 4);
+        look.dash = Dash::dashed;
+        state = view.tr("archived");
+    }
+    scene.rectangle(box, look);
+    const Box line(box.left() + 2, box.top() + 2, box.width - 4, 18);
+    const std::string title =
+        std::to_string(offset.value()) +
+        (record.deliveries > 0 ? " · " + std::to_string(record.deliveries) + "x" : "");
+    scene.text(line, title, Letters::strong(color).centred().fitted(title, line.width));
+    scene.text(line.translated(0, 17),
+               state,
+               Letters::small(color).centred().fitted(state, line.width));
+}
+
+// The records around the start offset, as far as they are committed.
+void draw_queue(Scene& scene,
+                const View& view,
+                const std::string& name,
+                const trace::QueuePicture& queue,
+                Box row) {
+    const auto partition = partition_in("log:" + name);
+    const Offset end =
+        queue.start + (partition ? lag_at(queue.start, replicas_of(view.now, *partition)) : 0);
+    scene.text({row.left(), row.top() + 2, queued_width - 6, 18},
+               name,
+               Letters::strong(Color::ink).fitted(name, queued_width - 6));
+    scene.text({row.left(), row.top() + 19, queued_width - 6, 18},
+               view.tr("start %1", queue.start),
+               Letters::small(Color::secondary));
+    const auto count = static_cast<std::int64_t>(row.width / queued_width) - 1;
+    const std::int64_t before = std::min(
+        std::max({count / 4, std::min<std::int64_t>(3, count - 2), count - (end - queue.start)}),
+        trace::queued_before_count);
+    Offset offset = std::max({queue.start - before, queue.first, Offset(0)});
+    for (std::int64_t i = 1; i <= count && offset < end; ++i, offset = offset + 1) {
+        const auto found = queue.records.find(offset);
+        if (found == queue.records.end() && offset < queue.start) continue;
+        const Box box(row.left() + double(i) * queued_width,
+                      row.top(),
+                      queued_width - 4,
+                      queue_height - 7);
+        draw_queued(scene,
+                    view,
+                    offset,
+                    found == queue.records.end() ? trace::QueuedPicture() : found->second,
+                    box);
+    }
+}
+
 }  // namespace
 
-double groups_height(std::size_t group_count) {
-    const double boxes = double(std::clamp<std::size_t>(group_count, 1, shown_groups_max));
-    return boxes * group_height + (group_count > shown_groups_max ? line_height : 0);
+double groups_height(const trace::Snapshot& all) {
+    const std::size_t count = all.groups->size();
+    const double boxes = double(std::clamp<std::size_t>(count, 1, shown_groups_max));
+    double queues = 0;
+    for (const auto& [name, group] : *all.groups)
+        queues = std::min(queues + queues_height(*group), 2 * shown_queues_max * queue_height);
+    return boxes * group_height + queues + (count > shown_groups_max ? line_height : 0);
 }
 
 Scene layout_groups(const View& view) {
@@ -208,7 +289,12 @@ Scene layout_groups(const View& view) {
     for (; drawn < std::min(names.size(), shown_groups_max); ++drawn) {
         const GroupPicture& group = *now.groups->at(names[drawn]);
         GroupBox(scene, view, group, box).draw(names[drawn], lag_of(now, group));
-        box.translate(0, group_height);
+        Box row(box.left(), box.bottom() + 10, box.width, queue_height);
+        auto queue = group.queues.begin();
+        for (std::size_t i = 0; i < std::min(group.queues.size(), shown_queues_max);
+             ++i, ++queue, row.translate(0, queue_height))
+            draw_queue(scene, view, queue->first, queue->second, row);
+        box.translate(0, group_height + queues_height(group));
     }
     if (drawn < names.size())
         scene.text_at({margin, box.top() + 6}, view.tr("+%1 more", names.size() - drawn), letters);

@@ -9,7 +9,7 @@
 namespace glasslog::gui {
 
 // The height of the pane for this number of groups; it has room for at most three.
-double groups_height(std::size_t group_count);
+double groups_height(const trace::Snapshot& all);
 
 // A box for each group, with state, generation, coordinator and lag, and each member with its
 // partitions. The box is dotted during a rebalance. Groups and members that do not fit are counted.

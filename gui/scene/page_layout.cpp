@@ -217,8 +217,7 @@ Scene layout_details(const View& view, const Run& run) {
         add(layout_zookeeper,
             std::max(least, std::min(zookeeper_height(view), view.size.height - logs)));
     }
-    if (shows_pane(run, view.time, "groups"))
-        add(layout_groups, groups_height(view.all.groups->size()));
+    if (shows_pane(run, view.time, "groups")) add(layout_groups, groups_height(view.all));
     if (shows_pane(run, view.time, "transactions"))
         add(layout_transactions, transactions_height(view.all.transactions->size()));
     const double rest = view.size.height - y;
@@ -231,7 +230,7 @@ double details_height(const View& view, const Run& run) {
     double height = 0;
     if (shows_pane(run, view.time, "quorum")) height += quorum_height(voters_of(view.all).size());
     if (shows_pane(run, view.time, "zookeeper")) height += zookeeper_height(view);
-    if (shows_pane(run, view.time, "groups")) height += groups_height(view.all.groups->size());
+    if (shows_pane(run, view.time, "groups")) height += groups_height(view.all);
     if (shows_pane(run, view.time, "transactions"))
         height += transactions_height(view.all.transactions->size());
     if (shows_pane(run, view.time, "logs")) height += lanes_height(view);

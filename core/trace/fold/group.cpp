@@ -1,8 +1,9 @@
-// Consumer groups: their members, committed offsets and processed records.
+// Groups: their members, committed offsets and processed records; the locks of share groups.
 
 #include "core/trace/kinds/group.hpp"
 
 #include "core/trace/fold/rule.hpp"
+#include "core/trace/kinds/simulated/worker.hpp"
 
 #include <algorithm>
 #include <array>
@@ -147,6 +148,41 @@ void record_processed(const Step& step, const kinds::RecordProcessed& k) {
     upto = k.offset + 1;
 }
 
+// The events that follow restore what the new leader has read.
+void share_loaded(const Step& step, const kinds::ShareLoaded& k) {
+    GroupPicture* const group = pictured_group(step, k.group);
+    if (group == nullptr) return;
+    QueuePicture& queue = group->queues[PartitionName{k.topic, k.partition}.text()];
+    if (k.leader_epoch < queue.leader_epoch) return;
+    queue.leader = step.event.node;
+    queue.leader_epoch = k.leader_epoch;
+    queue.first = queue.first == no_offset ? k.start : std::min(queue.first, k.start);
+    queue.start = k.start;
+    queue.records.erase(queue.records.lower_bound(k.start), queue.records.end());
+}
+
+void share_changed(const Step& step, const kinds::ShareChanged& k) {
+    GroupPicture* const group = pictured_group(step, k.group);
+    if (group == nullptr || k.start < Offset(0) || k.start > Offset(INT64_MAX / 2)) return;
+    QueuePicture& queue = group->queues[PartitionName{k.topic, k.partition}.text()];
+    if (queue.leader != no_node && queue.leader != step.event.node) return;
+    queue.start = k.start;
+    const Offset lowest = k.start - queued_before_count;
+    const Instant lock_end =
+        step.event.time + Duration::milliseconds(std::clamp<std::int64_t>(k.lock_ms, 0, INT32_MAX));
+    const QueuedPicture record{k.state, k.deliveries, client_of_member(*group, k.member), lock_end};
+    for (Offset at = std::max(k.first, lowest);
+         at <= std::min(k.last, k.start + queued_after_count);
+         at = at + 1)
+        queue.records[at] = record;
+    queue.records.erase(queue.records.begin(), queue.records.lower_bound(lowest));
+}
+
+void work_reported(const Step& step, const kinds::WorkReported& k) {
+    GroupPicture* const group = k.what == "processed" ? pictured_group(step, k.group) : nullptr;
+    if (group != nullptr) ++group->processing.count;
+}
+
 }  // namespace
 
 std::span<const Rule> group_rules() {
@@ -158,7 +194,10 @@ std::span<const Rule> group_rules() {
                                       rule<offset_committed>,
                                       rule<commit_refused>,
                                       rule<partitions_changed>,
-                                      rule<record_processed>};
+                                      rule<record_processed>,
+                                      rule<share_loaded>,
+                                      rule<share_changed>,
+                                      rule<work_reported>};
     return rules;
 }
 

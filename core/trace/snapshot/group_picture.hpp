@@ -4,6 +4,7 @@
 // text, "orders-0".
 
 #include "core/base/ids.hpp"
+#include "core/base/time.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -57,6 +58,31 @@ struct ProcessingPicture {
     friend bool operator==(const ProcessingPicture&, const ProcessingPicture&) = default;
 };
 
+// A record in a share group. state: as in share_changed. member, lock_end: of an acquired one.
+struct QueuedPicture {
+    std::string state;
+    std::int16_t deliveries = 0;
+    std::string member;
+    Instant lock_end;
+
+    friend bool operator==(const QueuedPicture&, const QueuedPicture&) = default;
+};
+
+// A queue has the delivered records from so many before its start to so many after it.
+inline constexpr std::int64_t queued_before_count = 8;
+inline constexpr std::int64_t queued_after_count = 32;
+
+// One partition of a share group, as its latest leader has it.
+struct QueuePicture {
+    NodeId leader = no_node;
+    LeaderEpoch leader_epoch = no_leader_epoch;
+    Offset first = no_offset;  // the start when the group began
+    Offset start = no_offset;
+    std::map<Offset, QueuedPicture> records;
+
+    friend bool operator==(const QueuePicture&, const QueuePicture&) = default;
+};
+
 // protocol and state: as in group_changed; empty if the trace began after the last one.
 struct GroupPicture {
     NodeId coordinator = no_node;
@@ -69,6 +95,7 @@ struct GroupPicture {
     std::map<std::string, Offset> committed;
     std::optional<RefusalPicture> refusal;  // the last one
     ProcessingPicture processing;
+    std::map<std::string, QueuePicture> queues;  // of a share group, by partition
 
     friend bool operator==(const GroupPicture&, const GroupPicture&) = default;
 };

@@ -61,6 +61,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts_before_a()
         Text{"%1 — Glasslog", "%1 — Glasslog"},
         Text{"%1, also with %2", "%1, mesmo com %2"},
         Text{"%1, read-only", "%1, somente leitura"},
+        Text{"%1.%2 s", "%1,%2 s"},
         Text{"%1: a scenario cannot be opened together with other files",
              "%1: um cenário não pode ser aberto junto com outros arquivos"},
         Text{"%1: acknowledged below %2", "%1: recebeu o ack abaixo de %2"},

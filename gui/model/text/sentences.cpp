@@ -103,6 +103,11 @@ const std::map<std::string_view, const char*> sentences = {
     {"record_processed", tr_later("{topic}-{partition} record {offset} processed")},
     {"commit_answered",
      tr_later("{topic}-{partition} commit of offset {offset} ends, error {error}")},
+    {"share_loaded", tr_later("{topic}-{partition} share group {group} starts at {start}")},
+    {"share_changed",
+     tr_later(
+         "{topic}-{partition} records {first} to {last} are {state}, deliveries: {deliveries}")},
+    {"work_reported", tr_later("{topic}-{partition} record {offset}: {what}")},
     {"said", tr_later("“{en}”")},
     {"asked", tr_later("question: “{en}”")},
     {"revealed", tr_later("the question is answered")},

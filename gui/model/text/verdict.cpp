@@ -129,6 +129,9 @@ std::string violation_text(const std::string& name, const std::string& text, Tra
     if (name == "committed-no-regress") return tr("a committed offset has moved backwards");
     if (name == "acked-topics-kept") return tr("an acknowledged topic was lost");
     if (name == "lock-exclusion") return tr("two clients have used the lock at the same time");
+    if (name == "worked-once") return tr("a share group has processed a record twice");
+    if (name == "worked-in-order") return tr("a share group has processed records out of order");
+    if (name == "delivery-limit") return tr("a record was delivered more often than the limit");
     if (text.ends_with("are stored twice")) return tr("records are stored twice");
     if (!is_loss) return name + ": " + text;
     return lost == 1 ? tr("1 acknowledged record was lost")

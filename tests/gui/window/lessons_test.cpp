@@ -126,6 +126,16 @@ TEST_F(LessonTest, TheMapShowsAttackersAndAnExpiredCertificateWhileTheyLast) {
     EXPECT_THAT(words("map"), Not(HasSubstr("✕ certificate")));
 }
 
+TEST_F(LessonTest, AShareGroupShowsItsLocksAndArchivedRecords) {
+    open_lesson("lock-timeout");
+    show_stop(0);
+    EXPECT_THAT(words("groups"), HasSubstr("0 · 1x\nw1 2.0 s"));
+
+    open_lesson("poison-record");
+    show_stop(2);
+    EXPECT_THAT(words("groups"), HasSubstr("2 · 3x\narchived"));
+}
+
 TEST_F(LessonTest, NothingGivesTheAnswerAway) {
     open_lesson("leader-crash");
     EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));
