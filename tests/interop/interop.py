@@ -25,6 +25,8 @@ def tests():
                                      case_mixed, case_quorum, case_replica_tools, case_replication)
     from suite.cases.groups import (case_group_chaos, case_group_directory, case_group_size,
                                     case_group_tools, case_groups)
+    from suite.cases.queues import (case_share_chaos, case_share_session, case_share_speed,
+                                    case_share_tools, case_streams_group)
     from suite.cases.storage import (case_compaction, case_directory, case_disk, case_dump,
                                      case_kill9, case_log_dirs, case_restarts, case_storage)
     from suite.cases.transactions import case_chain, case_transactions
@@ -66,6 +68,11 @@ def tests():
         "group-directory": case_group_directory.run,
         "group-chaos": case_group_chaos.run,
         "group-size": case_group_size.run,
+        "share-session": case_share_session.run,
+        "share-tools": case_share_tools.run,
+        "share-chaos": case_share_chaos.run,
+        "share-speed": case_share_speed.run,
+        "streams-group": case_streams_group.run,
         "transactions": case_transactions.run,
         "transaction-directory": case_transactions.run_directory,
         "transaction-client": case_transactions.run_own_client,
@@ -97,7 +104,7 @@ def parse(arguments):
                         help="groups, transactions: these clients; the suites of clients: these "
                              "tests; hostile-peer: these listeners; transaction-client: these "
                              "brokers; seams: these pairs; reports: these probes; engines: "
-                             "these jobs")
+                             "these jobs; share-tools: these parts; share-speed: these brokers")
     parser.add_argument("--older-bin", metavar="PATH",
                         help="seams: the glasslog program from which the cluster is upgraded")
     parser.add_argument("--older-scenarios", metavar="DIR",
@@ -106,7 +113,8 @@ def parse(arguments):
                         help="chaos, replication: any of kill, pause, cut; cut needs root")
     parser.add_argument("--kafka", action="store_true",
                         help="chaos, failover, replica-tools, group-chaos, group-size, engines, "
-                             "reports, the suites of clients: test Apache Kafka instead "
+                             "reports, share-tools, share-chaos, share-speed, streams-group, "
+                             "the suites of clients: test Apache Kafka instead "
                              "(KAFKA_PEER=DIR: another version)")
     parser.add_argument("--compare", action="store_true",
                         help="engines: run each job on Apache Kafka, too")

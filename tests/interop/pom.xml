@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- Apache Kafka's own clients and tools, fetched by setup.sh into build/interop/java/lib:
-     kafka-clients for the program in java/, kafka-tools for the console producer, the console
-     consumer and the log dump. slf4j-simple prints the warnings of both to stderr. -->
+     kafka-clients and kafka-streams for the programs in java/, kafka-tools for the console producer,
+     the console consumer and the log dump. slf4j-simple prints their warnings to stderr. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>glasslog</groupId>
@@ -27,6 +27,18 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
       <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
+      <exclusions>
+        <!-- The tests use in-memory state stores. -->
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

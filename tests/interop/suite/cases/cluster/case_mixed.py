@@ -7,16 +7,13 @@ from suite.cluster import Cluster
 from suite.outcome import say
 
 ROUNDS = 4
-# Kafka's controller rejects a broker that lacks a finalized feature.
-WITHOUT_COORDINATORS = ["share.version=0", "streams.version=0", "transaction.version=0"]
 
 
 def run(session):
-    for title, kafka, features in (("a Kafka broker with our controller", 3, []),
-                                   ("our brokers with a Kafka controller", 1, WITHOUT_COORDINATORS)):
+    for title, kafka in (("a Kafka broker with our controller", 3),
+                         ("our brokers with a Kafka controller", 1)):
         say(f"  {title}; node {kafka} is Apache Kafka")
         cluster = Cluster(session, ["combined", "broker", "broker"], case_replication.CONFIG)
         cluster.node(kafka).is_kafka = True
-        cluster.features = features
         with cluster:
             case_replication.run_rounds(session, cluster, ("kill", "pause"), session.count(ROUNDS))

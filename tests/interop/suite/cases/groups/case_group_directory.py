@@ -11,8 +11,6 @@ MODES = ("eager", "consumer")
 CONFIG = {**BROKER_CONFIG, "group.consumer.session.timeout.ms": 15000,
           "offsets.topic.replication.factor": 1,
           "broker.session.timeout.ms": 3000, "broker.heartbeat.interval.ms": 500}
-# Glasslog does not have these features, and does not start on a directory that requires them.
-FEATURES = ["share.version=0", "streams.version=0", "transaction.version=0"]
 
 
 def run(session):
@@ -24,7 +22,6 @@ def take_turns(session, first, *others):
     cluster = Cluster(session, ["combined"], CONFIG)
     node = cluster.node(1)
     node.is_kafka = first == "Kafka"
-    cluster.features = FEATURES if node.is_kafka else []
     with cluster, contextlib.ExitStack() as stack:
         groups = {mode: stack.enter_context(Group(session, node.broker, mode)) for mode in MODES}
         add_members(groups)

@@ -224,7 +224,6 @@ def take_turns(session, first, *changes):
     cluster = Cluster(session, ["combined"], ONE_NODE)
     node = cluster.node(1)
     node.is_kafka = first == "Kafka"
-    cluster.features = ["share.version=0", "streams.version=0"] if node.is_kafka else []
     servers, visible = node.broker, []
     with cluster:
         with session.admin(servers) as admin:
