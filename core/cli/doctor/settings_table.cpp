@@ -411,7 +411,7 @@ bool applies_at_once(protocol::ConfigResourceType type, std::string_view key) {
                !key.ends_with(".rules");
     if (type == protocol::ConfigResourceType::broker)
         return is_default_of_topics(key) || std::ranges::count(dynamic_broker_keys, key) > 0;
-    return type == protocol::ConfigResourceType::group && key.starts_with("consumer.");
+    return type == protocol::ConfigResourceType::group;
 }
 
 }  // namespace

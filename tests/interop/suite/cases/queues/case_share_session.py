@@ -1,5 +1,6 @@
 """Glasslog's own share consumer: a group's progress survives a stop and kill -9 of the broker."""
 from suite.cases.queues.common import Cli, broker_config
+from suite.outcome import check
 
 TOPIC, GROUP = "jobs", "workers"
 
@@ -13,6 +14,8 @@ def run(session):
         cli.run("topic", "create", TOPIC, "--partitions", 1)
         cli.run("produce", TOPIC, lines="abcdef")
         cli.run("group", "reset", GROUP, "--share", "--topic", TOPIC, "--to-earliest", "--execute")
+        changed = cli.call("config", "set", "--group", GROUP, "share.delivery.count.limit=4")
+        check(changed.returncode == 0 and not changed.stderr, f"config set: {changed.stderr}")
         cli.check_consumes(TOPIC, GROUP, "ab")
         cli.check_consumes(TOPIC, GROUP, "c", "--acknowledge", "release")
         broker.stop()
