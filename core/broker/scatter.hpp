@@ -81,19 +81,21 @@ struct GroupResult {
     std::vector<Result> results;
 };
 
+// Returns false if the reactor is overloaded, and has destroyed `done`.
 template <typename Part, typename Result>
-void scatter(Reactor& here,
+bool scatter(Reactor& here,
              std::vector<Owned<Part>> parts,
              PartWork<Part, Result> work,
              AnswerDone<std::vector<Result>> done) {
-    if (parts.empty()) return done({});
+    if (parts.empty()) {
+        done({});
+        return true;
+    }
     const std::size_t count = parts.size();
     auto groups = group_by_owner(std::move(parts));
     if (groups.size() == 1 && groups.begin()->first == here.runtime().reactor) {
-        return gather<Part, Result>(here,
-                                    std::move(groups.begin()->second.parts),
-                                    work,
-                                    std::move(done));
+        gather<Part, Result>(here, std::move(groups.begin()->second.parts), work, std::move(done));
+        return true;
     }
     const std::uint64_t token = here.parked().park<GroupResult<Result>>(
         groups.size(),
@@ -117,9 +119,11 @@ void scatter(Reactor& here,
                 here.parked().resume<GroupResult<Result>>(token,
                                                           {std::move(indexes), std::move(results)});
             });
-        if (!is_asked)
-            return here.parked().forget(token);  // destroys `done`: there is no partial response
+        if (is_asked) continue;
+        here.parked().forget(token);  // there is no partial response
+        return false;
     }
+    return true;
 }
 
 }  // namespace glasslog::broker

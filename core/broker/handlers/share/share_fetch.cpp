@@ -120,9 +120,9 @@ void acknowledge_at_leader(Reactor& there, AcknowledgePart part, AnswerDone<Wire
                                          std::move(done));
 }
 
-// `done` gets a result for each partition that has acknowledgements.
+// `done` gets a result for each partition that has acknowledgements. Returns what scatter does.
 template <typename Body>
-void acknowledge_all(Reactor& reactor,
+bool acknowledge_all(Reactor& reactor,
                      const Call<Body>& call,
                      const ShareSession& session,
                      AnswerDone<AcknowledgeErrors> done) {
@@ -145,7 +145,7 @@ void acknowledge_all(Reactor& reactor,
                  {{*call.body.group_id, id.topic, index}, session.id, std::move(*all)}});
         }
     }
-    scatter<AcknowledgePart, WireError>(
+    return scatter<AcknowledgePart, WireError>(
         reactor,
         std::move(parts),
         acknowledge_at_leader,
@@ -190,9 +190,10 @@ void handle_share_acknowledge(Reactor& reactor, Call<protocol::ShareAcknowledgeR
 
 // ---------------------------------------------------------------------------------------- fetching
 
-// A ShareFetch in progress. It is owned by the callbacks that wait for it, and closes the
-// connection if they are dropped.
-class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
+// A ShareFetch in progress. An entry of Parked owns it until it responds, or a call to another
+// reactor is refused, which closes the connection. Any step can be the last, so a function uses no
+// member after it has called the next step.
+class ShareFetch final {
 public:
     ShareFetch(Reactor& reactor, ShareFetchCall call, const ShareSession& session)
         : reactor_(reactor),
@@ -204,25 +205,23 @@ public:
 
     ~ShareFetch() { reactor_.release_fetch_bytes(reserved_bytes_); }
 
-    void start(ShareSession& session) {
-        acknowledge_all(reactor_,
-                        call_,
-                        session,
-                        [self = shared_from_this()](AcknowledgeErrors errors) {
-                            self->acknowledged_ = std::move(errors);
-                            const bool has_error = std::ranges::any_of(
-                                *self->acknowledged_,
-                                [](const auto& entry) { return entry.second != WireError::none; });
-                            if (has_error) self->deadline_ = Instant();
-                            if (has_error) self->reactor_.parked().resume(self->waiting_, true);
-                            self->respond();
-                        });
+    static void start(Reactor& reactor, ShareFetchCall call, const ShareSession& session) {
+        auto owned = std::make_unique<ShareFetch>(reactor, std::move(call), session);
+        ShareFetch& fetch = *owned;
+        fetch.entry_ = reactor.parked().park<bool>(1, [kept = std::move(owned)](bool) {});
+        fetch.begin(session);
+    }
+
+private:
+    void begin(const ShareSession& session) {
+        auto done = [this](AcknowledgeErrors errors) { note_acknowledged(std::move(errors)); };
+        if (!acknowledge_all(reactor_, call_, session, gate_.wrap(done))) return destroy();
         if (call_.body.share_session_epoch == opens_session) {
             for (const PartitionId& id : session.partitions)
                 fetched_[id];  // the first response lists all
         }
-        call_.body.topics = {};
-        call_.body.forgotten_topics_data = {};
+        call_.body.topics = decltype(call_.body.topics)();  // `= {}` would keep the capacity
+        call_.body.forgotten_topics_data = decltype(call_.body.forgotten_topics_data)();
         const Duration delay =
             reactor_.quotas().delay(QuotaKind::fetched_bytes, call_.quota_client());
         call_.responder.throttle(delay);
@@ -232,7 +231,18 @@ public:
         fetches ? begin_round() : end_fetching();
     }
 
-private:
+    // A member must learn of an error at once, so the request stops waiting.
+    void note_acknowledged(AcknowledgeErrors errors) {
+        acknowledged_ = std::move(errors);
+        if (has_fetched_) return respond();
+        const auto has_failed = [](const auto& entry) { return entry.second != WireError::none; };
+        if (std::ranges::none_of(*acknowledged_, has_failed)) return;
+        deadline_ = Instant();
+        reactor_.parked().resume(waiting_, true);
+    }
+
+    void destroy() { reactor_.parked().resume(entry_, true); }
+
     // Null after the session has ended.
     ShareSession* session() const {
         ShareSession* const found = reactor_.shares().find_session(key_);
@@ -290,11 +300,11 @@ private:
         const bool is_asked = reactor_.ask<coordinator::share::Fetched>(
             owner_of(id),
             std::move(work),
-            [self = shared_from_this(), id, next](coordinator::share::Fetched fetched) {
-                self->take(id, std::move(fetched));
-                self->acquire_from(next + 1);
-            });
-        ignore(is_asked, "the connection closes, which ends the session");
+            gate_.wrap([this, id, next](coordinator::share::Fetched fetched) {
+                take(id, std::move(fetched));
+                acquire_from(next + 1);
+            }));
+        if (!is_asked) destroy();
     }
 
     void take(const PartitionId& id, coordinator::share::Fetched fetched) {
@@ -325,14 +335,14 @@ private:
         for (const auto& [owner, unused] : keys)
             owners.push_back(owner);
         const std::uint64_t token =
-            reactor_.parked().park<bool>(1, [self = shared_from_this(), owners, id](bool) {
-                self->timer_.cancel();
+            reactor_.parked().park<bool>(1, gate_.wrap([this, owners, id](bool) {
+                timer_.cancel();
                 for (const ReactorId owner : owners)
-                    self->reactor_.tell(owner, [id](Reactor& there) {
+                    reactor_.tell(owner, [id](Reactor& there) {
                         there.shares().leaders().cancel_wait(id);
                     });
-                self->begin_round();
-            });
+                begin_round();
+            }));
         own.waiting = waiting_ = token;
         timer_ = reactor_.runtime().executor.at(deadline_, [&home = reactor_, token] {
             home.parked().resume(token, true);
@@ -348,15 +358,15 @@ private:
                     });
                 });
         }
+        reactor_.server().discharge(call_.responder);
     }
 
     void end_fetching() {
         has_fetched_ = true;
-        respond();
+        if (acknowledged_) respond();
     }
 
     void respond() {
-        if (!has_fetched_ || !acknowledged_ || std::exchange(has_responded_, true)) return;
         for (const auto& [id, error] : *acknowledged_)
             fetched_[id];
         ShareFetchResponse response{.acquisition_lock_timeout_ms = lock_ms(reactor_, key_.group)};
@@ -378,6 +388,7 @@ private:
             call_.responder.throttle(
                 reactor_.quotas().charge(QuotaKind::fetched_bytes, call_.quota_client(), bytes));
         call_.answer(response);
+        destroy();
     }
 
     Reactor& reactor_;
@@ -393,9 +404,10 @@ private:
     std::optional<AcknowledgeErrors> acknowledged_;
     bool has_result_ = false;  // records or an error
     bool has_fetched_ = false;
-    bool has_responded_ = false;
-    std::uint64_t waiting_ = 0;  // the token in Parked
+    std::uint64_t entry_ = 0;    // the token of its owner in Parked
+    std::uint64_t waiting_ = 0;  // the token of its wait
     runtime::Timer timer_;
+    runtime::Gate gate_;
 };
 
 bool is_well_formed(const protocol::ShareFetchRequest& request) {
@@ -446,7 +458,7 @@ void handle_share_fetch(Reactor& reactor, ShareFetchCall call) {
         reactor.shares().close_session(key);
         return call.answer({.error_code = WireError::share_session_limit_reached});
     }
-    std::make_shared<ShareFetch>(reactor, std::move(call), **found)->start(**found);
+    ShareFetch::start(reactor, std::move(call), **found);
     if (epoch == closes_session) reactor.shares().close_session(key);
 }
 
