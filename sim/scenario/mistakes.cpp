@@ -128,7 +128,7 @@ constexpr std::array mistakes{
             [](BrokerRules& rules) { rules.groups.handover = coordinator::Handover::at_once; }},
     Mistake{"share-start-unwritten", share_with<coordinator::ShareMistake::start_unwritten>},
     Mistake{"share-reply-unwritten", share_with<coordinator::ShareMistake::reply_unwritten>},
-    Mistake{"share-foreign-ack", share_with<coordinator::ShareMistake::foreign_release>},
+    Mistake{"share-foreign-ack", share_with<coordinator::ShareMistake::foreign_ack>},
     Mistake{"share-start-over-locks", share_with<coordinator::ShareMistake::start_over_locks>},
     Mistake{"share-no-delivery-limit", share_with<coordinator::ShareMistake::no_delivery_limit>},
     Mistake{"read-past-lso",

@@ -109,7 +109,7 @@ WireError SharePartition::acknowledge(SessionId session,
                                       Instant now) {
     const auto is_own = [&](const Change& piece) {
         return is_acquired(piece.value) &&
-               (piece.value.owner == session || limits_.mistake == ShareMistake::foreign_release);
+               (piece.value.owner == session || limits_.mistake == ShareMistake::foreign_ack);
     };
     for (const auto& [range, type] : acknowledgements) {
         if (range.last >= state_.end) return WireError::invalid_request;

@@ -59,7 +59,7 @@ struct MemberJoined {
 };
 
 // All partitions of a member: "orders-0,orders-1". generation: in the consumer protocol, the member
-// epoch.
+// epoch. A task of a streams group has the name of its first input: "orders-0,orders-1 (standby)".
 struct MemberAssigned {
     static constexpr KindFacts kind{203, "member_assigned", Level::state};
 
@@ -182,7 +182,8 @@ struct ShareChanged {
 };
 
 // The rebalance listener was called. change: "assigned", "revoked" or "lost". partitions: only
-// those that change. member: the id that the consumer has at this moment.
+// those that change. member: the id that the consumer has at this moment. A member of a streams
+// group also reports "standby", with the inputs of all its standby tasks.
 struct PartitionsChanged {
     static constexpr KindFacts kind{220, "partitions_changed", Level::state};
 
