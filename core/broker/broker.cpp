@@ -38,6 +38,7 @@ public:
           directories_(runtimes_.front(), log_directories(config_)) {
         CHECK(static_cast<std::int64_t>(runtimes_.size()) == config_.reactor_count);
         config_.groups.rules = rules_.groups;
+        config_.groups.on_share_step = rules_.on_share_step;
         config_.transactions.rules = rules_.transactions;
         config_.transactions.on_step = rules_.on_transaction_step;
         for (const runtime::Runtime& runtime : runtimes_) {

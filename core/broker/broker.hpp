@@ -53,6 +53,7 @@ struct BrokerRules {
     raft::StepObserver on_quorum_step = {};            // called on reactor 0
     metadata::StepObserver on_controller_step = {};    // called on reactor 0
     coordinator::transaction::StepObserver on_transaction_step = {};  // on any reactor
+    coordinator::share::StepObserver on_share_step = {};              // on the partition's reactor
 };
 
 // Returned when the broker has started.

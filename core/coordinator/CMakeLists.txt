@@ -32,9 +32,10 @@ glasslog_library(glasslog_coordinator_driver
     DEPENDS glasslog_base glasslog_runtime glasslog_protocol glasslog_trace glasslog_rpc glasslog_shard glasslog_replication_driver
         glasslog_coordinator glasslog_transaction)
 glasslog_library(glasslog_share
-    SOURCES share/progress.cpp share/share_partition.cpp share/state_coordinator.cpp
-    HEADERS share/offset_ranges.hpp share/progress.hpp share/share_partition.hpp share/state_coordinator.hpp
-    DEPENDS glasslog_base glasslog_protocol glasslog_metadata glasslog_coordinator)
+    SOURCES share/log_read.cpp share/progress.cpp share/share_partition.cpp share/state_coordinator.cpp
+    HEADERS share/log_read.hpp share/offset_ranges.hpp share/progress.hpp share/share_partition.hpp
+        share/state_coordinator.hpp
+    DEPENDS glasslog_base glasslog_protocol glasslog_log glasslog_metadata glasslog_coordinator)
 glasslog_library(glasslog_share_driver
     SOURCES share_driver/share_leader.cpp share_driver/share_leaders.cpp share_driver/state_channel.cpp
         share_driver/state_service.cpp

@@ -7,10 +7,16 @@
 #include "core/coordinator/group/rules.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
 namespace glasslog::coordinator {
+
+namespace share {
+struct PartitionStep;
+using StepObserver = std::function<void(const PartitionStep&)>;
+}  // namespace share
 
 // Groups whose members use JoinGroup and SyncGroup.
 struct ClassicOptions {
@@ -88,6 +94,7 @@ struct Options {
     // members and offsets are refused. All partitions of a reactor may use four times as much.
     std::int64_t memory_bytes_max = 128 << 20;
     Rules rules;
+    share::StepObserver on_share_step = {};  // only the simulator has one
 };
 
 }  // namespace glasslog::coordinator

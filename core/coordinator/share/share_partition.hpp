@@ -144,6 +144,13 @@ private:
     std::vector<Change> changes_;
 };
 
+// For the observer of a simulated broker.
+struct PartitionStep {
+    const ShareKey& key;
+    const SharePartition::State& before;
+    const SharePartition::State& after;
+};
+
 // Both return the name of a violated invariant, or nullopt.
 std::optional<std::string_view> check_invariants(const SharePartition::State& state);
 std::optional<std::string_view> check_step(const SharePartition::State& before,

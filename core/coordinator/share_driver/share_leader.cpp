@@ -1,6 +1,7 @@
 #include "core/coordinator/share_driver/share_leader.hpp"
 
 #include "core/coordinator/group/group_settings.hpp"
+#include "core/coordinator/share/log_read.hpp"
 #include "core/replication/replica_manager.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/log.hpp"
@@ -19,14 +20,6 @@ WireError error_for_members(WireError error) {
                               error == WireError::fenced_state_epoch ||
                               error == WireError::coordinator_not_available;
     return is_temporary ? WireError::not_leader_or_follower : WireError::unknown_server_error;
-}
-
-bool is_aborted(const protocol::BatchView& batch, const log::AbortedTransactions& aborted) {
-    return batch.is_transactional() && std::ranges::any_of(aborted, [&](const auto& one) {
-               return one.producer_id == batch.producer_id() &&
-                      one.first_offset <= batch.last_offset() &&
-                      batch.base_offset() <= one.last_offset;
-           });
 }
 
 }  // namespace
@@ -65,15 +58,12 @@ ShareLeader::ShareLeader(Surroundings& surroundings, ShareKey key, LeaderEpoch e
 void ShareLeader::choose_start() {
     const std::string_view reset =
         GroupSettings(*surroundings_.image, key_.group).text("share.auto.offset.reset", "latest");
-    std::int64_t timestamp = reset == "latest" ? -1 : -2;
-    if (const auto ms = metadata::parse_reset_duration(reset))
-        timestamp =
-            std::max<std::int64_t>(surroundings_.runtime.clock.wall().milliseconds() - *ms, 0);
+    const std::int64_t timestamp = start_timestamp(reset, surroundings_.runtime.clock.wall());
     auto chosen = [this](const replication::ListOffsetReply& reply) {
         if (error_ != WireError::none) return;
-        const Progress first{reply.offset == no_offset ? readable_end() : reply.offset};
-        if (reply.error != WireError::none || first.start == no_offset)
-            return fail(WireError::not_leader_or_follower);
+        const auto start = chosen_start({reply.error, reply.offset, readable_end()});
+        if (!start) return fail(WireError::not_leader_or_follower);
+        const Progress first{*start};
         if (surroundings_.options.rules.share == ShareMistake::start_unwritten) return begin(first);
         surroundings_.channel.send(
             {StateRequest::Kind::write, key_, state_epoch_, epoch_, first, 0},
@@ -89,6 +79,7 @@ void ShareLeader::choose_start() {
 
 void ShareLeader::begin(const Progress& stored) {
     partition_.emplace(stored, settings().limits);
+    if (surroundings_.options.on_share_step) observed_ = partition_->state();
     const metadata::Topic* const topic = surroundings_.image->find_topic(key_.topic);
     trace::emit(
         surroundings_.runtime.trace,
@@ -131,16 +122,17 @@ void ShareLeader::read() {
             2 * record_bytes_ * std::min(demand.record_count_max, now.limits.lock_count_max);
         const auto bytes = static_cast<std::int32_t>(
             std::min<std::int64_t>({wanted, demand.bytes_max, INT32_MAX}));
+        const OffsetRange asked{*from, readable_end() - 1};
         is_reading_ = true;
         surroundings_.replicas.fetch(
             {.partitions = {{{key_.topic, key_.index}, *from, epoch_, no_leader_epoch, bytes}},
              .isolation = now.isolation},
-            gate_.wrap([this, from](const std::vector<replication::ReadResult>& results) {
+            gate_.wrap([this, asked](const std::vector<replication::ReadResult>& results) {
                 if (error_ != WireError::none) return;
                 Reader reader = std::move(readers_.front());
                 readers_.pop_front();
                 is_reading_ = false;
-                Fetched fetched = offer(reader.demand, *from, results.front());
+                Fetched fetched = offer(reader.demand, asked, results.front());
                 reply(std::move(reader), std::move(fetched));
                 settle();
                 read();
@@ -148,43 +140,30 @@ void ShareLeader::read() {
     }
 }
 
+// A read that fails or is empty changes no record. The next request reads again.
 Fetched ShareLeader::offer(const Demand& demand,
-                           Offset from,
+                           OffsetRange asked,
                            const replication::ReadResult& result) {
-    if (result.error == WireError::offset_out_of_range) {
-        const replication::State* const log = surroundings_.replicas.find({key_.topic, key_.index});
-        if (log != nullptr) partition_->follow_log_start(log->log_start);
+    const bool is_outside = result.error == WireError::offset_out_of_range;
+    if (result.error != WireError::none && !is_outside) return {result.error};
+    const replication::State* const log = surroundings_.replicas.find({key_.topic, key_.index});
+    if (log == nullptr) return {WireError::not_leader_or_follower};
+    if (is_outside && asked.first < log->log_start) {
+        partition_->follow_log_start(log->log_start);
         return {};
     }
-    if (result.error != WireError::none) return {result.error};
-    stalled_at_ = result.records.empty() ? result.seen.upto : no_offset;
+    stalled_at_ = result.records.empty() ? asked.last + 1 : no_offset;
     if (result.records.empty() || !sessions_.contains(demand.session)) return {};
-    std::vector<LogBatch> batches;
-    std::vector<Bytes> contents;
-    for (const Bytes& part : result.records.parts()) {
-        std::size_t at = 0;
-        while (const auto batch = protocol::BatchView::read(part.view().subspan(at))) {
-            const bool is_hidden = batch->is_control() || batch->record_count() == 0 ||
-                                   is_aborted(*batch, result.aborted);
-            batches.push_back({{batch->base_offset(), batch->last_offset()}, is_hidden});
-            contents.push_back(part.slice(at, batch->size()));
-            at += batch->size();
-        }
-    }
-    const std::int64_t count = batches.back().range.last + 1 - batches.front().range.first;
-    record_bytes_ = 1 + std::ssize(result.records) / count;
+    const LogRead read =
+        split_read(result.records, result.aborted, {asked.first, log->high_watermark - 1});
+    if (read.batches.empty()) return {WireError::corrupt_message};
+    const OffsetRange all{read.batches.front().range.first, read.batches.back().range.last};
+    record_bytes_ = 1 + std::ssize(result.records) / all.count();
     partition_->set_limits(settings().limits);
-    Fetched fetched{.acquired = partition_->acquire(
-                        {demand.session, from, batches, demand.record_count_max, demand.is_strict},
-                        surroundings_.runtime.clock.now())};
-    auto next = fetched.acquired.begin();
-    for (std::size_t i = 0; i < batches.size(); ++i) {
-        while (next != fetched.acquired.end() && next->range.last < batches[i].range.first)
-            ++next;
-        if (next != fetched.acquired.end() && next->range.first <= batches[i].range.last)
-            fetched.records.append(std::move(contents[i]));
-    }
-    return fetched;
+    std::vector<Acquired> acquired = partition_->acquire(
+        {demand.session, asked.first, read.batches, demand.record_count_max, demand.is_strict},
+        surroundings_.runtime.clock.now());
+    return {WireError::none, read.records_of(acquired), std::move(acquired)};
 }
 
 Offset ShareLeader::readable_end() const {
@@ -241,6 +220,10 @@ void ShareLeader::end_session(SessionId session) {
 void ShareLeader::settle() {
     surroundings_.on_change(key_);
     if (!partition_) return;
+    if (const StepObserver& observer = surroundings_.options.on_share_step) {
+        observer({key_, observed_, partition_->state()});
+        observed_ = partition_->state();
+    }
     report({});
     write();
     const Instant due = partition_->wake_at();

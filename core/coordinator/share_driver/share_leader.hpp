@@ -98,7 +98,7 @@ private:
     void begin(const Progress& stored);
     void check_stored();
     void read();
-    Fetched offer(const Demand& demand, Offset from, const replication::ReadResult& result);
+    Fetched offer(const Demand& demand, OffsetRange asked, const replication::ReadResult& result);
     void settle();
     void write();
     void report(SessionId actor);
@@ -113,6 +113,7 @@ private:
     std::int32_t state_epoch_ = -1;
     protocol::WireError error_ = protocol::WireError::none;
     std::optional<SharePartition> partition_;
+    SharePartition::State observed_;             // after the last step, if there is an observer
     std::map<SessionId, std::string> sessions_;  // with their member ids
     std::deque<Reader> readers_;                 // one for each request that is being handled
     bool is_checking_ = false;

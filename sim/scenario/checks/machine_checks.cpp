@@ -1,5 +1,6 @@
 #include "sim/scenario/checks/machine_checks.hpp"
 
+#include "core/coordinator/share/share_partition.hpp"
 #include "core/coordinator/transaction/coordinator.hpp"
 #include "core/metadata/controller/invariants.hpp"
 #include "core/raft/machine/raft.hpp"
@@ -38,6 +39,14 @@ void check_machines(broker::BrokerRules& rules,
         if (!broken) return;
         report(
             {"transaction-invariants", "transaction coordinator on " + name, std::string(*broken)});
+    };
+    rules.on_share_step = [name, report](const coordinator::share::PartitionStep& step) {
+        auto broken = check_step(step.before, step.after);
+        if (!broken) broken = check_invariants(step.after);
+        if (!broken) return;
+        report({"share-invariants",
+                fmt::format("share partition {} on {}", step.key.text(), name),
+                std::string(*broken)});
     };
     rules.on_controller_step = [name, report](const metadata::ControllerStep& step) {
         auto broken = metadata::check(step);

@@ -1,8 +1,9 @@
 #pragma once
 
 // Checks the state machines of a simulated server after every step: check_step and check_invariants
-// of each partition (core/replication), of the quorum node (core/raft) and of the active controller
-// (core/metadata). A server outside the simulator has no such checks.
+// of each partition (core/replication), of the quorum node (core/raft), of the active controller
+// (core/metadata) and of each share partition (core/coordinator). A server outside the simulator
+// has no such checks.
 
 #include "core/broker/broker.hpp"
 
