@@ -62,6 +62,7 @@ struct ReplicaPicture {
     PartitionName name;
     LogState state = LogState::open;
     Offset log_start;
+    Offset local_start{0};  // the records below it are only in the store; can be below log_start
     Offset log_end;
     Offset high_watermark;
     bool is_high_watermark_known = true;  // false: opened with records, and not reported since
@@ -109,5 +110,18 @@ struct ReplicaPicture {
 
     friend bool operator==(const ReplicaPicture&, const ReplicaPicture&) = default;
 };
+
+// A segment in the store of tiered storage, with the records of [base, upto).
+struct CopyPicture {
+    Offset base;
+    Offset upto;
+    std::int64_t bytes = 0;
+    EventId event;  // segment_copied
+
+    friend bool operator==(const CopyPicture&, const CopyPicture&) = default;
+};
+
+// The maximum number of copies of one partition in a snapshot. The oldest two are joined.
+inline constexpr std::size_t pictured_copies_max = 256;
 
 }  // namespace glasslog::trace

@@ -136,7 +136,7 @@ bool operator==(const Snapshot& a, const Snapshot& b) {
            a.clients == b.clients && a.connections == b.connections && a.requests == b.requests &&
            a.in_flight == b.in_flight && a.dropped == b.dropped && a.links == b.links &&
            a.scenario == b.scenario && a.groups == b.groups && a.transactions == b.transactions &&
-           a.records == b.records && a.zookeeper == b.zookeeper;
+           a.records == b.records && a.zookeeper == b.zookeeper && a.copies == b.copies;
 }
 
 }  // namespace glasslog::trace

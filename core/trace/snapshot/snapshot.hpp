@@ -184,7 +184,8 @@ struct ScenarioPicture {
     std::string fault;
     EventId fault_event;
     Instant fault_at;
-    std::vector<std::string> violations;  // "name: text"
+    std::vector<std::string> store_faults;  // that last now: "slow-store by 500ms"
+    std::vector<std::string> violations;    // "name: text"
     std::int32_t expectations_met = 0;
     std::int32_t expectations_failed = 0;
     std::optional<bool> is_held;  // the verdict
@@ -223,6 +224,7 @@ struct Snapshot {
     CopyOnWrite<std::map<std::string, CopyOnWrite<GroupPicture>>> groups;
     CopyOnWrite<std::map<std::string, CopyOnWrite<TransactionPicture>>> transactions;
     CopyOnWrite<std::map<PartitionName, CopyOnWrite<RecordPictures>>> records;
+    CopyOnWrite<std::map<PartitionName, std::vector<CopyPicture>>> copies;  // ascending by base
     CopyOnWrite<std::map<std::int64_t, ConnectionPicture>> connections;
     CopyOnWrite<std::map<std::int64_t, std::deque<RequestPicture>>> requests;  // by connection
     CopyOnWrite<std::map<MessageKey, MessagePicture>> in_flight;
