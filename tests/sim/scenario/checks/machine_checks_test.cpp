@@ -2,6 +2,7 @@
 
 #include "sim/scenario/checks/machine_checks.hpp"
 
+#include "core/coordinator/share/share_partition.hpp"
 #include "core/metadata/controller/invariants.hpp"
 #include "core/raft/machine/raft.hpp"
 #include "sim/scenario/parser/scenario_parser.hpp"
@@ -78,6 +79,21 @@ TEST(MachineChecksTest, ReportsABrokenRuleOfTheQuorumNode) {
     EXPECT_EQ(broken[0].invariants, "raft-invariants");
     EXPECT_EQ(broken[0].machine, "quorum node on c1");
     EXPECT_EQ(broken[0].text, "the epoch has decreased");
+}
+
+TEST(MachineChecksTest, ReportsABrokenRuleOfASharePartition) {
+    std::vector<std::string> broken;
+    broker::BrokerRules rules;
+    check_machines(rules, "b1", [&broken](const BrokenRule& rule) {
+        broken.push_back(rule.invariants + ": " + rule.text);
+    });
+
+    rules.on_share_step({{}, {Offset(5), Offset(5), {}}, {Offset(4), Offset(4), {}}});
+    rules.on_share_step({{}, {Offset(5), Offset(5), {}}, {Offset(5), Offset(6), {}}});
+
+    EXPECT_THAT(broken,
+                testing::ElementsAre("share-invariants: offsets-monotonic",
+                                     "share-invariants: records-consecutive"));
 }
 
 TEST(MachineChecksTest, ReportsABrokenRuleOfTheController) {

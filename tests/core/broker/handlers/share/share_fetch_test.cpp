@@ -110,6 +110,37 @@ TEST_F(ShareFetchTest, TheSessionOfAFormerMemberDoesNotDefeatAReset) {
     EXPECT_EQ(count, 3);
 }
 
+TEST_F(ShareFetchTest, AWaitingFetchDoesNotKeepTheMemoryOfItsRequest) {
+    const auto bytes_left = [this] {
+        return lab.reactor(0).server().memory_bytes_left() +
+               lab.reactor(1).server().memory_bytes_left();
+    };
+    ask(worker, share_fetch(0));
+    ShareFetchRequest padded = share_fetch(1);
+    padded.max_wait_ms = 20'000;
+    padded.forgotten_topics_data.push_back({jobs, std::vector(50'000, PartitionIndex(1))});
+    const std::size_t before = bytes_left();
+
+    const auto waiting = lab.begin<ShareFetchResponse>(worker, padded);
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_FALSE(waiting->is_over);
+    EXPECT_GT(bytes_left() + 100'000, before);
+}
+
+TEST_F(ShareFetchTest, DoesNotWaitAfterAnAcknowledgementHasFailed) {
+    ask(worker, share_fetch(0));
+    ShareFetchRequest wrong = share_fetch(1, 7);
+    wrong.max_wait_ms = 20'000;
+    const Instant before = lab.now();
+
+    const ShareFetchResponse response = ask(worker, wrong);
+
+    EXPECT_EQ(response.responses.at(0).partitions.at(0).acknowledge_error_code,
+              WireError::invalid_request);
+    EXPECT_LT(lab.now() - before, Duration::seconds(1));
+}
+
 TEST_F(ShareFetchTest, LimitsThePartitionsOfAllSessionsTogether) {
     ShareFetchRequest wide = share_fetch(0);
     for (std::int32_t index = 1; index < 10'000; ++index)
