@@ -61,6 +61,7 @@ private:
     Point add_text(Point at, double limit, const std::string& text, const Letters& letters);
     const NodePicture* node_named(const std::string& name) const;
     std::string partitions_text(const MemberPicture& member) const;
+    std::string count_text(const MemberPicture& member) const;
     void draw_header(const std::string& name, std::int64_t lag);
     void draw_members();
     void draw_member(const MemberPicture& member, Box box);
@@ -139,6 +140,14 @@ std::string GroupBox::partitions_text(const MemberPicture& member) const {
     return join(member.partitions, ", ");
 }
 
+std::string GroupBox::count_text(const MemberPicture& member) const {
+    if (group_.protocol != "streams") return view_.tr("%1 partitions", member.partitions.size());
+    const auto standby = std::ranges::count_if(member.partitions, [](const std::string& task) {
+        return task.ends_with(" (standby)");
+    });
+    return view_.tr("%1 active, %2 standby", std::ssize(member.partitions) - standby, standby);
+}
+
 // A member whose process has crashed keeps its partitions until its session ends.
 void GroupBox::draw_member(const MemberPicture& member, Box box) {
     const NodePicture* const node = node_named(member.client);
@@ -158,8 +167,7 @@ void GroupBox::draw_member(const MemberPicture& member, Box box) {
     scene_.text(line, title, Letters::strong(color).centred().fitted(title, line.width));
     const Letters letters = Letters::small(Color::ink).centred();
     std::string text = partitions_text(member);
-    if (member.partitions.size() > 1 && letters.width(text) > line.width)
-        text = view_.tr("%1 partitions", member.partitions.size());
+    if (member.partitions.size() > 1 && letters.width(text) > line.width) text = count_text(member);
     scene_.text(line.translated(0, 16), text, letters);
 }
 

@@ -24,6 +24,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts_before_a()
         Text{"%1 aborted", "%1 abortados"},
         Text{"%1 acked", "%1 com ack"},
         Text{"%1 acknowledged records were lost", "%1 registros confirmados se perderam"},
+        Text{"%1 active, %2 standby", "%1 ativas, %2 em standby"},
         Text{"%1 behind", "%1 atrás"},
         Text{"%1 bytes", "%1 bytes"},
         Text{"%1 continues", "%1 continua"},
