@@ -27,6 +27,11 @@ void share_with(BrokerRules& rules) {
     rules.groups.share = mistake;
 }
 
+template <coordinator::StreamsMistake mistake>
+void streams_with(BrokerRules& rules) {
+    rules.groups.streams = mistake;
+}
+
 constexpr std::array mistakes{
     Mistake{
         "keep-torn-tail",
@@ -131,6 +136,10 @@ constexpr std::array mistakes{
     Mistake{"share-foreign-ack", share_with<coordinator::ShareMistake::foreign_ack>},
     Mistake{"share-start-over-locks", share_with<coordinator::ShareMistake::start_over_locks>},
     Mistake{"share-no-delivery-limit", share_with<coordinator::ShareMistake::no_delivery_limit>},
+    Mistake{"streams-task-unrevoked", streams_with<coordinator::StreamsMistake::task_unrevoked>},
+    Mistake{"streams-process-ignored", streams_with<coordinator::StreamsMistake::process_ignored>},
+    Mistake{"streams-sessions-not-resumed",
+            streams_with<coordinator::StreamsMistake::sessions_not_resumed>},
     Mistake{"read-past-lso",
             [](BrokerRules& rules) {
                 rules.replication.stable_read = replication::StableReadRule::inclusive;

@@ -240,6 +240,10 @@ void Run::Parts::add_applications() {
         conditions.group_history().add_application(*cluster.world().find_node(load.client),
                                                    load,
                                                    offsets_partition_of(scenario, member->group));
+        if (member->protocol != "streams") continue;
+        const std::string& name = scenario.brokers.front();
+        const auto config = broker::config_from(server_properties(scenario, name), name);
+        conditions.group_history().set_standby_count(config->groups.streams.standby_count);
     }
 }
 

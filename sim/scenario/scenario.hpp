@@ -110,7 +110,7 @@ struct ConsumeLoad {
 // An application in a consumer group: it polls, processes the records one by one, and commits.
 struct MemberLoad {
     std::string group;
-    std::string protocol = "classic";  // or "consumer"
+    std::string protocol = "classic";  // or "consumer", "streams"
     std::string assignor;              // empty: the default of the protocol
     std::string commit = "after";      // or "before" the processing, "auto", "never"
     std::string from = "earliest";     // or "latest": auto.offset.reset
@@ -126,6 +126,7 @@ struct MemberLoad {
     bool is_read_committed = false;
     std::string output;  // the topic that it writes to, exactly once; may be empty
     TransactionOptions transactions;
+    std::string process = {};  // streams only: its process id; empty: its name
 };
 
 // Creates topics during the run: a1-0, a1-1, …, each requested once.

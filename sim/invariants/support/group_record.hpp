@@ -21,6 +21,15 @@ std::string partition_text(const auto& event) {
     return fmt::format("{}-{}", event.topic, event.partition);
 }
 
+// The internal topics of a simulated streams group.
+inline std::string repartition_topic(const std::string& group) {
+    return group + "-repartition";
+}
+
+inline std::string changelog_topic(const std::string& group) {
+    return group + "-changelog";
+}
+
 // The group at one coordinator, in one leader epoch of its partition of __consumer_offsets.
 struct CoordinatorView {
     struct Member {
@@ -59,6 +68,8 @@ struct ApplicationView {
     std::string member;
     std::map<std::string, std::size_t> owned;
     std::int64_t processed = 0;
+    std::string process;  // only in a streams group, where `owned` has the active tasks
+    std::set<std::string> standby;
 };
 
 // The commits and the processed records of one partition.
@@ -92,6 +103,9 @@ struct GroupRecord {
     std::map<std::string, GroupPartition> partitions;  // all of its topics
     std::int64_t repeated = 0;                         // records that were processed again
     std::int64_t refused = 0;                          // commits
+    bool is_streams = false;
+    std::int64_t standby_count = 0;             // group.streams.num.standby.replicas
+    std::set<std::string> internal_partitions;  // of a streams group, as brokers have opened them
 
     // An older coordinator may still run, but nothing that it appends is committed.
     const CoordinatorView& newest() const { return coordinators.rbegin()->second; }

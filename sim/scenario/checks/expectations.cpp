@@ -29,6 +29,7 @@ const std::string quorum_sound = "quorum-sound";            // all theorems abou
 const std::string replication_sound = "replication-sound";  // all theorems about replicas
 const std::string groups_sound = "groups-sound";            // all theorems about groups
 const std::string queues_sound = "queues-sound";            // all theorems about share groups
+const std::string tasks_sound = "tasks-sound";              // all theorems about streams groups
 const std::string in_order = "consumed-in-order";
 
 }  // namespace
@@ -42,13 +43,15 @@ const std::vector<std::string>& promise_names() {
                                      quorum_sound,
                                      replication_sound,
                                      groups_sound,
-                                     queues_sound};
+                                     queues_sound,
+                                     tasks_sound};
         out.insert(out.end(), quorum_promises().begin(), quorum_promises().end());
         out.insert(out.end(), replica_promises().begin(), replica_promises().end());
         out.insert(out.end(), liveness_promises().begin(), liveness_promises().end());
         out.insert(out.end(), group_promises().begin(), group_promises().end());
         out.insert(out.end(), delivery_promises().begin(), delivery_promises().end());
         out.insert(out.end(), queue_promises().begin(), queue_promises().end());
+        out.insert(out.end(), task_promises().begin(), task_promises().end());
         out.insert(out.end(), work_promises().begin(), work_promises().end());
         out.insert(out.end(), storage_promises().begin(), storage_promises().end());
         out.insert(out.end(), transaction_promises().begin(), transaction_promises().end());
@@ -122,6 +125,8 @@ void Expectations::see_broken(const std::string& promise, const std::string& tex
         violate(groups_sound, promise + ": " + text);
     if (std::ranges::count(queue_promises(), promise) > 0)
         violate(queues_sound, promise + ": " + text);
+    if (std::ranges::count(task_promises(), promise) > 0)
+        violate(tasks_sound, promise + ": " + text);
     if (std::ranges::count(quorum_promises(), promise) > 0)
         violate(quorum_sound, promise + ": " + text);
 }

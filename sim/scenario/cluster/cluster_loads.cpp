@@ -7,6 +7,7 @@
 #include "sim/scenario/ecosystem/registry_program.hpp"
 #include "sim/scenario/ecosystem/source_program.hpp"
 #include "sim/scenario/groups/member_program.hpp"
+#include "sim/scenario/groups/streams_program.hpp"
 #include "sim/scenario/mistakes.hpp"
 #include "sim/scenario/share/worker_program.hpp"
 #include "sim/scenario/transactions/transactional_program.hpp"
@@ -28,6 +29,21 @@ std::optional<Duration> request_timeout_of(const LoadSpec& load) {
                    [](const ReassignLoad&) { return Timeout(Duration::seconds(2)); },
                    [](const auto&) { return Timeout(); }},
         load.work);
+}
+
+std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
+                                            const client::ClusterConfig& cluster,
+                                            const LoadSpec& load,
+                                            const Scenario& scenario,
+                                            History& history) {
+    const auto& member = std::get<MemberLoad>(load.work);
+    if (member.protocol == "streams") {
+        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
+        return std::make_unique<StreamsProgram>(runtime, cluster, load, *topic);
+    }
+    if (!member.output.empty())
+        return std::make_unique<ProcessorProgram>(runtime, cluster, load, scenario, history);
+    return std::make_unique<MemberProgram>(runtime, cluster, load, history);
 }
 
 }  // namespace
@@ -76,14 +92,8 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
                                                          topic->partitions,
                                                          history_);
             },
-            [&](const MemberLoad& member) -> Made {
-                if (!member.output.empty())
-                    return std::make_unique<ProcessorProgram>(runtime,
-                                                              cluster,
-                                                              load,
-                                                              scenario_,
-                                                              history_);
-                return std::make_unique<MemberProgram>(runtime, cluster, load, history_);
+            [&](const MemberLoad&) {
+                return member_program(runtime, cluster, load, scenario_, history_);
             },
             [&](const WorkerLoad&) -> Made {
                 return std::make_unique<WorkerProgram>(runtime, cluster, load);

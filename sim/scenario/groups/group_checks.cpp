@@ -9,6 +9,7 @@
 #include "sim/invariants/groups/offsets_survive_failover.hpp"
 #include "sim/invariants/groups/resume_rule.hpp"
 #include "sim/invariants/groups/single_owner.hpp"
+#include "sim/invariants/groups/tasks.hpp"
 
 #include <algorithm>
 #include <set>
@@ -23,6 +24,13 @@ const std::vector<std::string>& group_promises() {
                                                 "generation-monotonic",
                                                 "resume-rule",
                                                 "groups-converge"};
+    return names;
+}
+
+const std::vector<std::string>& task_promises() {
+    static const std::vector<std::string> names{"one-active-task",
+                                                "one-copy-per-process",
+                                                "tasks-assigned"};
     return names;
 }
 
@@ -61,11 +69,7 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) const {
                    e.group,
                    offsets_survive_failover(groups.at(e.group)));
         },
-        [&](const trace::kinds::PartitionsChanged& e) {
-            if (e.change != "assigned") return;
-            for (const std::string& name : trace::split_partitions(e.partitions))
-                report("single-owner", e.group, single_owner(groups.at(e.group), e.member, name));
-        },
+        [&](const trace::kinds::PartitionsChanged& e) { see_change(node, e); },
         [&](const trace::kinds::ReadingResumed& e) {
             const GroupRecord& group = groups.at(e.group);
             const Offset start =
@@ -79,12 +83,29 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) const {
         });
 }
 
-std::optional<std::string> GroupChecks::missing_of(const GroupRecord& group) const {
+void GroupChecks::see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const {
+    const bool is_active = change.change == "assigned";
+    if (!is_active && change.change != "standby") return;
+    const GroupRecord& group = conditions_.group_history().groups().at(change.group);
+    for (const std::string& name : trace::split_partitions(change.partitions)) {
+        const auto second = is_active ? single_owner(group, change.member, name) : std::nullopt;
+        report("single-owner", change.group, second);
+        if (!group.is_streams) continue;
+        report("one-active-task", change.group, second);
+        report("one-copy-per-process",
+               change.group,
+               one_copy_per_process(group, node, change, name));
+    }
+}
+
+std::optional<std::string> GroupChecks::missing_of(const std::string& id,
+                                                   const GroupRecord& group) const {
     std::set<std::string> topics;
     for (const auto& [node, application] : group.applications) {
         if (application.is_running) topics.insert(application.topic);
     }
     if (topics.empty()) return std::nullopt;
+    if (group.is_streams) topics.insert(repartition_topic(id));
     if (auto missing = members_converge(group)) return missing;
     for (const auto& [name, partition] : group.partitions) {
         if (!topics.contains(partition.topic)) continue;
@@ -96,14 +117,15 @@ std::optional<std::string> GroupChecks::missing_of(const GroupRecord& group) con
 
 bool GroupChecks::have_converged() const {
     return std::ranges::none_of(conditions_.group_history().groups(), [this](const auto& entry) {
-        return missing_of(entry.second).has_value();
+        return missing_of(entry.first, entry.second) || tasks_assigned(entry.first, entry.second);
     });
 }
 
 void GroupChecks::conclude() const {
     for (const auto& [id, group] : conditions_.group_history().groups()) {
         report("offsets-survive-failover", id, offsets_survive_failover(group));
-        report("groups-converge", id, missing_of(group));
+        report("groups-converge", id, missing_of(id, group));
+        report("tasks-assigned", id, tasks_assigned(id, group));
         report("at-least-once", id, at_least_once(group));
     }
 }

@@ -23,9 +23,12 @@ void acknowledge_commit(GroupPartition& partition, Offset offset) {
 void change_ownership(GroupRecord& group, NodeId node, const kinds::PartitionsChanged& change) {
     ApplicationView& application = group.applications.at(node);
     application.member = change.member;
+    if (change.change == "standby") application.standby.clear();
     for (const std::string& name : trace::split_partitions(change.partitions)) {
         if (change.change == "assigned") {
             application.owned[name] = group.partitions[name].acknowledged;
+        } else if (change.change == "standby") {
+            application.standby.insert(name);
         } else {
             application.owned.erase(name);
         }
@@ -46,6 +49,14 @@ void GroupHistory::add_application(NodeId node,
     added.is_static = work.is_static;
     added.starts_at_latest = work.from == "latest";
     added.commits = work.commit != "never";
+    if (work.protocol != "streams") return;
+    group.is_streams = true;
+    added.process = work.process.empty() ? load.client : work.process;
+}
+
+void GroupHistory::set_standby_count(std::int64_t count) {
+    for (auto& [id, group] : groups_)
+        group.standby_count = count;
 }
 
 bool GroupHistory::see(NodeId node, const trace::AnyKind& kind) {
@@ -128,7 +139,10 @@ void GroupHistory::hide(const client::TopicPartition& partition, Offset offset) 
 void GroupHistory::add_partition(const kinds::LogOpened& log) {
     const auto subscribes = [&](const auto& entry) { return entry.second.topic == log.topic; };
     for (auto& [id, group] : groups_) {
-        if (std::ranges::any_of(group.applications, subscribes))
+        const bool is_repartition = group.is_streams && log.topic == repartition_topic(id);
+        if (is_repartition || (group.is_streams && log.topic == changelog_topic(id)))
+            group.internal_partitions.insert(partition_text(log));
+        if (is_repartition || std::ranges::any_of(group.applications, subscribes))
             group.partitions[partition_text(log)].topic = log.topic;
     }
 }
@@ -139,6 +153,7 @@ void GroupHistory::see_process(NodeId node, bool is_running) {
         if (found == group.applications.end()) continue;
         found->second.is_running = is_running;
         found->second.owned.clear();
+        found->second.standby.clear();
     }
 }
 

@@ -20,6 +20,9 @@ public:
     // of the group in __consumer_offsets.
     void add_application(NodeId node, const LoadSpec& load, PartitionIndex offsets_partition);
 
+    // group.streams.num.standby.replicas, for the groups that are declared.
+    void set_standby_count(std::int64_t count);
+
     // Returns true if the event may have changed a group.
     bool see(NodeId node, const trace::AnyKind& kind);
 

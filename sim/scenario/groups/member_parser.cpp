@@ -9,7 +9,7 @@
 namespace glasslog::sim {
 namespace {
 
-// In the consumer protocol, the broker sets session timeout and heartbeat interval.
+// Except in the classic protocol, the broker sets session timeout and heartbeat interval.
 Expected<void, InputError> take_member_option(TokenReader& line,
                                               const std::vector<std::string>& topics,
                                               MemberLoad& load) {
@@ -30,6 +30,9 @@ Expected<void, InputError> take_member_option(TokenReader& line,
         words.insert(words.end(), {"session", "heartbeat"});
         assignors = {"range", "roundrobin", "sticky", "cooperative-sticky"};
     }
+    if (load.protocol == "streams")
+        words =
+            {"process", "batch", "work", "poll-interval", "request-timeout", "fetch-wait", "later"};
     if (!load.output.empty())
         words.insert(words.end(), transaction_words().begin(), transaction_words().end());
     if (load.output.empty()) TRY(reject_transaction_option(line, "writes TOPIC"));
@@ -46,6 +49,7 @@ Expected<void, InputError> take_member_option(TokenReader& line,
     if (word == "poll-interval") load.poll_interval_max = TRY(line.take_timeout());
     if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
     if (word == "fetch-wait") load.fetch_wait_max = TRY(line.take_timeout());
+    if (word == "process") load.process = TRY(line.take_word("the name of a process"));
     if (word == "static") load.is_static = true;
     if (word == "later") load.starts_later = true;
     return take_transaction_option(line, word, load.transactions);
@@ -57,7 +61,8 @@ Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
                                                   const std::vector<std::string>& topics) {
     MemberLoad load;
     load.group = TRY(line.take_word("the name of a group"));
-    if (line.skip("protocol")) load.protocol = TRY(line.take_one_of({"classic", "consumer"}));
+    if (line.skip("protocol"))
+        load.protocol = TRY(line.take_one_of({"classic", "consumer", "streams"}));
     while (!line.is_at_end()) {
         if (line.peek().text == "protocol") {
             return Unexpected{line.error_at(line.place(),
@@ -80,9 +85,10 @@ Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
 std::string print_member_load(const MemberLoad& load) {
     std::string out = fmt::format("{} protocol {}", load.group, load.protocol);
     if (!load.assignor.empty()) out += " assignor " + load.assignor;
-    out +=
-        fmt::format(" commit {} from {} batch {}", load.commit, load.from, load.poll_records_max);
-    out += " work " + duration_text(load.work);
+    if (!load.process.empty()) out += " process " + load.process;
+    if (load.protocol != "streams")
+        out += fmt::format(" commit {} from {}", load.commit, load.from);
+    out += fmt::format(" batch {} work {}", load.poll_records_max, duration_text(load.work));
     if (load.protocol == "classic") {
         out += " session " + duration_text(load.session_timeout);
         out += " heartbeat " + duration_text(load.heartbeat_interval);

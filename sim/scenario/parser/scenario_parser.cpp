@@ -340,6 +340,11 @@ private:
     // The coordinator would refuse the member, and every promise about its group would hold.
     Read<void> check_session(const TokenReader& line, const LoadSpec& load) const {
         const auto& member = std::get<MemberLoad>(load.work);
+        if (member.protocol == "streams" && scenario_.is_zookeeper_mode)
+            return Unexpected{line.error_at(load.place,
+                                            "a streams group in ZooKeeper mode",
+                                            "protocol classic",
+                                            "only KRaft has streams groups")};
         if (member.protocol != "classic" || scenario_.brokers.empty()) return {};
         const std::string& broker = scenario_.brokers.front();
         const auto config = broker::config_from(server_properties(scenario_, broker), broker);

@@ -83,7 +83,8 @@ void compute_streams_target(Step& step) {
     step.group.assigned_at = step.context.now;
 }
 
-TakenTasks taken_tasks(const StreamsTables& tables, const std::string& id) {
+TakenTasks taken_tasks(const Step& step, const std::string& id) {
+    const StreamsTables& tables = step.group.stored.streams;
     TakenTasks taken;
     const std::string& process = tables.members.at(id).process_id;
     for (const auto& [other, assignment] : tables.assignments) {
@@ -93,15 +94,16 @@ TakenTasks taken_tasks(const StreamsTables& tables, const std::string& id) {
         taken.in_process.merge(owned.active);
         taken.in_process.merge(owned.standby);
     }
+    if (step.options.rules.streams == StreamsMistake::task_unrevoked) taken.active.clear();
     return taken;
 }
 
-// In the trace, a member has the partitions that its active tasks read.
+// In the trace, a member has the partitions that its tasks read.
 void report_streams_assignment(Step& step, const std::string& id) {
     const StreamsAssignment& current = row_or_empty(step.group.stored.streams.assignments, id);
     const auto& subtopologies = stored_topology(step.group).subtopologies;
     std::string text;
-    for (const auto& entry : current.active_tasks) {
+    const auto add = [&](const auto& entry, std::string_view role) {
         const auto own = std::ranges::find(subtopologies,
                                            entry.subtopology_id,
                                            &Topology::Subtopology::subtopology_id);
@@ -109,9 +111,13 @@ void report_streams_assignment(Step& step, const std::string& id) {
             own == subtopologies.end() ? std::vector<std::string>() : inputs_of(*own);
         for (const PartitionIndex index : entry.partitions) {
             if (!inputs.empty())
-                text += fmt::format("{}{}-{}", text.empty() ? "" : ",", inputs[0], index);
+                text += fmt::format("{}{}-{}{}", text.empty() ? "" : ",", inputs[0], index, role);
         }
-    }
+    };
+    for (const auto& entry : current.active_tasks)
+        add(entry, "");
+    for (const auto& entry : current.standby_tasks)
+        add(entry, " (standby)");
     step.emit(trace::kinds::MemberAssigned{step.id(), id, current.member_epoch, std::move(text)});
 }
 
@@ -176,7 +182,7 @@ void advance_streams_member(Step& step,
         current.member_epoch != tables.assignment_epoch()) {
         const TaskTarget target{tables.assignment_epoch(),
                                 tasks_in(row_or_empty(tables.targets, id))};
-        if (auto next = reconcile_tasks(current, target, reported, taken_tasks(tables, id))) {
+        if (auto next = reconcile_tasks(current, target, reported, taken_tasks(step, id))) {
             step.group.timers.cancel({TimerKind::rebalance, id});
             step.group.streams.endpoints_epoch.reset();
             step.write(MemberRow<StreamsAssignment>{id, std::move(next)});
@@ -213,6 +219,7 @@ void resume_streams_group(Step& step) {
     step.group.topics_version.reset();
     resolve_topology(step);
     step.group.topics_version.reset();  // the next heartbeat compares the topics with the record
+    if (step.options.rules.streams == StreamsMistake::sessions_not_resumed) return;
     for (const auto& [id, member] : step.group.stored.streams.members)
         start_streams_timers(step, id);
 }

@@ -100,6 +100,8 @@ StreamsMember updated_member(const Step& step, const StreamsBeat& beat) {
     // A member cannot move to another process with its tasks.
     if (!members.contains(beat.member_id))
         member.process_id = beat.process_id.value_or(beat.member_id);
+    if (step.options.rules.streams == StreamsMistake::process_ignored)
+        member.process_id = beat.member_id;
     return member;
 }
 

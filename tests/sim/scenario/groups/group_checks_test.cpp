@@ -4,6 +4,7 @@
 
 #include "core/trace/kinds/group.hpp"
 #include "sim/scenario/parser/scenario_parser.hpp"
+#include "sim/scenario/run.hpp"
 
 #include <gmock/gmock.h>
 
@@ -154,6 +155,53 @@ TEST(MemberParserTest, RejectsOptionsThatCannotApply) {
     EXPECT_THAT(error_of("protocol consumer assignor sticky"), HasSubstr("uniform"));
     EXPECT_THAT(error_of("static protocol consumer"), HasSubstr("directly after"));
     EXPECT_THAT(error_of("heartbeat 0ms"), HasSubstr("from 10ms"));
+    EXPECT_EQ(error_of("protocol streams process p batch 2"), "");
+    EXPECT_THAT(error_of("protocol streams static"), HasSubstr("process"));
+}
+
+// Runs a streams group with these lines, which holds, and returns its verdict with the mistake.
+std::string streams_verdict(const std::string& mistake, const std::string& lines) {
+    auto scenario = parse_scenario(
+        "cluster brokers b1 group.streams.session.timeout.ms=1000 "
+        "group.streams.heartbeat.interval.ms=200 group.streams.initial.rebalance.delay.ms=0 "
+        "group.streams.num.standby.replicas=1\n"
+        "topic t partitions 2\n"
+        "load p produce t rate 20/s keyed count 30\n" +
+            lines + "always tasks-sound\nalways groups-sound\nalways at-least-once\nend at 3s\n",
+        "test");
+    if (!scenario) return scenario.error().text();
+    const RunReport correct = run_scenario(*scenario, 1);
+    EXPECT_EQ(correct.code, RunCode::holds) << correct.verdict;
+    EXPECT_GE(correct.consumed, 60);  // each record in both subtopologies
+    scenario->mistake = mistake;
+    std::string problems;
+    for (const std::string& problem : run_scenario(*scenario, 1).problems)
+        problems += problem + "\n";
+    return problems;
+}
+
+TEST(StreamsGroupTest, FindsATaskThatIsAssignedBeforeItIsRevoked) {
+    EXPECT_THAT(streams_verdict("streams-task-unrevoked",
+                                "load a consume t group g protocol streams work 300ms\n"
+                                "load b consume t group g protocol streams later\n"
+                                "at 1500ms restart b\n"),
+                HasSubstr("one-active-task: g: "));
+}
+
+TEST(StreamsGroupTest, FindsAStandbyTaskInTheProcessOfTheActiveOne) {
+    EXPECT_THAT(streams_verdict("streams-process-ignored",
+                                "load a consume t group g protocol streams process one\n"
+                                "load b consume t group g protocol streams process one\n"),
+                HasSubstr("one-copy-per-process: g: "));
+}
+
+TEST(StreamsGroupTest, FindsTheTasksOfAMemberThatHasCrashedWithItsCoordinator) {
+    EXPECT_THAT(streams_verdict("streams-sessions-not-resumed",
+                                "load a consume t group g protocol streams\n"
+                                "load b consume t group g protocol streams\n"
+                                "at 2s crash b\n"
+                                "at 2100ms bounce b1\n"),
+                HasSubstr("tasks-assigned: g: "));
 }
 
 }  // namespace
