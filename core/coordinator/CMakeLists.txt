@@ -5,8 +5,8 @@ glasslog_library(glasslog_coordinator
         group/consumer/assignment.cpp group/consumer/consumer_group.cpp group/consumer/consumer_heartbeat.cpp
         group/consumer/migration.cpp group/consumer/subscriptions.cpp
         group/share/share_group.cpp group/share/share_topics.cpp
-        group/streams/streams_group.cpp group/streams/streams_heartbeat.cpp group/streams/tasks.cpp
-        group/streams/topology.cpp
+        group/streams/streams_group.cpp group/streams/streams_heartbeat.cpp
+        group/streams/streams_reports.cpp group/streams/tasks.cpp group/streams/topology.cpp
     HEADERS record_bytes.hpp
         group/coordinator.hpp group/deadlines.hpp group/group.hpp group/log_format.hpp group/options.hpp
         group/requests.hpp group/rules.hpp group/step.hpp group/stored_group.hpp

@@ -23,10 +23,7 @@ std::int16_t metadata_version_of(const Image& image, std::span<const Record> rec
         const auto* level = std::get_if<protocol::FeatureLevelRecord>(&record);
         if (level != nullptr && level->name == metadata_version) return level->feature_level;
     }
-    for (const SupportedFeature& feature : supported_features()) {
-        if (feature.name == metadata_version) return feature.levels.last;
-    }
-    UNREACHABLE("{} is supported", metadata_version);
+    return default_metadata_version;
 }
 
 WireError error_of(shard::Refusal why) {

@@ -61,6 +61,7 @@
 #include "core/protocol/messages/share/write_share_group_state.hpp"
 #include "core/protocol/messages/streams/streams_group_describe.hpp"
 #include "core/protocol/messages/streams/streams_group_heartbeat.hpp"
+#include "core/protocol/messages/streams/streams_group_topology_description_update.hpp"
 #include "core/protocol/messages/tokens/describe_delegation_token.hpp"
 #include "core/protocol/messages/topics/describe_topic_partitions.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
@@ -141,7 +142,8 @@ using OtherApis = ApiList<ProduceRequest,
                           AlterShareGroupOffsetsRequest,
                           DeleteShareGroupOffsetsRequest,
                           StreamsGroupHeartbeatRequest,
-                          StreamsGroupDescribeRequest>;
+                          StreamsGroupDescribeRequest,
+                          StreamsGroupTopologyDescriptionUpdateRequest>;
 
 using AllApis = decltype(joined(ControllerApis{}, OtherApis{}));
 

@@ -10,6 +10,7 @@
 #include "core/protocol/messages/cluster/broker_registration.hpp"
 #include "core/protocol/messages/cluster/controller_registration.hpp"
 #include "core/protocol/messages/cluster/unregister_broker.hpp"
+#include "core/protocol/messages/cluster/unregister_controller.hpp"
 #include "core/protocol/messages/cluster/update_features.hpp"
 #include "core/protocol/messages/configs/alter_client_quotas.hpp"
 #include "core/protocol/messages/configs/alter_configs.hpp"
@@ -54,6 +55,7 @@ using ControllerApis = ApiList<CreateTopicsRequest,
                                DeleteAclsRequest,
                                CreateDelegationTokenRequest,
                                RenewDelegationTokenRequest,
-                               ExpireDelegationTokenRequest>;
+                               ExpireDelegationTokenRequest,
+                               UnregisterControllerRequest>;
 
 }  // namespace glasslog::protocol

@@ -1,6 +1,6 @@
 #pragma once
 
-// WireError: the error codes of Apache Kafka 4.3, which responses contain.
+// WireError: the error codes of Apache Kafka 4.4, which responses contain.
 
 #include <cstdint>
 #include <string_view>
@@ -144,6 +144,9 @@ enum class WireError : std::int16_t {
     streams_invalid_topology_epoch = 131,
     streams_topology_fenced = 132,
     share_session_limit_reached = 133,
+    group_deletion_failed = 134,
+    streams_topology_description_update_failed = 135,
+    controller_id_not_registered = 136,
 };
 
 // Kafka's name: "NOT_LEADER_OR_FOLLOWER". Empty for an unknown code.

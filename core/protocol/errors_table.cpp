@@ -154,6 +154,9 @@ constexpr std::array error_rows = {
     ErrorRow{"STREAMS_INVALID_TOPOLOGY_EPOCH", Retry::no},
     ErrorRow{"STREAMS_TOPOLOGY_FENCED", Retry::no},
     ErrorRow{"SHARE_SESSION_LIMIT_REACHED", Retry::yes},
+    ErrorRow{"GROUP_DELETION_FAILED", Retry::no},
+    ErrorRow{"STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED", Retry::no},
+    ErrorRow{"CONTROLLER_ID_NOT_REGISTERED", Retry::no},
 };
 
 const ErrorRow* find(WireError error) {

@@ -9,10 +9,6 @@ template const MessageFacts& MessageCodec<GetTelemetrySubscriptionsRequest>::fac
 template const MessageFacts& MessageCodec<GetTelemetrySubscriptionsResponse>::facts();
 template const MessageFacts& MessageCodec<PushTelemetryRequest>::facts();
 template const MessageFacts& MessageCodec<PushTelemetryResponse>::facts();
-template const MessageFacts& MessageCodec<UnregisterControllerRequest>::facts();
-template const MessageFacts& MessageCodec<UnregisterControllerResponse>::facts();
-template const MessageFacts& MessageCodec<StreamsGroupTopologyDescriptionUpdateRequest>::facts();
-template const MessageFacts& MessageCodec<StreamsGroupTopologyDescriptionUpdateResponse>::facts();
 template const MessageFacts& MessageCodec<ControlRecordTypeSchema>::facts();
 template const MessageFacts& MessageCodec<EndTxnMarker>::facts();
 template const MessageFacts& MessageCodec<AbortedTxn>::facts();

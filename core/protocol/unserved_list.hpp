@@ -5,9 +5,7 @@
 // list, to keep the build short. To serve an API, move it to api_list.hpp.
 
 #include "core/protocol/controller_api_list.hpp"
-#include "core/protocol/messages/cluster/unregister_controller.hpp"
 #include "core/protocol/messages/quorum/quorum_state.hpp"
-#include "core/protocol/messages/streams/streams_group_topology_description_update.hpp"
 #include "core/protocol/messages/telemetry/get_telemetry_subscriptions.hpp"
 #include "core/protocol/messages/telemetry/push_telemetry.hpp"
 #include "core/protocol/messages/transactions/records.hpp"
@@ -16,10 +14,7 @@
 
 namespace glasslog::protocol {
 
-using UnservedApis = ApiList<GetTelemetrySubscriptionsRequest,
-                             PushTelemetryRequest,
-                             UnregisterControllerRequest,
-                             StreamsGroupTopologyDescriptionUpdateRequest>;
+using UnservedApis = ApiList<GetTelemetrySubscriptionsRequest, PushTelemetryRequest>;
 
 using UnusedRecords =
     std::variant<ControlRecordTypeSchema, EndTxnMarker, AbortedTxn, QuorumStateData>;

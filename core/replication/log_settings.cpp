@@ -55,6 +55,8 @@ protocol::BatchRules batch_rules(const metadata::TopicSettings& settings, WallTi
             .timestamp_type = settings.timestamp_type,
             .timestamp_before_ms_max = settings.timestamp_before_max_ms,
             .timestamp_after_ms_max = settings.timestamp_after_max_ms,
+            .compressed_record_bytes_max =
+                static_cast<std::size_t>(settings.decompressed_record_bytes_max),
             .now_ms = now.milliseconds()};
 }
 

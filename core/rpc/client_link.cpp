@@ -106,7 +106,8 @@ void Client::Link::connected(Expected<std::unique_ptr<runtime::Connection>, IoEr
     connection_ = std::move(connection).value();
     frames_ = new_frames();
     state_ = State::negotiating;
-    negotiate(protocol::Version(protocol::ApiVersionsRequest::advertised.last));
+    // Version 5 only adds ids that are not sent here, and costs a round trip with Kafka 4.3.
+    negotiate(protocol::Version(4));
     read_on();
 }
 

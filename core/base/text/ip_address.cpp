@@ -28,6 +28,23 @@ std::optional<AddressBytes> parse_address_groups(std::string_view text, char sep
     return bytes;
 }
 
+struct AddressRange {
+    AddressBytes address;
+    std::size_t bit_count = 0;
+};
+
+std::optional<AddressRange> parse_address_range(std::string_view text) {
+    const std::size_t slash = text.find('/');
+    if (slash == text.npos) return std::nullopt;
+    const auto address = parse_ip_address(text.substr(0, slash));
+    std::uint16_t bit_count = 0;
+    const char* const last = text.data() + text.size();
+    const auto read = std::from_chars(text.data() + slash + 1, last, bit_count);
+    if (!address || read.ec != std::errc() || read.ptr != last || bit_count > 8 * address->size())
+        return std::nullopt;
+    return AddressRange{*address, bit_count};
+}
+
 }  // namespace
 
 std::optional<AddressBytes> parse_ip_address(std::string_view text) {
@@ -58,6 +75,21 @@ bool is_same_address(std::string_view one, std::string_view other) {
     if (one == other) return true;
     const auto address = parse_ip_address(one);
     return address && address == parse_ip_address(other);
+}
+
+bool is_address_range(std::string_view text) {
+    return parse_address_range(text).has_value();
+}
+
+bool is_in_address_range(std::string_view address, std::string_view range) {
+    const auto network = parse_address_range(range);
+    const auto bytes = network ? parse_ip_address(address) : std::nullopt;
+    if (!bytes || bytes->size() != network->address.size()) return false;
+    for (std::size_t bit = 0; bit < network->bit_count; ++bit) {
+        if ((((*bytes)[bit / 8] ^ network->address[bit / 8]) & (0x80 >> bit % 8)) != 0)
+            return false;
+    }
+    return true;
 }
 
 }  // namespace glasslog

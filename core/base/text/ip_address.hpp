@@ -21,4 +21,10 @@ std::string ip_address_text(ByteView address);
 // True for equal texts, and for two forms of one address.
 bool is_same_address(std::string_view one, std::string_view other);
 
+// True for ADDRESS/BITS, such as "10.0.0.0/8" and "2001:db8::/32". Source: RFC 4632.
+bool is_address_range(std::string_view text);
+
+// False also if one of the two is malformed, or if only one is IPv6.
+bool is_in_address_range(std::string_view address, std::string_view range);
+
 }  // namespace glasslog

@@ -33,12 +33,16 @@ public:
         if (result_) time = configured_time(ms);
     }
 
+    std::string text(const char* key, const char* fallback) const {
+        return properties_.contains(key) ? properties_.at(key) : fallback;
+    }
+
     // In lower case.
     std::string word(const char* key, const char* fallback) const {
-        std::string text = properties_.contains(key) ? properties_.at(key) : fallback;
-        for (char& c : text)
+        std::string lower = text(key, fallback);
+        for (char& c : lower)
             c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-        return text;
+        return lower;
     }
 
     void require(bool holds, const char* key, std::string expected) {
@@ -140,6 +144,18 @@ void read_streams(OptionReader& settings, coordinator::StreamsOptions& options) 
                      "less than group.streams.session.timeout.ms");
     const std::string protocols = settings.word("group.coordinator.rebalance.protocols", "streams");
     options.is_enabled = std::ranges::count(split_list(protocols, ','), "streams") > 0;
+    const std::string assignor = settings.word("group.streams.assignors", "sticky");
+    settings.require(assignor == "sticky" || assignor.ends_with(".stickytaskassignor"),
+                     "group.streams.assignors",
+                     "sticky; assignors in Java cannot be loaded");
+    options.rack_tags = settings.text("group.streams.rack.aware.assignment.tags", "");
+    constexpr const char* plugin_key = "group.streams.topology.description.plugin.class";
+    const std::string plugin = settings.text(plugin_key, "");
+    options.keeps_descriptions = plugin.ends_with("InMemoryTopologyDescriptionPlugin");
+    settings.require(plugin.empty() || options.keeps_descriptions,
+                     plugin_key,
+                     "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin; plugins "
+                     "in Java cannot be loaded");
 }
 
 void read_offsets(OptionReader& settings, coordinator::OffsetOptions& options) {

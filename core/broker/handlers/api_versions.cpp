@@ -59,8 +59,13 @@ void adapt_to_zookeeper(ApiVersionsResponse& response) {
 }
 
 void handle_api_versions(Reactor& reactor, Call<protocol::ApiVersionsRequest> call) {
+    const protocol::ApiVersionsRequest& request = call.body;
     auto response =
-        describe_apis(call.body, call.version, reactor.image(), protocol::ListenerKind::broker);
+        describe_apis(request, call.version, reactor.image(), protocol::ListenerKind::broker);
+    // The address in the client's metadata now belongs to another broker (KIP-1242).
+    if (response.error_code == protocol::WireError::none && request.cluster_id &&
+        (request.cluster_id != reactor.cluster_id() || request.node_id != reactor.config().node_id))
+        return call.answer({.error_code = protocol::WireError::rebootstrap_required});
     if (reactor.config().zookeeper && response.error_code == protocol::WireError::none)
         adapt_to_zookeeper(response);
     call.answer(response);
@@ -81,8 +86,10 @@ ApiVersionsResponse describe_apis(const protocol::ApiVersionsRequest& request,
                                   protocol::ListenerKind kind) {
     ApiVersionsResponse response;
     const bool names_software = version >= protocol::Version(3);
-    if (names_software && (!is_software_name(request.client_software_name) ||
-                           !is_software_name(request.client_software_version))) {
+    const bool has_wrong_software =
+        names_software && (!is_software_name(request.client_software_name) ||
+                           !is_software_name(request.client_software_version));
+    if (has_wrong_software || request.cluster_id.has_value() != (request.node_id != no_node)) {
         response.error_code = protocol::WireError::invalid_request;
         return response;
     }

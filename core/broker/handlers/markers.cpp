@@ -200,6 +200,11 @@ using CommitCall = Call<protocol::TxnOffsetCommitRequest>;
 constexpr Version abortable_commit_error_from{4};
 constexpr Version adds_partition_from{5};
 
+// Version 6 has the topic ids and the errors of OffsetCommit 10 (KIP-1319).
+Version as_offset_commit(Version version) {
+    return version >= Version(6) ? Version(10) : version;
+}
+
 struct CommitPart {
     TransactionalWrite write;
     coordinator::Request request;
@@ -227,7 +232,7 @@ coordinator::CommitInTransaction commit_of(const protocol::TxnOffsetCommitReques
     commit.member_id = request.member_id;
     commit.group_instance_id = request.group_instance_id;
     for (const auto& topic : request.topics) {
-        commit.topics.push_back({topic.name});
+        commit.topics.push_back({topic.name, topic.topic_id});
         for (const auto& partition : topic.partitions) {
             commit.topics.back().partitions.push_back(
                 {.partition_index = partition.partition_index,
@@ -248,7 +253,7 @@ void respond(CommitCall& call, const coordinator::Response& result) {
     protocol::TxnOffsetCommitResponse response;
     for (std::size_t t = 0; t < call.body.topics.size(); ++t) {
         const auto& topic = call.body.topics[t];
-        response.topics.push_back({topic.name});
+        response.topics.push_back({topic.name, topic.topic_id});
         for (std::size_t p = 0; p < topic.partitions.size(); ++p) {
             response.topics.back().partitions.push_back(
                 {topic.partitions[p].partition_index,
@@ -265,13 +270,14 @@ void handle_txn_offset_commit(Reactor& reactor, CommitCall call) {
     const PartitionId partition{topic->id,
                                 coordinator::partition_of(body.group_id, topic->partitions.size())};
     std::vector<Owned<CommitPart>> parts;
-    parts.push_back({owner_of(reactor, partition),
-                     {{.partition = partition,
-                       .transactional_id = Bytes::copy_of(as_bytes(body.transactional_id)),
-                       .producer_id = body.producer_id,
-                       .producer_epoch = body.producer_epoch,
-                       .adds_partition = call.version >= adds_partition_from},
-                      {body.group_id, {.version = call.version}, commit_of(body)}}});
+    parts.push_back(
+        {owner_of(reactor, partition),
+         {{.partition = partition,
+           .transactional_id = Bytes::copy_of(as_bytes(body.transactional_id)),
+           .producer_id = body.producer_id,
+           .producer_epoch = body.producer_epoch,
+           .adds_partition = call.version >= adds_partition_from},
+          {body.group_id, {.version = as_offset_commit(call.version)}, commit_of(body)}}});
     scatter<CommitPart, coordinator::Response>(
         reactor,
         std::move(parts),

@@ -55,6 +55,7 @@ constexpr std::array of_kraft{protocol::DescribeQuorumRequest::key,
                               protocol::AddRaftVoterRequest::key,
                               protocol::RemoveRaftVoterRequest::key,
                               protocol::UnregisterBrokerRequest::key,
+                              protocol::UnregisterControllerRequest::key,
                               protocol::UpdateFeaturesRequest::key};
 
 const Route* find_in(Routes family, protocol::ApiKey key) {

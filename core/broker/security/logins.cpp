@@ -47,7 +47,7 @@ bool Logins::intercept(const rpc::ConnectionFacts& from, rpc::Request& request) 
                session.api_versions_left > 0) {
         // A client asks again if we lack its version of this request.
         const bool is_supported =
-            ApiVersionsRequest::advertised.contains(request.header.request_api_version);
+            ApiVersionsRequest::versions.contains(request.header.request_api_version);
         session.api_versions_left = is_supported ? 0 : session.api_versions_left - 1;
         return false;
     } else {

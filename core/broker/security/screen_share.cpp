@@ -19,6 +19,7 @@ using protocol::ShareGroupDescribeRequest;
 using protocol::ShareGroupHeartbeatRequest;
 using protocol::StreamsGroupDescribeRequest;
 using protocol::StreamsGroupHeartbeatRequest;
+using protocol::StreamsGroupTopologyDescriptionUpdateRequest;
 using protocol::Version;
 using protocol::WireError;
 using protocol::WriteShareGroupStateRequest;
@@ -131,6 +132,15 @@ Screening<StreamsGroupDescribeRequest> screen_entries(const Access& access,
                                                       StreamsGroupDescribeRequest& body,
                                                       Version /*version*/) {
     return screen_described(access, body);
+}
+
+template <>
+Screening<StreamsGroupTopologyDescriptionUpdateRequest> screen_entries(
+    const Access& access, StreamsGroupTopologyDescriptionUpdateRequest& body, Version /*version*/) {
+    return screen_whole<StreamsGroupTopologyDescriptionUpdateRequest>(
+        access,
+        AclOperation::read,
+        AclResource::group(body.group_id));
 }
 
 template <>

@@ -39,6 +39,7 @@ constexpr std::array altering_apis{protocol::AlterUserScramCredentialsRequest::k
                                    protocol::DeleteAclsRequest::key,
                                    protocol::UpdateFeaturesRequest::key,
                                    protocol::UnregisterBrokerRequest::key,
+                                   protocol::UnregisterControllerRequest::key,
                                    protocol::AddRaftVoterRequest::key,
                                    protocol::RemoveRaftVoterRequest::key,
                                    protocol::DescribeClusterRequest::key};

@@ -80,7 +80,8 @@ concept HasOwnScreening = OneOf<Body,
                                 protocol::DeleteShareGroupStateRequest,
                                 protocol::ReadShareGroupStateSummaryRequest,
                                 protocol::StreamsGroupHeartbeatRequest,
-                                protocol::StreamsGroupDescribeRequest>;
+                                protocol::StreamsGroupDescribeRequest,
+                                protocol::StreamsGroupTopologyDescriptionUpdateRequest>;
 
 // Defined for each of them in screen_*.cpp. Removes the denied entries from `body`.
 template <HasOwnScreening Body>

@@ -1,11 +1,13 @@
-// glasslog quorum describe|add|remove|upgrade: shows and changes the metadata quorum, like
-// kafka-metadata-quorum.
+// glasslog quorum describe|add|remove|unregister|upgrade: shows and changes the metadata quorum,
+// like kafka-metadata-quorum.
 
 #include "core/broker/config/config.hpp"
 #include "core/cli/quorum/describe_text.hpp"
 #include "core/cli/session.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/client/admin/quorum.hpp"
+#include "core/metadata/image/features.hpp"
+#include "core/metadata/image/releases.hpp"
 #include "core/os/machine.hpp"
 #include "core/os/process.hpp"
 #include "core/storage/checkpoints.hpp"
@@ -38,6 +40,7 @@ struct QuorumFlags {
     std::string config_file;
     std::optional<std::int32_t> node;
     std::string directory_id;
+    std::string release;  // --release-version
     std::vector<std::string> endpoints;
 };
 
@@ -57,6 +60,8 @@ std::string advice_on_time(const client::ClientError& error, const Asked& asked)
                "caught up, or a majority of the voters is down. Check with glasslog quorum "
                "describe --replication, then try again";
     }
+    if (asked.is_change && asked.verb == "quorum unregister")
+        return "the leader did not confirm the change in time, but it may have been made";
     if (asked.is_change && asked.verb == "quorum upgrade") {
         return "the leader did not confirm the upgrade in time, but it may have been made: check "
                "with glasslog quorum upgrade --dry-run. A majority of the voters must be running";
@@ -76,6 +81,7 @@ std::string advice_on_time(const client::ClientError& error, const Asked& asked)
 }
 
 std::string advice_on_invalid(const Asked& asked) {
+    if (asked.verb == "quorum unregister") return "stop the controller first";
     if (asked.verb == "quorum remove")
         return "the last voter cannot be removed: add another one first, with glasslog quorum add";
     return "a voter needs an id from 0 on, a directory id, the endpoint of a controller (not the "
@@ -95,6 +101,8 @@ std::string advice(const client::ClientError& error, const Asked& asked) {
     if (error.code == WireError::unsupported_version) {
         if (asked.verb == "quorum describe")
             return "a cluster in ZooKeeper mode has no quorum; try: glasslog zk get /controller";
+        if (asked.verb == "quorum unregister")
+            return "upgrade the cluster with: glasslog quorum upgrade --release-version 4.4";
         return "adding and removing voters needs kraft.version 1; a quorum that uses "
                "controller.quorum.voters has version 0; upgrade it with: glasslog quorum upgrade";
     }
@@ -346,6 +354,24 @@ ExitCode remove(const QuorumFlags& flags) {
     return with_quorum("quorum remove", flags, work);
 }
 
+ExitCode unregister(const QuorumFlags& flags) {
+    using Done = Expected<void, client::ClientError>;
+    const NodeId id(*flags.node);
+    const auto work = [&](Session& session, QuorumAdmin& admin, Asked& asked) -> Done {
+        TRY(ask_view(session, admin));
+        asked.is_change = true;
+        TRY(session.wait<void>(
+            [&](auto done) { admin.unregister_controller(id, std::move(done)); }));
+        Json json;
+        json["event"] = "unregistered";
+        json["node"] = id.value();
+        const std::string words = fmt::format("unregistered controller {}", id);
+        fmt::print("{}\n", flags.is_json ? to_line(json) : words);
+        return {};
+    };
+    return with_quorum("quorum unregister", flags, work);
+}
+
 // --- upgrade ------------------------------------------------------------------------------------
 
 // With voters from configuration files only the leader's directory id is known.
@@ -355,8 +381,40 @@ bool has_known_disks(const QuorumView& view) {
            });
 }
 
+ExitCode upgrade_metadata(const QuorumFlags& flags) {
+    using Done = Expected<void, client::ClientError>;
+    const metadata::Release* const release = metadata::find_release(flags.release);
+    if (release == nullptr) {
+        return complain("quorum upgrade",
+                        InputError{"--release-version",
+                                   fmt::format("unknown release '{}'", flags.release),
+                                   fmt::format("one up to {}", metadata::releases().back().name),
+                                   {}});
+    }
+    const auto work = [&](Session& session, QuorumAdmin& admin, Asked& asked) -> Done {
+        TRY(ask_view(session, admin));
+        asked.is_change = !flags.is_rehearsal;
+        TRY(session.wait<void>([&](auto done) {
+            admin.upgrade(std::string(metadata::metadata_version),
+                          release->level,
+                          flags.is_rehearsal,
+                          std::move(done));
+        }));
+        Json json;
+        json["event"] = flags.is_rehearsal ? "would-upgrade" : "upgraded";
+        json["metadata_version"] = release->level;
+        const std::string words = fmt::format("metadata.version {} {}",
+                                              flags.is_rehearsal ? "can be upgraded to" : "is now",
+                                              release->name);
+        fmt::print("{}\n", flags.is_json ? to_line(json) : words);
+        return {};
+    };
+    return with_quorum("quorum upgrade", flags, work);
+}
+
 ExitCode upgrade(const QuorumFlags& flags) {
     using Done = Expected<void, client::ClientError>;
+    if (!flags.release.empty()) return upgrade_metadata(flags);
     const auto work = [&](Session& session, QuorumAdmin& admin, Asked& asked) -> Done {
         const QuorumView view = TRY(ask_view(session, admin));
         const bool is_done = has_known_disks(view);
@@ -445,10 +503,27 @@ void add_remove(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Act
     verb->callback([flags, &action] { action = [flags] { return remove(*flags); }; });
 }
 
+void add_unregister(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action& action) {
+    CLI::App* verb = quorum.add_subcommand("unregister", "Remove the registration of a controller");
+    verb->add_option("id", flags->node, "node.id of the controller")
+        ->required()
+        ->check(CLI::NonNegativeNumber);
+    add_quorum_flags(*verb, *flags);
+    verb->footer(
+        "A controller that was removed and stopped stays registered, and blocks upgrades to\n"
+        "versions that it did not support. It registers again if it is started.\n"
+        "Examples:\n"
+        "  glasslog quorum unregister 3");
+    verb->callback([flags, &action] { action = [flags] { return unregister(*flags); }; });
+}
+
 void add_upgrade(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action& action) {
     CLI::App* verb = quorum.add_subcommand(
         "upgrade",
         "Upgrade a quorum with static voters, so that voters can be added and removed");
+    verb->add_option("--release-version RELEASE",
+                     flags->release,
+                     "Upgrade metadata.version instead, to that of a Kafka release such as 4.4");
     verb->add_flag("--dry-run",
                    flags->is_rehearsal,
                    "Check whether the upgrade is possible, without making it");
@@ -460,6 +535,7 @@ void add_upgrade(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Ac
         "the nodes one by one.\n"
         "Examples:\n"
         "  glasslog quorum upgrade --dry-run\n"
+        "  glasslog quorum upgrade --release-version 4.4\n"
         "  glasslog quorum upgrade --bootstrap-controller 127.0.0.1:10092");
     verb->callback([flags, &action] { action = [flags] { return upgrade(*flags); }; });
 }
@@ -478,6 +554,7 @@ void add_quorum_verb(CLI::App& app, Action& action) {
     add_describe(*quorum, flags, action);
     add_add(*quorum, flags, action);
     add_remove(*quorum, flags, action);
+    add_unregister(*quorum, flags, action);
     add_upgrade(*quorum, flags, action);
 }
 

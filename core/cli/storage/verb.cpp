@@ -402,7 +402,7 @@ void add_format(CLI::App& storage, const std::shared_ptr<StorageFlags>& flags, A
                    "Skip directories that are already formatted");
     verb->add_option("-r,--release-version VERSION",
                      flags->release,
-                     "Metadata version, 3.3-IV3 to 4.3-IV0, or a release such as 4.1 (default: "
+                     "Metadata version, 3.3-IV3 to 4.4-IV2, or a release such as 4.1 (default: "
                      "4.3-IV0)");
     verb->add_option("-f,--feature NAME=LEVEL",
                      flags->features,

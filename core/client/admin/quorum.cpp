@@ -2,6 +2,7 @@
 
 #include "core/base/clear_in_order.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
+#include "core/protocol/messages/cluster/unregister_controller.hpp"
 #include "core/protocol/messages/cluster/update_features.hpp"
 #include "core/protocol/messages/quorum/add_raft_voter.hpp"
 #include "core/protocol/messages/quorum/remove_raft_voter.hpp"
@@ -379,10 +380,29 @@ void QuorumAdmin::remove_voter(NodeId id, const Uuid& directory_id, ClientDone<v
         only_outcome<Calls::Answer>(std::move(done)));
 }
 
+void QuorumAdmin::unregister_controller(NodeId id, ClientDone<void> done) {
+    calls_->run<protocol::UnregisterControllerResponse>(
+        protocol::UnregisterControllerRequest{id},
+        Calls::Nature::change,
+        [](const protocol::UnregisterControllerResponse& response)
+            -> Expected<Calls::Answer, ClientError> {
+            TRY(check(response.error_code, response.error_message));
+            return Calls::Answer{};
+        },
+        only_outcome<Calls::Answer>(std::move(done)));
+}
+
 void QuorumAdmin::upgrade(bool is_only_checked, ClientDone<void> done) {
+    upgrade("kraft.version", 1, is_only_checked, std::move(done));
+}
+
+void QuorumAdmin::upgrade(std::string feature,
+                          std::int16_t level,
+                          bool is_only_checked,
+                          ClientDone<void> done) {
     protocol::UpdateFeaturesRequest request;
     request.timeout_ms = calls_->timeout_ms();
-    request.feature_updates.push_back({.feature = "kraft.version", .max_version_level = 1});
+    request.feature_updates.push_back({.feature = std::move(feature), .max_version_level = level});
     request.validate_only = is_only_checked;
     calls_->run<protocol::UpdateFeaturesResponse>(
         std::move(request),

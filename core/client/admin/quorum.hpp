@@ -81,9 +81,18 @@ public:
     // voter_not_found: no voter has this id and directory id.
     void remove_voter(NodeId id, const Uuid& directory_id, ClientDone<void> done);
 
+    // Removes the registration of a controller that will not run again (KIP-1312).
+    void unregister_controller(NodeId id, ClientDone<void> done);
+
     // Upgrades kraft.version to 1, which writes the voters of the configuration files to the log.
     // is_only_checked: only validates the request.
     void upgrade(bool is_only_checked, ClientDone<void> done);
+
+    // The same for any feature.
+    void upgrade(std::string feature,
+                 std::int16_t level,
+                 bool is_only_checked,
+                 ClientDone<void> done);
 
 private:
     class Calls;  // calls in flight

@@ -143,7 +143,7 @@ void Transaction::read_transaction_version() {
     const auto attempt = [this](ClientDone<void> done) {
         link_.send(ApiVersionsRequest{.client_software_name = "glasslog",
                                       .client_software_version = "0.1"},
-                   options(ApiVersionsRequest::advertised.last),
+                   options(ApiVersionsRequest::versions.last),
                    [this, done = std::move(done)](const Answer<ApiVersionsRequest>& got) mutable {
                        if (!got) return done(Unexpected{got.error()});
                        bumps_epoch_ = std::ranges::any_of(got->finalized_features, [](auto& one) {

@@ -14,7 +14,7 @@ constexpr Duration retention_retry = Duration::seconds(10);
 
 std::int64_t group_bytes(const std::string& id, const Group& group) {
     return 8 * row_bytes + 3 * std::ssize(id) + std::ssize(group.classic.protocol_type) +
-           group.memory_bytes();
+           group.memory_bytes() + group.streams.memory_bytes;
 }
 
 bool has_only_offsets(const std::vector<Record>& records) {
@@ -139,9 +139,13 @@ Status check_growth(const Step& step, Growth bytes) {
 
 std::optional<std::string> find_static(const Group& group,
                                        const std::optional<std::string>& instance_id) {
+    if (!instance_id) return std::nullopt;
+    for (const auto& [id, member] : group.stored.streams.members) {
+        if (member.instance_id == instance_id) return id;
+    }
     const auto& ids =
         group.is_consumer_group() ? group.stored.static_members : group.classic.static_members;
-    if (!instance_id || !ids.contains(*instance_id)) return std::nullopt;
+    if (!ids.contains(*instance_id)) return std::nullopt;
     return ids.at(*instance_id);
 }
 

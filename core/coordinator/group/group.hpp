@@ -118,12 +118,22 @@ inline constexpr std::int8_t streams_member_stable = 1;
 inline constexpr std::int8_t streams_member_revoking = 2;
 inline constexpr std::int8_t streams_member_waiting = 3;
 
+// How far a member has restored the state of its tasks, and how long their changelogs are.
+struct TaskOffsets {
+    std::vector<protocol::StreamsTaskOffset> positions;
+    std::vector<protocol::StreamsTaskOffset> ends;
+};
+
 // What the coordinator of a streams group has only in memory.
 struct StreamsGroup {
-    ResolvedTopology topology;                    // for Group::topics_version
-    Instant assign_at;                            // the end of the initial delay
-    std::optional<std::int32_t> endpoints_epoch;  // nullopt after a change
-    std::optional<std::string> shutdown_by;       // the member that has asked all to end
+    ResolvedTopology topology;                        // for Group::topics_version
+    Instant assign_at;                                // the end of the initial delay
+    std::optional<std::int32_t> endpoints_epoch;      // nullopt after a change
+    std::optional<std::string> shutdown_by;           // the member that has asked all to end
+    std::map<std::string, TaskOffsets> task_offsets;  // by member
+    Bytes description;              // a protocol::StreamsGroupTopologyDescriptionUpdateRequest
+    Instant ask_description_at;     // the earliest time to ask a member for it
+    std::int64_t memory_bytes = 0;  // of task_offsets and description; an estimate
 };
 
 struct Group {

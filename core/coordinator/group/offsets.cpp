@@ -125,12 +125,19 @@ Status check_producer(const Step& step, const Commit& request, const NewOffsets&
     if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
     if (step.options.rules.commit_fencing == CommitFencing::none) return {};
     if (generation < 0 && (is_anonymous || !group.has_members())) return {};
-    if (step.is_new) return fail(WireError::illegal_generation);
+    const bool knows_epochs = step.client.version >= first_with_member_epoch;
+    if (step.is_new)
+        return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
     const bool is_current = group.type() == GroupType::classic
                                 ? generation == group.classic.generation
                                 : is_valid_epoch(step, request, offsets);
-    return is_current ? Status() : fail(WireError::illegal_generation);
+    if (is_current) return {};
+    const bool is_classic =
+        group.type() == GroupType::classic ||
+        row_or_empty(group.stored.members, request.member_id).classic_member_metadata;
+    return fail(knows_epochs && !is_classic ? WireError::stale_member_epoch
+                                            : WireError::illegal_generation);
 }
 
 Status check_size(const Step& step, const NewOffsets& offsets) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// Options: the settings of the group coordinator, with the defaults of Apache Kafka 4.3.
+// Options: the settings of the group coordinator, with the defaults of Apache Kafka 4.4.
 // core/broker/config/group_config.cpp has their names in server.properties.
 
 #include "core/base/time.hpp"
@@ -70,6 +70,8 @@ struct StreamsOptions {
     Duration assignment_interval = Duration::seconds(1);  // between two targets of a large group
     Duration initial_rebalance_delay = Duration::seconds(3);
     std::int64_t standby_count = 0;
+    std::string rack_tags;            // keys of client tags, separated by commas
+    bool keeps_descriptions = false;  // of topologies (KIP-1331)
     std::int64_t member_count_max = INT32_MAX;
 };
 

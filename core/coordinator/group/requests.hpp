@@ -20,6 +20,7 @@
 #include "core/protocol/messages/share/share_group_heartbeat.hpp"
 #include "core/protocol/messages/streams/streams_group_describe.hpp"
 #include "core/protocol/messages/streams/streams_group_heartbeat.hpp"
+#include "core/protocol/messages/streams/streams_group_topology_description_update.hpp"
 
 #include <optional>
 #include <string>
@@ -35,7 +36,9 @@ struct DescribeConsumerGroup {};
 
 struct DescribeShareGroup {};
 
-struct DescribeStreamsGroup {};
+struct DescribeStreamsGroup {
+    bool includes_description = false;  // of the topology
+};
 
 // The response is ShareWork while a share group has state at the share coordinators.
 struct DeleteGroup {};
@@ -71,6 +74,7 @@ struct ListSharePartitions {};
 struct ListGroups {};
 
 // TxnOffsetCommit. guard: a replication::Guard, from the verification of the producer.
+// Client::version is that of an OffsetCommit with the same fields and errors.
 struct CommitInTransaction {
     protocol::OffsetCommitRequest commit;
     ProducerId producer_id;
@@ -116,7 +120,8 @@ struct Request {
                               DeleteShareOffsets,
                               ListSharePartitions,
                               protocol::StreamsGroupHeartbeatRequest,
-                              DescribeStreamsGroup>;
+                              DescribeStreamsGroup,
+                              protocol::StreamsGroupTopologyDescriptionUpdateRequest>;
 
     std::string group;
     Client client;
@@ -165,6 +170,7 @@ using Response = std::variant<Failure,
                               ShareWork,
                               Partitions,
                               StreamsHeartbeatResult,
-                              protocol::StreamsGroupDescribeResponse::Group>;
+                              protocol::StreamsGroupDescribeResponse::Group,
+                              protocol::StreamsGroupTopologyDescriptionUpdateResponse>;
 
 }  // namespace glasslog::coordinator

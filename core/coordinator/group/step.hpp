@@ -238,6 +238,16 @@ ShareWork delete_share_topics(Step& step);
 
 Status handle(Step& step, const protocol::StreamsGroupHeartbeatRequest& request);
 
+// --- streams_reports.cpp
+
+Status handle(Step& step, const protocol::StreamsGroupTopologyDescriptionUpdateRequest& request);
+
+// True if this member should send the description of the topology.
+bool ask_for_description(Step& step);
+void add_description(const Group& group, protocol::StreamsGroupDescribeResponse::Group& response);
+void take_task_offsets(Step& step, const protocol::StreamsGroupHeartbeatRequest& request);
+void drop_task_offsets(Step& step, const std::string& id);
+
 // --- streams_group.cpp
 
 Status handle(Step& step, const DescribeStreamsGroup& request);
@@ -246,6 +256,9 @@ void on_streams_timer(Step& step, const TimerKey& timer);
 void report_streams_members(Step& step);
 void delete_streams_records(Step& step);
 void remove_streams_member(Step& step, const std::string& id, const std::string& reason);
+
+// A restarted static member takes the place of `old`, with its tasks.
+void replace_streams_member(Step& step, const std::string& old, MemberRow<StreamsMember> next);
 
 // Creates the group if it does not exist.
 void begin_streams_epoch(Step& step, std::string reason);

@@ -25,7 +25,8 @@ bool applies(const Acl& acl, const AccessQuery& query) {
     const bool has_operation =
         acl.operation == AclOperation::all || acl.operation == query.operation ||
         (acl.permission == Permission::allow && implies(acl.operation, query.operation));
-    return has_operation && (acl.host == "*" || is_same_address(acl.host, query.host));
+    return has_operation && (acl.host == "*" || is_same_address(acl.host, query.host) ||
+                             is_in_address_range(query.host, acl.host));
 }
 
 // Keeps the first ACL that denies, or else the first one that allows.

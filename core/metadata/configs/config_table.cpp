@@ -1,4 +1,4 @@
-// All settings of Apache Kafka 4.3.1 (DescribeConfigs), with their limits.
+// All settings of Apache Kafka 4.4.0 (DescribeConfigs), with their limits.
 
 #include "core/metadata/configs/configs.hpp"
 
@@ -14,6 +14,7 @@ constexpr std::array<std::string_view, 6> compression_words{
     "uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"};
 constexpr std::array<std::string_view, 2> timestamp_words{"CreateTime", "LogAppendTime"};
 constexpr std::array<std::string_view, 2> isolation_words{"read_committed", "read_uncommitted"};
+constexpr std::array<std::string_view, 1> streams_assignor_words{"sticky"};
 
 constexpr ConfigBounds at_least(std::int64_t first) {
     return {.first = first};
@@ -41,6 +42,7 @@ constexpr ConfigDefinition topic_table[] = {
      range(-131072, 22)},
     {"delete.retention.ms", int64, "86400000", cluster_wide, false,
      {"log.cleaner.delete.retention.ms"}, at_least(0)},
+    {"errors.deadletterqueue.group.enable", boolean, "false", cluster_wide},
     {"file.delete.delay.ms", int64, "60000", cluster_wide, false, {"log.segment.delete.delay.ms"},
      at_least(0)},
     {"flush.messages", int64, "9223372036854775807", cluster_wide, false,
@@ -57,6 +59,8 @@ constexpr ConfigDefinition topic_table[] = {
      at_least(-2)},
     {"max.compaction.lag.ms", int64, "9223372036854775807", cluster_wide, false,
      {"log.cleaner.max.compaction.lag.ms"}, at_least(1)},
+    {"max.decompressed.message.bytes", int32, "2147483639", cluster_wide, false,
+     {"max.decompressed.message.bytes"}, range(1, 2147483639)},
     {"max.message.bytes", int32, "1048588", cluster_wide, false, {"message.max.bytes"},
      at_least(0)},
     {"message.timestamp.after.max.ms", int64, "3600000", cluster_wide, false,
@@ -71,6 +75,10 @@ constexpr ConfigDefinition topic_table[] = {
      {"log.cleaner.min.compaction.lag.ms"}, at_least(0)},
     {"min.insync.replicas", int32, "1", cluster_wide, false, {"min.insync.replicas"}, at_least(1)},
     {"preallocate", boolean, "false", cluster_wide, false, {"log.preallocate"}},
+    {"remote.copy.lag.bytes", int64, "-1", cluster_wide, false, {"log.remote.copy.lag.bytes"},
+     at_least(-1)},
+    {"remote.copy.lag.ms", int64, "0", cluster_wide, false, {"log.remote.copy.lag.ms"},
+     at_least(-1)},
     {"remote.log.copy.disable", boolean, "false", cluster_wide},
     {"remote.log.delete.on.disable", boolean, "false", cluster_wide},
     {"remote.storage.enable", boolean, "false", cluster_wide},
@@ -96,6 +104,8 @@ constexpr ConfigDefinition group_table[] = {
      {"group.consumer.heartbeat.interval.ms"}, at_least(1)},
     {"consumer.session.timeout.ms", int32, "45000", cluster_wide, false,
      {"group.consumer.session.timeout.ms"}, at_least(1)},
+    {"errors.deadletterqueue.copy.record.enable", boolean, "false", cluster_wide},
+    {"errors.deadletterqueue.topic.name", string, "", cluster_wide},
     {"share.assignment.interval.ms", int32, "1000", cluster_wide, false,
      {"group.share.assignment.interval.ms"}, at_least(0)},
     {"share.auto.offset.reset", string, "latest", cluster_wide},
@@ -114,12 +124,16 @@ constexpr ConfigDefinition group_table[] = {
      {"group.share.session.timeout.ms"}, at_least(1)},
     {"streams.assignment.interval.ms", int32, "1000", cluster_wide, false,
      {"group.streams.assignment.interval.ms"}, at_least(0)},
+    {"streams.assignor.name", string, "sticky", cluster_wide, false, {},
+     words(streams_assignor_words)},
     {"streams.heartbeat.interval.ms", int32, "5000", cluster_wide, false,
      {"group.streams.heartbeat.interval.ms"}, at_least(1)},
     {"streams.initial.rebalance.delay.ms", int32, "3000", cluster_wide, false,
      {"group.streams.initial.rebalance.delay.ms"}, at_least(0)},
     {"streams.num.standby.replicas", int32, "0", cluster_wide, false,
      {"group.streams.num.standby.replicas"}, at_least(0)},
+    {"streams.rack.aware.assignment.tags", list, "", cluster_wide, false,
+     {"group.streams.rack.aware.assignment.tags"}},
     {"streams.session.timeout.ms", int32, "45000", cluster_wide, false,
      {"group.streams.session.timeout.ms"}, at_least(1)},
 };
@@ -180,6 +194,8 @@ constexpr ConfigDefinition broker_table[] = {
     {"delete.records.purgatory.purge.interval.requests", int32, "1", read_only},
     {"delete.topic.enable", boolean, "true", read_only},
     {"early.start.listeners", list, std::nullopt, read_only},
+    {"errors.deadletterqueue.auto.create.topics.enable", boolean, "false", cluster_wide},
+    {"errors.deadletterqueue.topic.name.prefix", string, "dlq.", cluster_wide},
     {"fetch.max.bytes", int32, "57671680", read_only, false, {}, at_least(1024)},
     {"fetch.purgatory.purge.interval.requests", int32, "1000", read_only},
     {"follower.fetch.last.tiered.offset.enable", boolean, "false", cluster_wide},
@@ -226,6 +242,7 @@ constexpr ConfigDefinition broker_table[] = {
     {"group.share.record.lock.duration.ms", int32, "30000", read_only},
     {"group.share.session.timeout.ms", int32, "45000", read_only},
     {"group.streams.assignment.interval.ms", int32, "1000", cluster_wide},
+    {"group.streams.assignors", list, "sticky", read_only},
     {"group.streams.heartbeat.interval.ms", int32, "5000", read_only},
     {"group.streams.initial.rebalance.delay.ms", int32, "3000", read_only},
     {"group.streams.max.assignment.interval.ms", int32, "15000", read_only},
@@ -237,7 +254,9 @@ constexpr ConfigDefinition broker_table[] = {
     {"group.streams.min.heartbeat.interval.ms", int32, "5000", read_only},
     {"group.streams.min.session.timeout.ms", int32, "45000", read_only},
     {"group.streams.num.standby.replicas", int32, "0", read_only},
+    {"group.streams.rack.aware.assignment.tags", list, "", read_only},
     {"group.streams.session.timeout.ms", int32, "45000", read_only},
+    {"group.streams.topology.description.plugin.class", class_name, std::nullopt, read_only},
     {"initial.broker.registration.timeout.ms", int32, "60000", read_only},
     {"inter.broker.listener.name", string, std::nullopt, read_only},
     {"kafka.metrics.polling.interval.secs", int32, "10", read_only},
@@ -279,6 +298,8 @@ constexpr ConfigDefinition broker_table[] = {
     {"log.message.timestamp.type", string, "CreateTime", cluster_wide, false, {},
      words(timestamp_words)},
     {"log.preallocate", boolean, "false", cluster_wide},
+    {"log.remote.copy.lag.bytes", int64, "-1", cluster_wide, false, {}, at_least(-1)},
+    {"log.remote.copy.lag.ms", int64, "0", cluster_wide, false, {}, at_least(-1)},
     {"log.retention.bytes", int64, "-1", cluster_wide, false, {}, at_least(-1)},
     {"log.retention.check.interval.ms", int64, "300000", read_only},
     {"log.retention.hours", int32, "168", read_only},
@@ -298,6 +319,8 @@ constexpr ConfigDefinition broker_table[] = {
     {"max.connections", int32, "2147483647", cluster_wide, false, {}, at_least(0)},
     {"max.connections.per.ip", int32, "2147483647", cluster_wide, false, {}, at_least(0)},
     {"max.connections.per.ip.overrides", string, "", cluster_wide},
+    {"max.decompressed.message.bytes", int32, "2147483639", cluster_wide, false, {},
+     range(1, 2147483639)},
     {"max.incremental.fetch.session.cache.slots", int32, "1000", read_only},
     {"max.request.partition.size.limit", int32, "2000", read_only},
     {"message.max.bytes", int32, "1048588", cluster_wide, false, {}, at_least(0)},
@@ -400,6 +423,8 @@ constexpr ConfigDefinition broker_table[] = {
     {"sasl.login.retry.backoff.ms", int64, "100", read_only},
     {"sasl.mechanism.controller.protocol", string, "GSSAPI", read_only},
     {"sasl.mechanism.inter.broker.protocol", string, "GSSAPI", per_broker},
+    {"sasl.oauthbearer.allow.unverified.audience", boolean, "false", read_only},
+    {"sasl.oauthbearer.allow.unverified.issuer", boolean, "false", read_only},
     {"sasl.oauthbearer.assertion.algorithm", string, "RS256", read_only},
     {"sasl.oauthbearer.assertion.claim.aud", string, std::nullopt, read_only},
     {"sasl.oauthbearer.assertion.claim.exp.seconds", int32, "300", read_only},

@@ -263,6 +263,9 @@ std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
         if (group_value(layers, values, session) <= group_value(layers, values, heartbeat))
             return fmt::format("{} must be greater than {}", session, heartbeat);
     }
+    const std::string* dead_letters = find_value(values, "errors.deadletterqueue.topic.name");
+    if (dead_letters != nullptr && !dead_letters->empty())
+        return "errors.deadletterqueue.topic.name: dead-letter queues are not supported";
     const std::string* start = find_value(values, "share.auto.offset.reset");
     if (start == nullptr || *start == "earliest" || *start == "latest" ||
         parse_reset_duration(*start)) {
@@ -375,6 +378,7 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
         .timestamp_before_max_ms = number("message.timestamp.before.max.ms"),
         .timestamp_after_max_ms = number("message.timestamp.after.max.ms"),
         .message_bytes_max = number("max.message.bytes"),
+        .decompressed_record_bytes_max = number("max.decompressed.message.bytes"),
         .min_insync_replicas = number("min.insync.replicas"),
         .flush_messages = number("flush.messages"),
         .flush_ms = number("flush.ms"),

@@ -1,7 +1,7 @@
 #pragma once
 
 // Settings of topics, brokers, groups and client metrics: names, defaults, types and limits as in
-// Apache Kafka 4.3, validation, and the effective value, which is the first one of: topic, this
+// Apache Kafka 4.4, validation, and the effective value, which is the first one of: topic, this
 // broker, all brokers, the broker's file, default. The tables are in config_table.cpp.
 
 #include "core/base/expected.hpp"
@@ -119,6 +119,7 @@ struct TopicSettings {
     std::int64_t timestamp_before_max_ms = INT64_MAX;
     std::int64_t timestamp_after_max_ms = 3'600'000;
     std::int64_t message_bytes_max = 1'048'588;
+    std::int64_t decompressed_record_bytes_max = 2'147'483'639;
     std::int64_t min_insync_replicas = 1;
     std::int64_t flush_messages = INT64_MAX;
     std::int64_t flush_ms = INT64_MAX;

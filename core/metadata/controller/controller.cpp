@@ -136,7 +136,7 @@ std::vector<Record> Controller::bootstrap() const {
     std::vector<Record> records;
     const auto add = [&](const SupportedFeature& feature) {
         records.emplace_back(
-            protocol::FeatureLevelRecord{std::string(feature.name), feature.levels.last});
+            protocol::FeatureLevelRecord{std::string(feature.name), default_level(feature)});
     };
     // metadata.version first, because it determines the versions of all other records.
     for (const SupportedFeature& feature : supported_features()) {

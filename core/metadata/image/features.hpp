@@ -25,6 +25,11 @@ inline constexpr std::string_view streams_version = "streams.version";
 // transaction, and leaders add partitions for them (KIP-890).
 inline constexpr std::string_view transaction_version = "transaction.version";
 
+// Levels of metadata.version. New clusters get 4.3-IV0, so that nodes of Kafka 4.3 can join them.
+inline constexpr std::int16_t default_metadata_version = 30;
+inline constexpr std::int16_t address_ranges_since = 32;         // in ACLs: KIP-1276
+inline constexpr std::int16_t unregister_controller_since = 33;  // KIP-1312
+
 struct SupportedFeature {
     std::string_view name;
     FeatureRange levels;
@@ -34,11 +39,22 @@ inline constexpr std::array supported_feature_table{
     SupportedFeature{elr_version, {0, 1}},
     SupportedFeature{group_version, {0, 1}},
     SupportedFeature{kraft_version, {0, 1}},
-    SupportedFeature{metadata_version, {7, 30}},  // 3.3-IV3 … 4.3-IV0
+    SupportedFeature{metadata_version, {7, 33}},  // 3.3-IV3 … 4.4-IV2
     SupportedFeature{share_version, {0, 1}},
     SupportedFeature{streams_version, {0, 1}},
     SupportedFeature{transaction_version, {0, 2}},
 };
+
+// The level that a new cluster gets, unless it was formatted with another one.
+constexpr std::int16_t default_level(const SupportedFeature& feature) {
+    return feature.name == metadata_version ? default_metadata_version : feature.levels.last;
+}
+
+// 0 if the feature is not finalized.
+inline std::int16_t finalized_level(const Image& image, std::string_view feature) {
+    const auto found = image.features.find(std::string(feature));
+    return found == image.features.end() ? std::int16_t{0} : found->second;
+}
 
 // Sorted by name.
 constexpr std::span<const SupportedFeature> supported_features() {

@@ -118,6 +118,10 @@ void ImageDelta::apply_one(const protocol::RegisterControllerRecord& record) {
     image_.controllers[record.controller_id] = std::move(controller);
 }
 
+void ImageDelta::apply_one(const protocol::UnregisterControllerRecord& record) {
+    image_.controllers.erase(record.controller_id);
+}
+
 // An empty name means all topics.
 void ImageDelta::apply_one(const protocol::ClearElrRecord& record) {
     if (const Topic* named = image_.find_topic(record.topic_name)) return clear_elr(named->id);

@@ -36,6 +36,7 @@ private:
     void apply_one(const protocol::FenceBrokerRecord& record);
     void apply_one(const protocol::UnfenceBrokerRecord& record);
     void apply_one(const protocol::RegisterControllerRecord& record);
+    void apply_one(const protocol::UnregisterControllerRecord& record);
     void apply_one(const protocol::ClearElrRecord& record);
 
     // Applies credentials, access control entries, tokens and quotas. Other records do not change

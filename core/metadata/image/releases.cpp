@@ -20,6 +20,7 @@ constexpr std::array release_table{
     Release{"3.7-IV4", 19}, Release{"3.8-IV0", 20}, Release{"3.9-IV0", 21}, Release{"4.0-IV0", 22},
     Release{"4.0-IV1", 23}, Release{"4.0-IV2", 24}, Release{"4.0-IV3", 25}, Release{"4.1-IV0", 26},
     Release{"4.1-IV1", 27}, Release{"4.2-IV0", 28}, Release{"4.2-IV1", 29}, Release{"4.3-IV0", 30},
+    Release{"4.4-IV0", 31}, Release{"4.4-IV1", 32}, Release{"4.4-IV2", 33},
 };
 
 // The default of new clusters is `level`, from metadata.version `since` on.
@@ -63,10 +64,9 @@ InputError unknown_level(const std::string& name, std::int16_t level, const Feat
 Expected<std::int16_t, InputError> wanted_version(std::optional<Release> release,
                                                   const FeatureLevels& wanted) {
     const auto level = wanted.find(metadata_version);
-    const Release newest = release_table.back();
-    if (level == wanted.end()) return release.value_or(newest).level;
+    if (level == wanted.end()) return release ? release->level : default_metadata_version;
     if (find_release(level->second) == nullptr) {
-        const FeatureRange range{release_table.front().level, newest.level};
+        const FeatureRange range{release_table.front().level, release_table.back().level};
         return Unexpected{unknown_level(level->first, level->second, range)};
     }
     if (release && release->level != level->second) {

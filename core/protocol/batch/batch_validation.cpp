@@ -77,6 +77,11 @@ bool is_timestamp_in_range(std::int64_t timestamp, const BatchRules& rules) {
     return age <= rules.timestamp_before_ms_max && lead <= rules.timestamp_after_ms_max;
 }
 
+std::size_t content_bytes(const RecordView& record) {
+    return record.key.value_or(ByteView()).size() + record.value.value_or(ByteView()).size() +
+           record.header_bytes.size();
+}
+
 // Checks all records of a batch and collects their errors.
 class RecordCheck {
 public:
@@ -178,8 +183,14 @@ Expected<CheckedBatch, BatchRefusal> check_produced_batch(const BatchView& batch
     }
     RecordCheck check(batch, rules);
     RecordIterator records = section->records();
-    while (records.next())
+    const bool is_compressed = batch.compression() != Compression::none;
+    while (records.next()) {
+        if (is_compressed && content_bytes(records.record()) > rules.compressed_record_bytes_max) {
+            return refuse_in_log(WireError::invalid_record,
+                                 "a record is larger than max.decompressed.message.bytes");
+        }
         check.look_at(records.record());
+    }
     if (records.error().has_value()) {
         return refuse_in_log(WireError::invalid_record, records.error()->what);
     }

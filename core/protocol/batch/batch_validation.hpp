@@ -38,6 +38,7 @@ struct BatchRules {
     TimestampType timestamp_type = TimestampType::create_time;  // message.timestamp.type
     std::int64_t timestamp_before_ms_max = INT64_MAX;           // message.timestamp.before.max.ms
     std::int64_t timestamp_after_ms_max = 3'600'000;            // message.timestamp.after.max.ms
+    std::size_t compressed_record_bytes_max = SIZE_MAX;         // max.decompressed.message.bytes
     std::int64_t now_ms = 0;                                    // wall time
 };
 

@@ -19,7 +19,6 @@ struct ApiVersionsRequest {
     static constexpr ListenerKinds listener_kinds = on_both;
     using Response = struct ApiVersionsResponse;
     static constexpr VersionRange versions{0, 5};
-    static constexpr VersionRange advertised{0, 4};  // version 5 is from Kafka 4.4
     static constexpr Version flexible_from{3};
 
     std::string client_software_name;

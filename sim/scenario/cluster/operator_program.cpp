@@ -26,7 +26,7 @@ void OperatorProgram::report(const std::string& step,
 void OperatorProgram::finalize() {
     std::map<std::string, std::int16_t> levels;
     for (const metadata::SupportedFeature& feature : metadata::supported_features())
-        levels.emplace(feature.name, feature.levels.last);
+        levels.emplace(feature.name, metadata::default_level(feature));
     admin_.upgrade_features(levels, gate_.wrap([this](const auto& upgraded) {
         report("finalize", upgraded);
     }));

@@ -34,7 +34,8 @@ bool is_one_of(const std::vector<std::string>& names, const std::string& name) {
 }
 
 const metadata::Release& release_named(const std::string& name) {
-    return name.empty() ? metadata::releases().back() : *metadata::find_release(name);
+    return *(name.empty() ? metadata::find_release(metadata::default_metadata_version)
+                          : metadata::find_release(name));
 }
 
 NodeConfig node_config(const std::string& name, const std::string& role) {

@@ -136,8 +136,10 @@ void respond_all(Call<protocol::DeleteGroupsRequest>& call, GroupResponses& resu
     protocol::DeleteGroupsResponse response;
     for (std::size_t i = 0; i < results.size(); ++i) {
         const Failure* failure = std::get_if<Failure>(&results[i]);
-        response.results.push_back(
-            {call.body.groups_names[i], failure == nullptr ? WireError::none : failure->error});
+        response.results.push_back({call.body.groups_names[i]});
+        if (failure == nullptr) continue;
+        response.results.back().error_code = failure->error;
+        response.results.back().error_message = failure->message;
     }
     call.answer(response);
 }

@@ -99,16 +99,29 @@ void handle_streams_heartbeat(Reactor& reactor, StreamsCall call) {
 }
 
 void handle_streams_describe(Reactor& reactor, Call<protocol::StreamsGroupDescribeRequest> call) {
-    describe_groups(reactor,
-                    std::move(call),
-                    coordinator::DescribeStreamsGroup{},
-                    has_streams_groups(reactor));
+    const coordinator::DescribeStreamsGroup request{call.body.include_topology_description};
+    describe_groups(reactor, std::move(call), request, has_streams_groups(reactor));
+}
+
+void handle_topology_description(
+    Reactor& reactor, Call<protocol::StreamsGroupTopologyDescriptionUpdateRequest> call) {
+    if (!has_streams_groups(reactor) || !reactor.config().groups.streams.keeps_descriptions) {
+        return call.answer({.error_code = WireError::unsupported_version,
+                            .error_message = "Descriptions of topologies need streams groups and "
+                                             "group.streams.topology.description.plugin.class."});
+    }
+    coordinator::Request request{call.body.group_id, client_of(call), std::exchange(call.body, {})};
+    ask_group(reactor, std::move(request), [call = std::move(call)](GroupResponse got) mutable {
+        call.answer(result_or(got, protocol::StreamsGroupTopologyDescriptionUpdateResponse{}));
+    });
 }
 
 }  // namespace
 
 Routes streams_routes() {
-    return routes_to<handle_streams_heartbeat, handle_streams_describe>;
+    return routes_to<handle_streams_heartbeat,
+                     handle_streams_describe,
+                     handle_topology_description>;
 }
 
 }  // namespace glasslog::broker

@@ -68,8 +68,11 @@ TaskDemand demand_of(const Step& step) {
 void compute_streams_target(Step& step) {
     const StreamsTables& tables = step.group.stored.streams;
     std::vector<TaskOwner> owners;
-    for (const auto& [id, member] : tables.members)
+    for (const auto& [id, member] : tables.members) {
         owners.push_back({member.process_id, tasks_in(row_or_empty(tables.targets, id))});
+        for (const auto& one : row_or_empty(step.group.streams.task_offsets, id).positions)
+            owners.back().with_state.insert({one.subtopology_id, one.partition});
+    }
     const std::vector<RoleTasks> targets = assign_sticky(owners, demand_of(step));
     std::size_t next = 0;
     for (const auto& [id, member] : tables.members) {
@@ -155,6 +158,16 @@ DescribedStreams::Topology described_topology(const Group& group) {
     return {topology.epoch, std::move(all)};
 }
 
+void delete_streams_member(Step& step, const std::string& id, const std::string& reason) {
+    step.write(MemberRow<StreamsAssignment>{id});
+    step.write(MemberRow<StreamsTarget>{id});
+    step.write(MemberRow<StreamsMember>{id});
+    step.group.timers.cancel({TimerKind::session, id});
+    step.group.timers.cancel({TimerKind::rebalance, id});
+    drop_task_offsets(step, id);
+    step.emit(trace::kinds::MemberRemoved{step.id(), id, reason});
+}
+
 }  // namespace
 
 void begin_streams_epoch(Step& step, std::string reason) {
@@ -192,13 +205,21 @@ void advance_streams_member(Step& step,
     start_streams_timers(step, id);
 }
 
+void replace_streams_member(Step& step, const std::string& old, MemberRow<StreamsMember> next) {
+    const StreamsTables& tables = step.group.stored.streams;
+    const std::string id = next.key;
+    StreamsTarget target = row_or_empty(tables.targets, old);
+    StreamsAssignment current = row_or_empty(tables.assignments, old);
+    current.member_epoch = current.previous_member_epoch = 0;
+    delete_streams_member(step, old, "its instance has joined again");
+    step.emit(trace::kinds::MemberJoined{step.id(), id, step.client.id});
+    step.write(std::move(next));
+    step.write(MemberRow<StreamsTarget>{id, std::move(target)});
+    step.write(MemberRow<StreamsAssignment>{id, std::move(current)});
+}
+
 void remove_streams_member(Step& step, const std::string& id, const std::string& reason) {
-    step.write(MemberRow<StreamsAssignment>{id});
-    step.write(MemberRow<StreamsTarget>{id});
-    step.write(MemberRow<StreamsMember>{id});
-    step.group.timers.cancel({TimerKind::session, id});
-    step.group.timers.cancel({TimerKind::rebalance, id});
-    step.emit(trace::kinds::MemberRemoved{step.id(), id, reason});
+    delete_streams_member(step, id, reason);
     begin_streams_epoch(step, "a member has left");
     if (step.group.has_members()) return;
     step.group.streams.shutdown_by.reset();
@@ -215,6 +236,9 @@ void delete_streams_records(Step& step) {
 }
 
 void resume_streams_group(Step& step) {
+    // After a roll-back, some may be of members that have not joined.
+    for (const auto& offsets = step.group.streams.task_offsets; !offsets.empty();)
+        drop_task_offsets(step, std::string(offsets.begin()->first));
     clear_classic_group(step);
     step.group.topics_version.reset();
     resolve_topology(step);
@@ -255,7 +279,7 @@ bool has_task_since(const Group& group,
     return found != epochs.end() && found->second <= epoch;
 }
 
-Status handle(Step& step, const DescribeStreamsGroup&) {
+Status handle(Step& step, const DescribeStreamsGroup& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     TRY(check_type(step, GroupType::streams));
     const StreamsTables& tables = step.group.stored.streams;
@@ -263,9 +287,12 @@ Status handle(Step& step, const DescribeStreamsGroup&) {
                                      .group_state = std::string(step.group.summary().state),
                                      .group_epoch = tables.epoch->epoch,
                                      .assignment_epoch = tables.assignment_epoch(),
-                                     .topology = described_topology(step.group)};
+                                     .topology = described_topology(step.group),
+                                     .assignor_name = "sticky"};
+    if (request.includes_description) add_description(step.group, response);
     for (const auto& [id, member] : tables.members) {
         const StreamsAssignment& current = row_or_empty(tables.assignments, id);
+        const TaskOffsets& offsets = row_or_empty(step.group.streams.task_offsets, id);
         response.members.push_back({id,
                                     current.member_epoch,
                                     member.instance_id,
@@ -275,7 +302,9 @@ Status handle(Step& step, const DescribeStreamsGroup&) {
                                     member.topology_epoch,
                                     member.process_id,
                                     member.user_endpoint,
-                                    member.client_tags});
+                                    member.client_tags,
+                                    offsets.positions,
+                                    offsets.ends});
         put_tasks(tasks_in(current), response.members.back().assignment);
         put_tasks(tasks_in(row_or_empty(tables.targets, id)),
                   response.members.back().target_assignment);

@@ -15,12 +15,13 @@ using StreamsBeatResponse = protocol::StreamsGroupHeartbeatResponse;
 // While the group waits for its internal topics, or the member for the tasks of others.
 constexpr Duration waiting_heartbeat = Duration::milliseconds(500);
 
-// As in Kafka 4.3. nullptr if the request uses none of these.
+// Kafka's defaults. A member reports its task offsets at this interval, and when the lag of a
+// warm-up task falls below this number of records.
+constexpr std::int32_t task_offset_interval_ms = 60'000;
+constexpr std::int64_t acceptable_recovery_lag = 10'000;
+
+// As in Kafka 4.4. nullptr if the request does not use them.
 const char* unsupported_in(const StreamsBeat& beat) {
-    if (beat.instance_id || beat.member_epoch == restarts)
-        return "Static members are not supported.";
-    if (beat.task_offsets || beat.task_end_offsets) return "Task offsets are not supported.";
-    if (beat.warmup_tasks && !beat.warmup_tasks->empty()) return "Warm-up tasks are not supported.";
     const auto has_regex = [](const auto& one) { return !one.source_topic_regex.empty(); };
     if (beat.topology && std::ranges::any_of(beat.topology->subtopologies, has_regex))
         return "Regular expressions for source topics are not supported.";
@@ -42,6 +43,9 @@ const char* streams_beat_complaint(const Step& step, const StreamsBeat& beat) {
     if (is_blank_name(beat.member_id)) return "The member id is empty.";
     if (is_blank_name(step.id())) return "The group id is empty.";
     if (is_blank_name(beat.rack_id)) return "The rack id is empty.";
+    if (is_blank_name(beat.instance_id)) return "The instance id is empty.";
+    if (beat.member_epoch == restarts && !beat.instance_id)
+        return "Only a static member can leave with the epoch -2.";
     if (are_too_many(beat.active_tasks) || are_too_many(beat.standby_tasks))
         return "The tasks are too many, or their ids too long.";
     if (beat.member_epoch < restarts) return "The member epoch is invalid.";
@@ -49,9 +53,10 @@ const char* streams_beat_complaint(const Step& step, const StreamsBeat& beat) {
         beat.active_tasks.has_value() != beat.warmup_tasks.has_value())
         return "A member must send all three lists of tasks, or none.";
     if (beat.member_epoch != joins)
-        return beat.topology ? "Only a joining member can send a topology." : unsupported_in(beat);
+        return beat.topology ? "Only a joining member can send a topology." : nullptr;
     if (beat.rebalance_timeout_ms == -1) return "A joining member needs a rebalance timeout.";
-    if (!beat.active_tasks || !beat.active_tasks->empty() || !beat.standby_tasks->empty())
+    if (!beat.active_tasks || !beat.active_tasks->empty() || !beat.standby_tasks->empty() ||
+        !beat.warmup_tasks->empty())
         return "A joining member must send empty lists of tasks.";
     return beat.topology ? unsupported_in(beat) : "A joining member needs a topology.";
 }
@@ -94,6 +99,7 @@ StreamsMember updated_member(const Step& step, const StreamsBeat& beat) {
     if (beat.user_endpoint || beat.member_epoch == joins) member.user_endpoint = beat.user_endpoint;
     if (beat.client_tags) member.client_tags = *beat.client_tags;
     if (beat.member_epoch != joins) return member;
+    member.instance_id = beat.instance_id;
     member.client_id = step.client.id;
     member.client_host = step.client.host;
     member.topology_epoch = beat.topology->epoch;
@@ -103,6 +109,42 @@ StreamsMember updated_member(const Step& step, const StreamsBeat& beat) {
     if (step.options.rules.streams == StreamsMistake::process_ignored)
         member.process_id = beat.member_id;
     return member;
+}
+
+// A static member that has restarted gets the tasks of `old`, and the others keep theirs. It joins
+// as a new member if it moves to the process of another one, which may have copies of these tasks.
+Status succeed_static_member(Step& step, const StreamsBeat& beat, const std::string& old) {
+    const StreamsTables& tables = step.group.stored.streams;
+    const bool is_released = row_or_empty(tables.assignments, old).member_epoch == restarts;
+    if (old == beat.member_id && !is_released) return {};
+    if (!is_released || (old != beat.member_id && tables.members.contains(beat.member_id))) {
+        return fail(WireError::unreleased_instance_id,
+                    fmt::format("The member {:.200} still uses this group.instance.id.", old));
+    }
+    StreamsMember member = tables.members.at(old);
+    const std::string process = beat.process_id.value_or(member.process_id);
+    const bool has_moved = std::exchange(member.process_id, process) != process;
+    const auto is_there = [&](const auto& entry) { return entry.second.process_id == process; };
+    if (has_moved && std::ranges::any_of(tables.members, is_there)) {
+        remove_streams_member(step, old, "its instance has joined again");
+        return {};
+    }
+    member.client_id = step.client.id;
+    member.client_host = step.client.host;
+    replace_streams_member(step, old, {beat.member_id, std::move(member)});
+    if (has_moved) begin_streams_epoch(step, "a member has changed");
+    return {};
+}
+
+// Its tasks wait for it until its session ends. Those that it should revoke are free.
+void suspend_static_member(Step& step, const std::string& id) {
+    StreamsAssignment current = row_or_empty(step.group.stored.streams.assignments, id);
+    current.member_epoch = current.previous_member_epoch = restarts;
+    current.state = streams_member_stable;
+    current.active_tasks_pending_revocation.clear();
+    current.standby_tasks_pending_revocation.clear();
+    step.write(MemberRow<StreamsAssignment>{id, std::move(current)});
+    step.group.timers.cancel({TimerKind::rebalance, id});
 }
 
 // An empty classic group becomes a streams group, and keeps its offsets.
@@ -120,6 +162,8 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
             WireError::invalid_request,
             "The group has another topology. Delete the group, or use another application.id.");
     }
+    if (const auto old = find_static(step.group, beat.instance_id))
+        TRY(succeed_static_member(step, beat, *old));
     if (tables.members.contains(beat.member_id)) return {};
     if (std::ssize(tables.members) >= step.options.streams.member_count_max)
         return fail(WireError::group_max_size_reached,
@@ -143,10 +187,10 @@ Status check_streams_member(const Step& step,
                             const StreamsBeat& beat,
                             const std::optional<RoleTasks>& reported) {
     TRY(check_type(step, GroupType::streams));
-    TRY(check_identity(step.group, {beat.member_id}));
+    TRY(check_identity(step.group, {beat.member_id, beat.instance_id}));
     const StreamsAssignment& current =
         row_or_empty(step.group.stored.streams.assignments, beat.member_id);
-    if (beat.member_epoch == leaves || beat.member_epoch == current.member_epoch) return {};
+    if (beat.member_epoch < joins || beat.member_epoch == current.member_epoch) return {};
     const RoleTasks assigned = tasks_in(current);
     const bool is_retry = beat.member_epoch == current.previous_member_epoch && reported &&
                           std::ranges::includes(assigned.active, reported->active) &&
@@ -207,6 +251,19 @@ void add_endpoints(Step& step, const StreamsBeat& beat, StreamsBeatResponse& res
     response.endpoint_information_epoch = *epoch;
 }
 
+// The keys of streams.rack.aware.assignment.tags for which the member has no value.
+std::string missing_tags(const Step& step, const std::string& id) {
+    const auto& tags = step.group.stored.streams.members.at(id).client_tags;
+    std::string missing;
+    for (const std::string_view key :
+         metadata::words_of(step.settings().text("streams.rack.aware.assignment.tags",
+                                                 step.options.streams.rack_tags))) {
+        if (std::ranges::count(tags, key, &protocol::StreamsKeyValue::key) == 0)
+            missing += fmt::format(" client.tag.{:.100}", key);
+    }
+    return missing;
+}
+
 void add_status(const Step& step, StreamsBeatResponse& response) {
     const StreamsGroup& group = step.group.streams;
     const auto add = [&response](StreamsStatus status, std::string detail) {
@@ -220,6 +277,10 @@ void add_status(const Step& step, StreamsBeatResponse& response) {
     }
     if (step.context.now < group.assign_at)
         add(StreamsStatus::assignment_delayed, "The first assignment waits for further members.");
+    if (step.client.version < protocol::Version(1)) return;
+    if (const std::string missing = missing_tags(step, response.member_id); !missing.empty())
+        add(StreamsStatus::missing_client_tags,
+            fmt::format("These are not set:{:.1000}.", missing));
 }
 
 Duration streams_heartbeat_interval(const Step& step, const StreamsAssignment& current) {
@@ -243,7 +304,10 @@ void advance_and_respond(Step& step,
         .member_id = beat.member_id,
         .member_epoch = current.member_epoch,
         .heartbeat_interval_ms = int32_milliseconds(streams_heartbeat_interval(step, current)),
-        .status = std::vector<StreamsBeatResponse::Status>()};
+        .task_offset_interval_ms = task_offset_interval_ms,
+        .acceptable_recovery_lag = acceptable_recovery_lag,
+        .status = std::vector<StreamsBeatResponse::Status>(),
+        .topology_description_required = ask_for_description(step)};
     const RoleTasks tasks = tasks_in(current);
     const bool differs = reported && *reported != tasks;
     if (beat.member_epoch != before.member_epoch || beat.member_epoch == joins || differs ||
@@ -269,22 +333,23 @@ Status handle(Step& step, const StreamsBeat& request) {
     if (request.active_tasks)
         reported = RoleTasks{from_task_list(*request.active_tasks),
                              from_task_list(*request.standby_tasks)};
-    StreamsMember member = updated_member(step, request);
-    const bool has_changed = !members.contains(id) || member != members.at(id);
-    if (has_changed)
-        TRY(check_growth(step, {encoded_bytes(row_or_empty(members, id)), encoded_bytes(member)}));
+    if (const StreamsMember sent = updated_member(step, request); sent != row_or_empty(members, id))
+        TRY(check_growth(step, {encoded_bytes(row_or_empty(members, id)), encoded_bytes(sent)}));
     TRY(request.member_epoch == joins ? admit_to_streams_group(step, request)
                                       : check_streams_member(step, request, reported));
     if (request.shutdown_application && !step.group.streams.shutdown_by)
         step.group.streams.shutdown_by = id;
-    if (request.member_epoch == leaves) {
-        remove_streams_member(step, id, "it has left");
+    if (request.member_epoch < joins) {
+        request.member_epoch == leaves ? remove_streams_member(step, id, "it has left")
+                                       : suspend_static_member(step, id);
         step.reply(StreamsHeartbeatResult{{.member_id = id,
-                                           .member_epoch = leaves,
+                                           .member_epoch = request.member_epoch,
                                            .status = std::vector<StreamsBeatResponse::Status>()}});
         return {};
     }
-    if (has_changed) {
+    take_task_offsets(step, request);
+    StreamsMember member = updated_member(step, request);
+    if (!members.contains(id) || member != members.at(id)) {
         const bool is_new = !members.contains(id);
         if (is_new) step.emit(trace::kinds::MemberJoined{step.id(), id, member.client_id});
         step.write(MemberRow<StreamsMember>{id, std::move(member)});

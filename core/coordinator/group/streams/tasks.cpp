@@ -22,6 +22,10 @@ public:
             for (const Task& task : members[member].previous.standby)
                 former_owners_[task].push_back(member);
         }
+        for (std::size_t member = 0; member < members.size(); ++member) {
+            for (const Task& task : members[member].with_state)
+                former_owners_[task].push_back(member);
+        }
     }
 
     std::vector<RoleTasks> assign() {

@@ -26,10 +26,12 @@ struct RoleTasks {
     friend bool operator==(const RoleTasks&, const RoleTasks&) = default;
 };
 
-// A member as the input of the assignor. previous: its last target.
+// A member as the input of the assignor. previous: its last target. with_state: the tasks whose
+// state it has reported to be on its disk.
 struct TaskOwner {
     std::string process;
     RoleTasks previous;
+    Tasks with_state = {};
 };
 
 // stateful: those of `all` that have a changelog.

@@ -20,6 +20,7 @@ enum class StreamsStatus : std::int8_t {
     missing_internal_topics = 3,
     shutdown_application = 4,
     assignment_delayed = 5,
+    missing_client_tags = 6,
 };
 
 // A topology with the numbers of partitions that its topics have or need.

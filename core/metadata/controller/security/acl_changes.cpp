@@ -1,7 +1,9 @@
 // CreateAcls and DeleteAcls (KIP-801).
 
+#include "core/base/text/ip_address.hpp"
 #include "core/metadata/access/acls.hpp"
 #include "core/metadata/controller/controller.hpp"
+#include "core/metadata/image/features.hpp"
 
 #include <fmt/format.h>
 
@@ -29,6 +31,18 @@ DeleteAclsResponse::Acl deleted_acl(const protocol::AccessControlEntryRecord& re
             .permission_type = record.permission_type};
 }
 
+// An older node would compare a range of addresses as text, and so ignore an ACL that denies.
+protocol::CreateAclsResponse::Result checked_acl(const protocol::Acl& acl, const Image& image) {
+    if (auto complaint = protocol::acl_complaint(acl))
+        return {WireError::invalid_request, std::move(complaint)};
+    if (acl.host.empty()) return {WireError::invalid_request, "the host is empty"};
+    if (acl.host.find('/') == std::string::npos) return {};
+    if (finalized_level(image, metadata_version) < address_ranges_since)
+        return {WireError::unsupported_version, "a range of hosts needs metadata.version 4.4-IV1"};
+    if (is_address_range(acl.host)) return {};
+    return {WireError::invalid_request, "a range of hosts has the form 10.0.0.0/8 or fd00::/8"};
+}
+
 }  // namespace
 
 template <>
@@ -43,10 +57,8 @@ Response Controller::decide(const protocol::CreateAclsRequest& request,
     std::set<Uuid> added;
     for (const auto& creation : request.creations) {
         const protocol::Acl acl = protocol::acl_of(creation, creation.resource_pattern_type);
-        const auto complaint = protocol::acl_complaint(acl);
-        response.results.push_back(
-            {complaint ? WireError::invalid_request : WireError::none, complaint});
-        if (complaint) continue;
+        response.results.push_back(checked_acl(acl, image_));
+        if (response.results.back().error_code != WireError::none) continue;
         auto record = record_of(acl);
         const bool exists = image_.security.access_rules.find(record.id) != nullptr;
         if (!exists && added.insert(record.id).second) records.emplace_back(std::move(record));

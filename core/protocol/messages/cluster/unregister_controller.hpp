@@ -14,7 +14,7 @@ struct UnregisterControllerRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{94};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on{};
+    static constexpr bool is_forwarded = true;
     using Response = struct UnregisterControllerResponse;
     static constexpr VersionRange versions{0, 0};
     static constexpr Version flexible_from{0};

@@ -16,7 +16,6 @@ struct DeleteGroupsRequest {
     static constexpr ListenerKinds listener_kinds = on_brokers;
     using Response = struct DeleteGroupsResponse;
     static constexpr VersionRange versions{0, 3};
-    static constexpr VersionRange advertised{0, 2};  // version 3 is from Kafka 4.4
     static constexpr Version flexible_from{2};
 
     std::vector<std::string> groups_names;

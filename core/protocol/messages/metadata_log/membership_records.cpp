@@ -8,5 +8,6 @@ template struct MessageCodec<UnregisterBrokerRecord>;
 template struct MessageCodec<FenceBrokerRecord>;
 template struct MessageCodec<UnfenceBrokerRecord>;
 template struct MessageCodec<RegisterControllerRecord>;
+template struct MessageCodec<UnregisterControllerRecord>;
 
 }  // namespace glasslog::protocol

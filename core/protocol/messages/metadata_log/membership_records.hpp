@@ -94,4 +94,20 @@ struct RegisterControllerRecord {
                            const RegisterControllerRecord&) = default;
 };
 
+// An operator removes the registration of a controller (KIP-1312).
+struct UnregisterControllerRecord {
+    static constexpr std::string_view message_name = "UnregisterControllerRecord";
+    static constexpr MessageKind kind = MessageKind::metadata;
+    static constexpr std::int16_t key = 29;
+    static constexpr VersionRange versions{0, 0};
+    static constexpr Version flexible_from{0};
+
+    NodeId controller_id;
+
+    static void walk(auto& self, auto& w) { w.field("controller_id", self.controller_id); }
+
+    friend bool operator==(const UnregisterControllerRecord&,
+                           const UnregisterControllerRecord&) = default;
+};
+
 }  // namespace glasslog::protocol

@@ -21,7 +21,6 @@ struct StreamsGroupDescribeRequest {
     static constexpr ListenerKinds listener_kinds = on_brokers;
     using Response = struct StreamsGroupDescribeResponse;
     static constexpr VersionRange versions{0, 1};
-    static constexpr VersionRange advertised{0, 0};  // version 1 is from Kafka 4.4
     static constexpr Version flexible_from{0};
 
     std::vector<std::string> group_ids;

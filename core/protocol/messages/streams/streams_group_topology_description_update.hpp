@@ -16,7 +16,6 @@ struct StreamsGroupTopologyDescriptionUpdateRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{93};
     static constexpr ListenerKinds listener_kinds = on_brokers;
-    static constexpr ListenerKinds served_on{};
     using Response = struct StreamsGroupTopologyDescriptionUpdateResponse;
     static constexpr VersionRange versions{0, 0};
     static constexpr Version flexible_from{0};

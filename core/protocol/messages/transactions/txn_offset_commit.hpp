@@ -17,7 +17,6 @@ struct TxnOffsetCommitRequest {
     static constexpr ListenerKinds listener_kinds = on_brokers;
     using Response = struct TxnOffsetCommitResponse;
     static constexpr VersionRange versions{0, 6};
-    static constexpr VersionRange advertised{0, 5};  // version 6 is from Kafka 4.4
     static constexpr Version flexible_from{3};
 
     struct Partition {
