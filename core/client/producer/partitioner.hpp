@@ -9,9 +9,6 @@
 
 namespace glasslog::client {
 
-// MurmurHash2, 32 bits, seed 0x9747b28c, little-endian words.
-std::uint32_t murmur2(ByteView key);
-
 // (murmur2(key) & 0x7fffffff) % partition_count. partition_count: at least 1.
 PartitionIndex partition_of_key(ByteView key, std::int32_t partition_count);
 

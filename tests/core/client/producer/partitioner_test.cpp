@@ -1,5 +1,7 @@
 #include "core/client/producer/partitioner.hpp"
 
+#include "core/base/encoding/murmur2.hpp"
+
 #include <gtest/gtest.h>
 
 #include <string_view>
