@@ -5,7 +5,7 @@
 // Otherwise a late batch could begin a transaction that no marker ends. One for each reactor, for
 // its partitions. Source: KIP-890; docs/transactions.md.
 
-#include "core/coordinator/transaction_driver/broker_channel.hpp"
+#include "core/metadata/broker_channel.hpp"
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"
 
@@ -67,7 +67,7 @@ private:
     Duration setting(std::string_view key) const;
 
     Reactor& reactor_;
-    coordinator::BrokerChannel channel_;
+    metadata::BrokerChannel channel_;
     std::map<Key, Queue> queues_;
     std::vector<Key> unsent_;
     std::size_t waiting_count_ = 0;

@@ -21,12 +21,12 @@ glasslog_library(glasslog_transaction
 glasslog_library(glasslog_coordinator_driver
     SOURCES log_loader.cpp
         group_driver/group_shard.cpp group_driver/service.cpp
-        transaction_driver/broker_channel.cpp transaction_driver/marker_sender.cpp
+        transaction_driver/marker_sender.cpp
         transaction_driver/transaction_service.cpp transaction_driver/transaction_shard.cpp
         transaction_driver/transaction_topic.cpp
     HEADERS hosts.hpp log_loader.hpp
         group_driver/group_shard.hpp group_driver/service.hpp
-        transaction_driver/broker_channel.hpp transaction_driver/marker_sender.hpp
+        transaction_driver/marker_sender.hpp
         transaction_driver/transaction_service.hpp transaction_driver/transaction_shard.hpp
         transaction_driver/transaction_topic.hpp
     DEPENDS glasslog_base glasslog_runtime glasslog_protocol glasslog_trace glasslog_rpc glasslog_shard glasslog_replication_driver

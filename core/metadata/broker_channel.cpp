@@ -1,10 +1,10 @@
-#include "core/coordinator/transaction_driver/broker_channel.hpp"
+#include "core/metadata/broker_channel.hpp"
 
 #include "core/base/clear_in_order.hpp"
 
 #include <utility>
 
-namespace glasslog::coordinator {
+namespace glasslog::metadata {
 
 BrokerChannel::BrokerChannel(const runtime::Runtime& runtime, Options options)
     : runtime_(runtime), options_(std::move(options)) {}
@@ -19,8 +19,8 @@ void BrokerChannel::disconnect(NodeId broker) {
 }
 
 // The client of a former address is destroyed after it has reported the failure of its requests.
-rpc::Client* BrokerChannel::find_client(const metadata::Image& image, NodeId broker) {
-    const metadata::Broker* const found = image.find_broker(broker);
+rpc::Client* BrokerChannel::find_client(const Image& image, NodeId broker) {
+    const Broker* const found = image.find_broker(broker);
     const auto* const listener =
         found == nullptr ? nullptr : found->find_endpoint(options_.listener);
     if (listener == nullptr) return nullptr;
@@ -39,4 +39,4 @@ rpc::Client* BrokerChannel::find_client(const metadata::Image& image, NodeId bro
     return client.get();
 }
 
-}  // namespace glasslog::coordinator
+}  // namespace glasslog::metadata

@@ -13,7 +13,7 @@
 #include <memory>
 #include <string>
 
-namespace glasslog::coordinator {
+namespace glasslog::metadata {
 
 class BrokerChannel {
 public:
@@ -28,7 +28,7 @@ public:
     // Sends the request once. `done` runs after the call has returned. The error is `unreachable`
     // if the image has no such broker, or no listener of it; see rpc::RpcFailure for the others.
     template <typename Request>
-    void send(const metadata::Image& image,
+    void send(const Image& image,
               NodeId broker,
               Request request,
               const rpc::SendOptions& options,
@@ -48,7 +48,7 @@ public:
     void disconnect(NodeId broker);
 
 private:
-    rpc::Client* find_client(const metadata::Image& image, NodeId broker);
+    rpc::Client* find_client(const Image& image, NodeId broker);
 
     runtime::Runtime runtime_;
     Options options_;
@@ -56,4 +56,4 @@ private:
     runtime::Gate gate_;
 };
 
-}  // namespace glasslog::coordinator
+}  // namespace glasslog::metadata

@@ -97,7 +97,8 @@ void StateChannel::transmit(std::uint64_t id, NodeId coordinator) {
     put_fields(call.request, message.topics[0].partitions[0]);
     call.sent_to = coordinator;
     const Duration left = std::max(call.deadline - runtime_.clock.now(), call_backoff_max);
-    BrokerChannel& channel = call.request.kind == StateRequest::Kind::summary ? queries_ : channel_;
+    metadata::BrokerChannel& channel =
+        call.request.kind == StateRequest::Kind::summary ? queries_ : channel_;
     channel.send(*image_,
                  coordinator,
                  std::move(message),

@@ -4,7 +4,7 @@
 // coordinators. It repeats a request while the coordinator is missing or loads, for ten seconds.
 
 #include "core/coordinator/share/state_coordinator.hpp"
-#include "core/coordinator/transaction_driver/broker_channel.hpp"
+#include "core/metadata/broker_channel.hpp"
 
 namespace glasslog::coordinator::share {
 
@@ -50,8 +50,8 @@ private:
     metadata::ImagePtr image_ = std::make_shared<const metadata::Image>();
     std::map<std::uint64_t, Call> calls_;
     std::uint64_t last_call_ = 0;
-    BrokerChannel channel_;
-    BrokerChannel queries_;  // those of tools can be many, and must not delay writes
+    metadata::BrokerChannel channel_;
+    metadata::BrokerChannel queries_;  // those of tools can be many, and must not delay writes
     runtime::Gate gate_;
 };
 

@@ -6,7 +6,7 @@
 // transaction once, so the memory limit of the coordinators limits them too.
 
 #include "core/coordinator/transaction/coordinator.hpp"
-#include "core/coordinator/transaction_driver/broker_channel.hpp"
+#include "core/metadata/broker_channel.hpp"
 #include "core/protocol/messages/transactions/write_txn_markers.hpp"
 #include "core/replication/requests.hpp"
 
@@ -61,7 +61,7 @@ private:
     std::map<NodeId, Link> links_;
     std::vector<Job> retries_;
     runtime::Timer retry_timer_;
-    BrokerChannel channel_;
+    metadata::BrokerChannel channel_;
     runtime::Gate gate_;
 };
 
