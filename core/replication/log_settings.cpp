@@ -13,6 +13,14 @@ Duration milliseconds_or_never(std::int64_t ms) {
 
 }  // namespace
 
+storage::RetentionPolicy total_retention(const metadata::TopicSettings& settings) {
+    storage::RetentionPolicy policy{.deletes_by_time_and_size = settings.is_deleting};
+    if (settings.retention_ms >= 0) policy.time = milliseconds_or_never(settings.retention_ms);
+    if (settings.retention_bytes >= 0)
+        policy.size_bytes = static_cast<std::uint64_t>(settings.retention_bytes);
+    return policy;
+}
+
 storage::LogConfig log_config(const metadata::TopicSettings& settings,
                               const ReplicaOptions& options) {
     storage::LogConfig config;
@@ -21,13 +29,12 @@ storage::LogConfig log_config(const metadata::TopicSettings& settings,
     config.segment_jitter = milliseconds_or_never(settings.segment_jitter_ms);
     config.indexes = {.interval_bytes = static_cast<std::uint32_t>(settings.index_interval_bytes),
                       .index_bytes_max = static_cast<std::uint32_t>(settings.segment_index_bytes)};
-    config.retention.deletes_by_time_and_size = settings.is_deleting;
-    if (settings.retention_ms >= 0) {
-        config.retention.time = milliseconds_or_never(settings.retention_ms);
-    }
-    if (settings.retention_bytes >= 0) {
-        config.retention.size_bytes = static_cast<std::uint64_t>(settings.retention_bytes);
-    }
+    config.retention = total_retention(settings);
+    config.is_tiered = settings.is_tiered;
+    if (settings.is_tiered && settings.local_retention_ms >= 0)
+        config.retention.time = milliseconds_or_never(settings.local_retention_ms);
+    if (settings.is_tiered && settings.local_retention_bytes >= 0)
+        config.retention.size_bytes = static_cast<std::uint64_t>(settings.local_retention_bytes);
     config.file_delete_delay = milliseconds_or_never(settings.file_delete_delay_ms);
     config.producer_expiration = options.producer_expiration;
     if (options.tail_budget) config.tail_budget = options.tail_budget;

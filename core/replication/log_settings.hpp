@@ -10,6 +10,9 @@
 
 namespace glasslog::replication {
 
+// retention.ms and retention.bytes. In a tiered topic, they apply to both tiers together.
+storage::RetentionPolicy total_retention(const metadata::TopicSettings& settings);
+
 storage::LogConfig log_config(const metadata::TopicSettings& settings,
                               const ReplicaOptions& options);
 PartitionConfig partition_config(const metadata::TopicSettings& settings, Duration replica_lag_max);

@@ -13,6 +13,8 @@
 
 namespace glasslog::runtime {
 
+class ObjectStore;
+
 struct Runtime {
     ReactorId reactor;
     std::int32_t reactor_count = 1;
@@ -23,9 +25,19 @@ struct Runtime {
     Disk& disk;
     Random& random;
     Trace& trace;
+    ObjectStore* store = nullptr;  // set if remote.log.storage.system.enable is true
 
     Runtime with(Transport& other) const {
-        return {reactor, reactor_count, clock, executor, mailbox, other, disk, random, trace};
+        return {reactor,
+                reactor_count,
+                clock,
+                executor,
+                mailbox,
+                other,
+                disk,
+                random,
+                trace,
+                store};
     }
 };
 

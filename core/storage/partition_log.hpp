@@ -3,6 +3,9 @@
 // PartitionLog: the records of one partition on disk, in Kafka's file formats. It belongs to one
 // reactor. The caller assigns offsets; batches are stored byte for byte.
 //
+// In a tiered log, the records of [log_start, local_start) are only in the store, and the log keeps
+// their leader epochs. Otherwise the two offsets are equal.
+//
 // log_start <= synced_end <= log_end. `append` advances log_end immediately. When its callback
 // runs, the batches are written, and survive a crash of the process. When the callback of a later
 // `sync` runs, they also survive a power loss. Operations are executed in the order of the calls;
@@ -46,7 +49,8 @@ struct LogConfig {
     Duration segment_time = Duration::seconds(604800);  // segment.ms
     Duration segment_jitter;  // segment.jitter.ms: each segment draws from [0, this)
     IndexLimits indexes;
-    RetentionPolicy retention;
+    RetentionPolicy retention;  // of a tiered log: local.retention.*
+    bool is_tiered = false;
     Duration file_delete_delay = Duration::seconds(60);        // file.delete.delay.ms
     Duration producer_expiration = Duration::seconds(86'400);  // producer.id.expiration.ms
     std::size_t producer_count_max = 20'000;
@@ -148,7 +152,7 @@ public:
     // Reads from memory, without a system call. Empty if a disk read is necessary.
     std::optional<ReadResult> read_cached(const ReadRequest& request) const;
 
-    // IoCode::not_found if `from` is outside [log_start, log_end].
+    // IoCode::not_found if `from` is outside [local_start, log_end].
     void read(const ReadRequest& request, runtime::IoDone<ReadResult> done);
 
     // The aborted transactions that a read of [from, upto) can return records of.
@@ -172,6 +176,13 @@ public:
 
     // Removes all records, durably. The empty log begins at `start`.
     void restart_at(Offset start, runtime::IoDone<void> done);
+
+    // Like restart_at(), for a tiered log. The empty local log continues `history`.
+    void restart_after(History history, runtime::IoDone<void> done);
+
+    // Of a tiered log: the store has the records of [local_start, end), so retention may delete
+    // their segments. A truncation revokes this.
+    void set_copied_end(Offset end);
 
     // Advances the log start to `start` <= log_end; never moves it back. Called for DeleteRecords,
     // and on a follower whose leader has a higher log start. The next apply_retention() deletes the
@@ -229,6 +240,7 @@ public:
     void close(runtime::IoDone<void> done);
 
     Offset log_start() const;
+    Offset local_start() const;
     Offset log_end() const;
 
     // Records below it are durable.
@@ -241,6 +253,10 @@ public:
     const log::ProducerState& producers() const;
     std::uint64_t size_bytes() const;
     std::vector<SegmentSummary> segments() const;
+
+    // True if the segment with this base offset has a .txnindex.
+    bool has_aborted(Offset base) const;
+
     const std::optional<IoError>& failure() const;
     const std::string& directory() const;
     const LogConfig& config() const;

@@ -13,6 +13,7 @@
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/simulated/wire.hpp"
 #include "core/trace/kinds/simulated/worker.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
@@ -152,7 +153,12 @@ using AllKinds = KindList<kinds::NodeStarted,
                           kinds::AccessDenied,
                           kinds::Overheard,
                           kinds::Meddled,
-                          kinds::TlsFailed>;
+                          kinds::TlsFailed,
+                          kinds::SegmentCopied,
+                          kinds::RemoteSegmentDeleted,
+                          kinds::LocalStartMoved,
+                          kinds::RemoteRead,
+                          kinds::StartedFromStore>;
 
 template <typename... Kinds>
 auto types_of(KindList<Kinds...> /*list*/) {

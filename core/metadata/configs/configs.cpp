@@ -233,10 +233,6 @@ std::optional<std::string> topic_config_complaint(const ConfigValues& values) {
         if (definition == nullptr) return fmt::format("unknown topic setting {}", name);
         if (auto sentence = complaint(*definition, value)) return sentence;
     }
-    const std::string* remote = find_value(values, "remote.storage.enable");
-    if (remote != nullptr && is_true(*remote)) {
-        return "remote.storage.enable: remote storage is not supported";
-    }
     const std::string* shortest = find_value(values, "min.compaction.lag.ms");
     const std::string* longest = find_value(values, "max.compaction.lag.ms");
     if (shortest != nullptr && longest != nullptr &&
@@ -360,8 +356,9 @@ bool topic_flag(const ConfigLayers& layers, std::string_view topic, std::string_
     return is_true(topic_value(layers, topic, key));
 }
 
-TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic) {
-    const std::vector<ConfigEntry> entries = describe_topic(layers, topic);
+namespace {
+
+TopicSettings settings_from(const std::vector<ConfigEntry>& entries) {
     const auto number = [&](std::string_view name) { return number_of(entries, name); };
     const std::string policy = text_of(entries, "cleanup.policy");
     const std::vector<std::string_view> policies = words_of(policy);
@@ -392,7 +389,72 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
         .file_delete_delay_ms = number("file.delete.delay.ms"),
         .preallocate = is_true(text_of(entries, "preallocate")),
         .leader_throttled_replicas = text_of(entries, "leader.replication.throttled.replicas"),
-        .follower_throttled_replicas = text_of(entries, "follower.replication.throttled.replicas")};
+        .follower_throttled_replicas = text_of(entries, "follower.replication.throttled.replicas"),
+        .is_tiered = is_true(text_of(entries, "remote.storage.enable")),
+        .is_copy_disabled = is_true(text_of(entries, "remote.log.copy.disable")),
+        .deletes_on_disable = is_true(text_of(entries, "remote.log.delete.on.disable")),
+        .local_retention_ms = number("local.retention.ms"),
+        .local_retention_bytes = number("local.retention.bytes")};
+}
+
+struct RetentionPair {
+    std::string_view unit;
+    std::int64_t local = -2;
+    std::int64_t total = -1;
+};
+
+std::optional<std::string> local_retention_complaint(const RetentionPair& pair,
+                                                     const TopicSettings& settings) {
+    if (pair.local == -2 || pair.local == pair.total) return std::nullopt;
+    if (pair.total >= 0 && (pair.local == -1 || pair.local > pair.total)) {
+        return fmt::format("local.retention.{0}: {1} is more than retention.{0} {2}; lower it",
+                           pair.unit,
+                           pair.local,
+                           pair.total);
+    }
+    if (!settings.is_copy_disabled) return std::nullopt;
+    return fmt::format(
+        "local.retention.{0}: with remote.log.copy.disable=true, new records stay on the local "
+        "disk until retention.{0}; set it to -2",
+        pair.unit);
+}
+
+}  // namespace
+
+TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic) {
+    return settings_from(describe_topic(layers, topic));
+}
+
+std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
+                                             const TopicConfigChange& change) {
+    const auto is_set = [](const ConfigValues& values, const std::string& key) {
+        const std::string* const value = find_value(values, key);
+        return value != nullptr && is_true(*value);
+    };
+    if (!is_set(change.after, "remote.storage.enable")) {
+        if (!is_set(change.before, "remote.storage.enable") ||
+            is_set(change.after, "remote.log.delete.on.disable"))
+            return std::nullopt;
+        return "remote.storage.enable: turning it off deletes the records in the store; confirm "
+               "this with remote.log.delete.on.disable=true, or keep them readable with "
+               "remote.log.copy.disable=true";
+    }
+    const auto enabled = layers.file.find("remote.log.storage.system.enable");
+    if (enabled == layers.file.end() || !is_true(enabled->second)) {
+        return "remote.storage.enable: tiered storage is disabled; start all brokers and "
+               "controllers with remote.log.storage.system.enable=true";
+    }
+    if (is_internal_topic(change.topic) || change.topic == remote_log_metadata_topic)
+        return "remote.storage.enable: an internal topic cannot be tiered";
+    const TopicSettings settings = settings_from(describe_topic(layers, change.after));
+    if (settings.is_compacting)
+        return "remote.storage.enable: a compacted topic cannot be tiered; use "
+               "cleanup.policy=delete";
+    const RetentionPair time{"ms", settings.local_retention_ms, settings.retention_ms};
+    if (auto sentence = local_retention_complaint(time, settings)) return sentence;
+    return local_retention_complaint(
+        {"bytes", settings.local_retention_bytes, settings.retention_bytes},
+        settings);
 }
 
 std::int64_t broker_number(const ConfigLayers& layers, std::string_view key) {

@@ -59,7 +59,7 @@ const ConfigDefinition* find_client_metrics_config(std::string_view name);
 std::optional<std::string> complaint(const ConfigDefinition& definition, std::string_view value);
 
 // Like complaint(), for all settings of a topic. Also rejects unknown settings and invalid
-// combinations (local retention, remote storage).
+// combinations.
 std::optional<std::string> topic_config_complaint(const ConfigValues& values);
 
 // The server.properties of this broker, as written.
@@ -71,6 +71,20 @@ struct ConfigLayers {
     const StaticConfigs& file;
     NodeId broker;
 };
+
+// Checks the settings of tiered storage when those of a topic change. `after` has passed
+// topic_config_complaint().
+struct TopicConfigChange {
+    std::string_view topic;
+    const ConfigValues& before;
+    const ConfigValues& after;
+};
+
+std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
+                                             const TopicConfigChange& change);
+
+// Describes the segments in the store of tiered storage.
+inline constexpr std::string_view remote_log_metadata_topic = "__remote_log_metadata";
 
 // Like topic_config_complaint(), for a group. The limits are broker settings: those of
 // consumer.session.timeout.ms are group.consumer.min.session.timeout.ms and its max.
@@ -134,6 +148,11 @@ struct TopicSettings {
     bool preallocate = false;
     std::string leader_throttled_replicas;    // leader.replication.throttled.replicas
     std::string follower_throttled_replicas;  // follower.replication.throttled.replicas
+    bool is_tiered = false;                   // remote.storage.enable
+    bool is_copy_disabled = false;            // remote.log.copy.disable
+    bool deletes_on_disable = false;          // remote.log.delete.on.disable
+    std::int64_t local_retention_ms = -2;     // -2: as retention_ms
+    std::int64_t local_retention_bytes = -2;  // -2: as retention_bytes
 
     friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };

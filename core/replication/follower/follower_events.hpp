@@ -46,8 +46,14 @@ struct LeaderRange {
     Offset end;
 };
 
+// The requested records are only in the store. The driver has read their history up to `end`.
+struct MovedToStore {
+    Requested requested;
+    Offset end;
+};
+
 // Remove the records at and above `end`. With restart_at: remove all records; the empty log begins
-// there.
+// there, after a MovedToStore with its history.
 struct Truncate {
     Offset end = no_offset;
     std::optional<Offset> restart_at;

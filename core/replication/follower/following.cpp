@@ -146,6 +146,10 @@ void Stepper::on(const LeaderRange& event) {
     if (event.start > state_.log_end) restart_at(event.start);
 }
 
+void Stepper::on(const MovedToStore& event) {
+    if (is_current(event.requested) && event.end > state_.log_end) restart_at(event.end);
+}
+
 void Stepper::truncate_to(Offset end) {
     CHECK(state_.role == Role::follower, "a leader never truncates its log");
     if (end >= state_.log_end && rules_.truncation == TruncationRule::own_high_watermark) return;

@@ -81,6 +81,7 @@ struct Truncated {
     Offset log_end;
     log::EpochCache epochs;
     log::ProducerState producers;
+    bool is_from_store = false;  // all records are in the store, and therefore committed
 };
 
 // offset: -1 means the high watermark. Answered when the followers have deleted the records, too.
@@ -93,6 +94,13 @@ struct DeleteRecords {
 // Retention deleted the records below `to`.
 struct LogStartMoved {
     Offset to;
+};
+
+// What lies where in a tiered partition. The local log begins at local_start. copied_end: of the
+// last segment in the store that lies wholly on this replica's leader epochs; 0 if none is known.
+struct Tiered {
+    Offset local_start;
+    Offset copied_end;
 };
 
 // Removes the state of producers that have not sent a batch for the duration `after`.
@@ -116,6 +124,7 @@ using Event = std::variant<Lead,
                            Replicated,
                            Diverged,
                            LeaderRange,
+                           MovedToStore,
                            Configure,
                            Verify,
                            Produce,
@@ -130,6 +139,7 @@ using Event = std::variant<Lead,
                            DeleteRecords,
                            EndOfEpoch,
                            LogStartMoved,
+                           Tiered,
                            ExpireProducers,
                            TimerFired>;
 

@@ -91,7 +91,7 @@ void Stepper::on(const Truncated& event) {
     CHECK(state_.role != Role::leader, "a leader never truncates its log");
     CHECK(state_.produces.empty(), "only a leader has produces to answer");
     const bool is_emptied = event.log_start == event.log_end;  // it can begin anywhere
-    CHECK(event.log_end <= state_.log_end || is_emptied,
+    CHECK(event.log_end <= state_.log_end || is_emptied || event.is_from_store,
           "truncated from {} to {}",
           state_.log_end,
           event.log_end);
@@ -103,7 +103,9 @@ void Stepper::on(const Truncated& event) {
     while (!state_.uncommitted.empty() && state_.uncommitted.back().end > end)
         state_.uncommitted.pop_back();
     state_.log_start = event.log_start;
-    state_.high_watermark = std::clamp(state_.high_watermark, event.log_start, end);
+    state_.high_watermark =
+        event.is_from_store ? end : std::clamp(state_.high_watermark, event.log_start, end);
+    state_.local_start = state_.copied_end = Offset(0);
     // An empty log can begin above them.
     while (!state_.uncommitted.empty() && state_.uncommitted.front().end <= state_.high_watermark)
         state_.uncommitted.pop_front();
@@ -122,6 +124,11 @@ void Stepper::on(const Truncated& event) {
 
 void Stepper::on(const LogStartMoved& event) {
     if (event.to > state_.log_start) move_log_start(event.to);
+}
+
+void Stepper::on(const Tiered& event) {
+    state_.local_start = event.local_start;
+    state_.copied_end = event.copied_end;
 }
 
 void Stepper::move_log_start(Offset to) {

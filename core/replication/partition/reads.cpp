@@ -112,6 +112,10 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
             return reply;
         }
     }
+    // A follower skips to the end of a copied segment. If that would not help, it gets the records.
+    if (event.reader.is_follower() &&
+        event.offset < std::min(state_.local_start, state_.copied_end))
+        return {.error = WireError::offset_moved_to_tiered_storage};
     if (event.offset <= state_.local_end) return reply;
     // A new leader may still have to write or sync records that are committed. A follower that has
     // them must keep them.
@@ -192,18 +196,24 @@ void Stepper::on(const ListOffset& event) {
 }
 
 ListOffsetReply Stepper::list_offset(std::int64_t timestamp, Offset upto) const {
+    const auto at = [this](Offset offset) {
+        return ListOffsetReply{
+            .offset = offset,
+            .leader_epoch = state_.epochs.epoch_at(offset).value_or(no_leader_epoch)};
+    };
+    const bool has_copies = state_.copied_end > state_.log_start;
     switch (timestamp) {
         case latest:
             return {.offset = upto, .leader_epoch = state_.leader_epoch};
         case earliest:
+            return at(state_.log_start);
         case earliest_local:
-            return {
-                .offset = state_.log_start,
-                .leader_epoch = state_.epochs.epoch_at(state_.log_start).value_or(no_leader_epoch)};
-        // Tiered storage is not supported: these offsets do not exist.
+            return at(std::max(state_.log_start, state_.local_start));
         case latest_tiered:
+            return has_copies ? at(state_.copied_end - 1) : ListOffsetReply();
         case earliest_pending_upload:
-            return {};
+            return has_copies && state_.copied_end < state_.log_end ? at(state_.copied_end)
+                                                                    : ListOffsetReply();
         default:
             return {.error = WireError::unsupported_version};
     }

@@ -52,6 +52,17 @@ enum class UncomparedRule : std::uint8_t { restarts_log, kept };
 // waited_for: it counts as about to join until replica.lag.time.max.ms has passed (Kafka 4.3).
 enum class OfflineRule : std::uint8_t { no_candidate, waited_for };
 
+// Mistakes of tiered storage (docs/tiered-storage.md).
+enum class TieringRule : std::uint8_t {
+    correct,
+    counts_started,   // a segment counts as copied when its upload begins
+    forgets_start,    // a new leader takes its local start as the log start (KAFKA-15351)
+    counts_twice,     // retention.bytes counts a copied segment on both tiers (KAFKA-20732)
+    ignores_epochs,   // a remote segment is used although it is from a truncated history
+    skips_producers,  // a follower that starts from the store ignores the producer snapshot
+    one_txn_index,    // a read looks for aborted transactions only in its own segment
+};
+
 struct Rules {
     HighWatermarkRule high_watermark = HighWatermarkRule::log_end_when_appended;
     CommitRule commit = CommitRule::maximal_isr;
@@ -64,6 +75,7 @@ struct Rules {
     StableReadRule stable_read = StableReadRule::below_last_stable_offset;
     log::DuplicateRule duplicates = log::DuplicateRule::answer_again;
     OfflineRule offline = OfflineRule::no_candidate;
+    TieringRule tiering = TieringRule::correct;
 };
 
 }  // namespace glasslog::replication

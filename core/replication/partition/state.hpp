@@ -151,6 +151,10 @@ struct State {
     Offset leader_high_watermark{0};  // from the last response, can be above local_end
     Offset leader_log_start{0};
 
+    // Of a tiered partition, from the last Tiered event. Both are 0 after a truncation.
+    Offset local_start{0};
+    Offset copied_end{0};
+
     Offset log_start{0};
     Offset high_watermark{0};
     Offset written_end{0};

@@ -21,6 +21,7 @@ private:
     void on(const LogFailed&);
     void on(const Truncated& event);
     void on(const LogStartMoved& event);
+    void on(const Tiered& event);
     void on(const ExpireProducers& event);
     void move_log_start(Offset to);
     void arm(Timer timer, Instant& armed, Instant when);
@@ -83,6 +84,7 @@ private:
     void on(const Replicated& event);
     void on(const Diverged& event);
     void on(const LeaderRange& event);
+    void on(const MovedToStore& event);
     bool is_current(const Requested& requested) const;
     void follow_log_start();
     void resume_inside(Offset base);

@@ -1,5 +1,6 @@
 #include "core/base/check.hpp"
 #include "core/storage/partition_log/state.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -164,7 +165,9 @@ void PartitionLog::State::truncate_to(Offset end, runtime::IoDone<void> done) {
         return;
     }
     if (end >= log_end_) return remove_epochs_from(end, std::move(done));
-    if (end < segments_.front().base) return restart_at(end, std::move(done));
+    // A tiered log has no producer state for `end`, and must get its history from the store again.
+    if (end < segments_.front().base)
+        return restart_at(std::min(end, log_start_), {}, std::move(done));
     RecoveryPlan plan;
     plan.cut_at = end;
     plan.open.log_start = std::min(log_start_, end);
@@ -182,19 +185,23 @@ void PartitionLog::State::remove_epochs_from(Offset end, runtime::IoDone<void> d
     answer<void>(std::move(done), {});
 }
 
-void PartitionLog::State::restart_at(Offset start, runtime::IoDone<void> done) {
+void PartitionLog::State::restart_at(Offset start,
+                                     std::optional<History> history,
+                                     runtime::IoDone<void> done) {
     CHECK(is_open_ && !is_closed_);
     CHECK(start >= Offset(0));
     if (refuse_failed(done)) return;
     if (is_rebuilding_) {
-        deferred_.emplace_back([this, start, done = std::move(done)]() mutable {
-            restart_at(start, std::move(done));
-        });
+        deferred_.emplace_back(
+            [this, start, history = std::move(history), done = std::move(done)]() mutable {
+                restart_at(start, std::move(history), std::move(done));
+            });
         log_start_ = log_end_ = start;
         return;
     }
     RecoveryPlan plan;
     plan.restart_at = start;
+    plan.history = std::move(history);
     rebuild(std::move(plan), std::move(done));
     log_start_ = start;
     log_end_ = start;
@@ -233,7 +240,8 @@ void PartitionLog::State::run_rebuild(RecoveryPlan plan, runtime::IoDone<void> d
                  .recovery_point =
                      std::min({recovery_point_, unsaved_epochs_, plan.cut_at.value_or(Offset(0))}),
                  .log_start = plan.open.log_start,
-                 .producer_count_max = config_.producer_count_max};
+                 .producer_count_max = config_.producer_count_max,
+                 .is_tiered = config_.is_tiered};
     const auto recovered = std::make_shared<RecoveredLog>();
     run_exclusive(
         recover_log(std::move(plan), recovered),
@@ -276,11 +284,14 @@ void PartitionLog::State::apply_retention(WallTime now,
     if (cleaner_.is_swapping())
         return answer<RetentionResult>(std::move(done), RetentionResult{{}, log_start_});
     const std::vector<SegmentSummary> all = summaries();
-    const RetentionVerdict verdict =
-        judge_retention(config_.retention,
-                        all,
-                        {.now = now, .log_start = log_start_, .high_watermark = high_watermark});
+    RetentionInput input{.now = now, .log_start = log_start_, .high_watermark = high_watermark};
+    RetentionVerdict verdict = judge_retention(config_.retention, all, input);
+    // Also in a tiered log, because only sealed segments are copied.
     if (verdict.count() == all.size()) begin_segment(log_end_);
+    if (config_.is_tiered) {
+        input.high_watermark = std::min(high_watermark, std::max(copied_end_, log_start_));
+        verdict = judge_retention(config_.retention, all, input);
+    }
     if (verdict.count() > 0) delete_oldest(verdict.count());
     const RetentionResult result{verdict, log_start_};
     in_order([this, result, done = std::move(done)]() mutable {
@@ -301,7 +312,12 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
                                           .partition = name_.index,
                                           .base = bases.back()});
     }
-    advance_log_start(segments_.front().base);
+    if (config_.is_tiered) {
+        trace::emit(runtime_.trace,
+                    kinds::LocalStartMoved{name_.topic, name_.index, local_start()});
+    } else {
+        advance_log_start(segments_.front().base);
+    }
     in_order([this, bases = std::move(bases)]() mutable {
         is_exclusive_ = true;
         // A running flush still opens files by their old names.
@@ -329,13 +345,14 @@ void PartitionLog::State::rename_deleted(std::vector<Offset> bases) {
                                        SegmentFile::snapshot})
             rename(base, kind);
     }
-    run_exclusive(run_in_order(std::move(operations)),
-                  [this, bases = std::move(bases)](const Expected<void, IoError>& outcome) {
-                      if (!outcome) return;
-                      if (stored_epochs_.truncate_from_start(segments_.front().base))
-                          epochs_changed(log_end_);  // none of the records has another epoch
-                      remover_.remove_after(config_.file_delete_delay, bases);
-                  });
+    run_exclusive(
+        run_in_order(std::move(operations)),
+        [this, bases = std::move(bases)](const Expected<void, IoError>& outcome) {
+            if (!outcome) return;
+            if (stored_epochs_.truncate_from_start(std::min(log_start_, segments_.front().base)))
+                epochs_changed(log_end_);  // none of the records has another epoch
+            remover_.remove_after(config_.file_delete_delay, bases);
+        });
 }
 
 void PartitionLog::State::close(runtime::IoDone<void> done) {

@@ -245,16 +245,17 @@ private:
 };
 
 IoError PartitionLog::Search::gone(Offset offset) const {
-    return {
-        .code = IoCode::not_found,
-        .subject = log_.directory_,
-        .errno_value = 0,
-        .detail =
-            fmt::format("offset {} is outside [{}, {}]", offset, log_.log_start_, log_.log_end_)};
+    return {.code = IoCode::not_found,
+            .subject = log_.directory_,
+            .errno_value = 0,
+            .detail = fmt::format("offset {} is outside [{}, {}]",
+                                  offset,
+                                  log_.local_start(),
+                                  log_.log_end_)};
 }
 
 std::optional<ReadResult> PartitionLog::Search::read_cached(const ReadRequest& request) const {
-    if (log_.failure_ || request.from < log_.log_start_ || request.from > log_.log_end_)
+    if (log_.failure_ || request.from < log_.local_start() || request.from > log_.log_end_)
         return std::nullopt;
     // Batches that are appended during a truncation are below log_end_, but not in the tail yet.
     if (log_.is_rebuilding_) return std::nullopt;
@@ -275,7 +276,7 @@ void PartitionLog::Search::read(const ReadRequest& request, runtime::IoDone<Read
             [this, request, done = std::move(done)]() mutable { read(request, std::move(done)); });
         return;
     }
-    if (request.from < log_.log_start_ || request.from > log_.log_end_)
+    if (request.from < log_.local_start() || request.from > log_.log_end_)
         return log_.answer<ReadResult>(std::move(done), Unexpected{gone(request.from)});
     if (auto cached = read_cached(request))
         return log_.answer<ReadResult>(std::move(done), std::move(*cached));

@@ -49,10 +49,15 @@ public:
     void roll(runtime::IoDone<void> done);
     void begin_segment(Offset base);
     void truncate_to(Offset end, runtime::IoDone<void> done);
-    void restart_at(Offset start, runtime::IoDone<void> done);
+    void restart_at(Offset start, std::optional<History> history, runtime::IoDone<void> done);
     void apply_retention(WallTime now, Offset high_watermark, runtime::IoDone<RetentionResult>);
     void close(runtime::IoDone<void> done);
     void check_settled();
+
+    Offset local_start() const {
+        return segments_.empty() || is_rebuilding_ ? log_start_
+                                                   : std::max(log_start_, segments_.front().base);
+    }
 
     Segment& active() { return segments_.back(); }
 
@@ -110,6 +115,7 @@ private:
     PartitionName name_;  // for the trace
     Offset log_start_;
     Offset log_end_;  // also counts appends that are not written yet
+    Offset copied_end_{0};
     Offset synced_end_;
     Offset recovery_point_;
     Offset saved_recovery_point_{0};    // the highest that the checkpoint file can contain

@@ -249,7 +249,8 @@ Step RecoveryJob::make_plan() {
     if (found_.empty()) {
         // Other files can be left by a crash while all segments were being deleted.
         forget_everything();
-        begin_empty(plan_.open.log_start);
+        if (plan_.history) write_history(*plan_.history);
+        begin_empty(plan_.restart_at.value_or(plan_.open.log_start));
         return go(Phase::finish);
     }
     const auto holding = [&](Offset offset) {
@@ -278,6 +279,21 @@ void RecoveryJob::forget_everything() {
     must_write_epochs_ |= !result_->epochs.entries().empty();
     result_->epochs = {};
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
+}
+
+// Durably before the first segment exists. After a crash in between, the log is empty, and begins
+// at its saved log start.
+void RecoveryJob::write_history(const History& history) {
+    plan_.open.log_start = history.log_start;
+    result_->epochs = history.epochs;
+    must_write_epochs_ = true;
+    write_epochs_if_changed();
+    must_write_epochs_ = false;
+    log::load(result_->producers, history.producers);
+    snapshots_.insert(history.end);
+    enqueue(write_atomically(segment_path(history.end, SegmentFile::snapshot),
+                             log::encode_snapshot(result_->producers),
+                             scratch_slot));
 }
 
 // An empty directory gets one empty segment.
@@ -316,7 +332,8 @@ Step RecoveryJob::finish_log() {
     phase_ = Phase::done;
     RecoveredLog& log = *result_;
     log.log_end = log.segments.back().end;
-    log.log_start = std::max(plan_.open.log_start, log.segments.front().base);
+    log.log_start = plan_.open.log_start;
+    if (!plan_.open.is_tiered) log.log_start = std::max(log.log_start, log.segments.front().base);
     if (log.log_start > log.log_end) {
         // All remaining records are below the log start: the log continues with an empty segment.
         found_.clear();
@@ -327,7 +344,8 @@ Step RecoveryJob::finish_log() {
         log.log_end = log.log_start;
     }
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
-    must_write_epochs_ |= log.epochs.truncate_from_start(log.segments.front().base);
+    must_write_epochs_ |=
+        log.epochs.truncate_from_start(std::min(log.log_start, log.segments.front().base));
     write_epochs_if_changed();
     remove_snapshots();
     // The directory entry of the newest segment may not be synced yet.

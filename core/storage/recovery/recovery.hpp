@@ -42,6 +42,15 @@ struct OpenLog {
     std::size_t producer_count_max = 20'000;
     bool is_compacted = false;  // cleanup.policy: Kafka can have removed the ends of segments
     Offset clean_end{0};        // from cleaner-offset-checkpoint, or 0
+    bool is_tiered = false;     // the log start can be below the first segment
+};
+
+// What a log needs from the records of [log_start, end), which are only in the store.
+struct History {
+    Offset log_start;
+    Offset end;
+    log::EpochCache epochs;
+    std::vector<log::ProducerSnapshot> producers;  // at `end`
 };
 
 // The result of recovery, for the log message, the trace and the tests.
@@ -79,6 +88,7 @@ struct RecoveryPlan {
     RecoveryRule rule = RecoveryRule::cut_torn_tail;
     std::optional<Offset> cut_at;      // truncation: treats the first batch that reaches it as torn
     std::optional<Offset> restart_at;  // deletes everything; the empty log begins here
+    std::optional<History> history = {};  // with restart_at: of the records below it
 };
 
 // The job sets `result` when it finishes without an error.

@@ -79,6 +79,7 @@ private:
     Step load_snapshot();
     Step make_plan();
     void forget_everything();
+    void write_history(const History& history);
     void begin_empty(Offset base);
     Step next_segment();
     Step finish_log();

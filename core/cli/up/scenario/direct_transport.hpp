@@ -12,11 +12,7 @@ public:
     explicit DirectTransport(const runtime::Runtime& real) : real_(real) {}
 
     // The real runtime with this transport.
-    runtime::Runtime runtime() {
-        const auto& [reactor, count, clock, executor, mailbox, transport, disk, random, trace] =
-            real_;
-        return {reactor, count, clock, executor, mailbox, *this, disk, random, trace};
-    }
+    runtime::Runtime runtime() { return real_.with(*this); }
 
     Expected<std::unique_ptr<runtime::Listener>, IoError> listen(
         const runtime::ListenerConfig& config) override {

@@ -279,9 +279,10 @@ private:
             return Refusal{WireError::unknown_topic_or_partition, "unknown topic"};
         }
         if (auto refusal = apply_changes(resource_, find_topic_config, after_)) return refusal;
-        if (auto sentence = topic_config_complaint(after_)) {
-            return Refusal{WireError::invalid_config, std::move(*sentence)};
-        }
+        auto sentence = topic_config_complaint(after_);
+        if (!sentence)
+            sentence = tiering_complaint(layers_, {resource_.resource_name, before_, after_});
+        if (sentence) return Refusal{WireError::invalid_config, std::move(*sentence)};
         return std::nullopt;
     }
 

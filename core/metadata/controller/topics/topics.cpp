@@ -187,9 +187,9 @@ private:
             }
             configs_[config.name] = *config.value;
         }
-        if (auto sentence = topic_config_complaint(configs_)) {
-            return Refusal{WireError::invalid_config, std::move(*sentence)};
-        }
+        auto sentence = topic_config_complaint(configs_);
+        if (!sentence) sentence = tiering_complaint(layers_, {wanted_.name, {}, configs_});
+        if (sentence) return Refusal{WireError::invalid_config, std::move(*sentence)};
         return std::nullopt;
     }
 
