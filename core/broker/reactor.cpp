@@ -4,6 +4,7 @@
 #include "core/base/clear_in_order.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/dispatcher.hpp"
+#include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
 #include "core/broker/handlers/fetch/follower_fetch.hpp"
 #include "core/broker/handlers/share/shares.hpp"
@@ -91,6 +92,7 @@ void Reactor::open_replicas(replication::DirectorySet& directories,
                             replication::ReplicaOptions options) {
     replicas_ =
         std::make_unique<replication::ReplicaManager>(runtime_, directories, std::move(options));
+    replicas_->on_missing_metadata_topic([this] { prepare_remote_metadata_topic(*this); });
     verifier_ = std::make_unique<Verifier>(*this);
     groups_ = std::make_unique<coordinator::Service>(runtime_,
                                                      config_.node_id,

@@ -58,15 +58,17 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
         fail(loaded.error());
     } else {
         const Offset start = loaded->log_start;
-        OpenedLog log{.log_start = start,
-                      .log_end = loaded->log_end,
-                      .synced_end = log_.synced_end(),
-                      .high_watermark = setup_.high_watermark.value_or(start),
-                      .epochs = log_.epochs(),
-                      .producers = log_.producers()};
+        OpenedLog log{
+            .log_start = start,
+            .log_end = loaded->log_end,
+            .synced_end = log_.synced_end(),
+            .high_watermark = std::max(setup_.high_watermark.value_or(start), log_.local_start()),
+            .epochs = log_.epochs(),
+            .producers = log_.producers()};
         partition_.emplace(std::move(log),
                            partition_config(setup_.settings, setup_.options.replica_lag_max),
                            setup_.options.rules);
+        report_local_start();
         take_due_role();
     }
     release_waiting();
@@ -119,6 +121,7 @@ void Replica::configure(const metadata::TopicSettings& settings) {
         log_.set_config(log_config(settings, setup_.options));
         if (partition_)
             run({Configure{partition_config(settings, setup_.options.replica_lag_max)}});
+        report_local_start();
     }
     // The cleaner has further settings, such as max.compaction.lag.ms.
     if (partition_) listener_.on_reconfigured(*this);
@@ -518,30 +521,6 @@ void Replica::trace_step(const Effects& effects) {
 
 // ------------------------------------------------------------------------------------- maintenance
 
-// Recovery deletes all records below the saved log start, so a lower one is saved first.
-void Replica::truncate(const Truncate& how) {
-    const Offset end = how.restart_at.value_or(how.end);
-    if (end >= log_.log_start()) return truncate_log(how);
-    lowered_start_ = end;
-    listener_.save_log_starts(gate_.wrap([this, how] {
-        if (!is_closing_ && !has_failed_) truncate_log(how);
-    }));
-}
-
-void Replica::truncate_log(const Truncate& how) {
-    auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
-    if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
-    log_.truncate_to(how.end, std::move(done));
-}
-
-void Replica::truncated(const Expected<void, IoError>& outcome) {
-    if (!outcome) return fail(outcome.error());
-    lowered_start_.reset();
-    run({Truncated{log_.log_start(), log_.log_end(), log_.epochs(), log_.producers()}});
-    take_due_role();
-    listener_.on_following(*this);
-}
-
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
     if (!partition_ || has_failed_) return done();
     log_.apply_retention(
@@ -553,6 +532,7 @@ void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
                 fail(result.error());
             } else {
                 run({LogStartMoved{result->log_start}});
+                if (setup_.settings.is_tiered) report_local_start();
             }
             done();
         }));

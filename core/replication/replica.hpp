@@ -31,6 +31,9 @@
 
 namespace glasslog::replication {
 
+struct Chain;
+struct Lineage;
+
 struct ReplicaSetup {
     PartitionId id;
     storage::PartitionName name;
@@ -134,6 +137,14 @@ public:
     // `done` is called exactly once, even if the replica is closed first.
     void read(const storage::ReadRequest& request, runtime::IoDone<storage::ReadResult> done);
 
+    // For tiered storage (tiered/replica_tiers.cpp). The log must be open.
+    Lineage lineage() const;
+    void set_copies(const Chain& chain);
+    void advance_log_start(Offset to);
+    void start_from_store(const Requested& requested, storage::History history);
+
+    bool has_remote_part() const { return partition_ && log_.log_start() < log_.local_start(); }
+
     // now: of the RetentionClock.
     void apply_retention(WallTime now, UniqueFunction<void()> done);
     void expire_producers(WallTime now);
@@ -167,6 +178,8 @@ public:
     const State* state() const { return partition_ ? &partition_->state() : nullptr; }
 
     LeaderEpoch leader_epoch() const;
+
+    bool is_leader() const { return partition_ && state()->role == Role::leader; }
 
     std::uint64_t size_bytes() const { return log_.size_bytes(); }
 
@@ -229,6 +242,7 @@ private:
     void truncate_log(const Truncate& how);
     void truncated(const Expected<void, IoError>& outcome);
     void sync_log();
+    void report_local_start();
     void report_changes(const Effects& effects);
     AppendResult append_result(const WaitingProduce& waiting, const ProduceReply& reply) const;
     void answer(const Reply& reply, const Input& input);
@@ -264,8 +278,9 @@ private:
     std::map<RequestToken, Answer<ListOffsetReply>> by_time_;
     std::map<RequestToken, Answer<DeleteRecordsReply>> deletes_;
     std::map<std::uint64_t, runtime::IoDone<storage::ReadResult>> reads_;
-    std::optional<Offset> recovery_point_;  // after a clean close
-    std::optional<Offset> lowered_start_;   // during a truncation below the log start
+    std::optional<Offset> recovery_point_;     // after a clean close
+    std::optional<Offset> lowered_start_;      // during a truncation below the log start
+    std::optional<storage::History> history_;  // during start_from_store()
     std::array<runtime::Timer, 3> timers_;
     runtime::Gate gate_;
 };

@@ -10,6 +10,8 @@
 #include "core/replication/maintenance/log_maintenance.hpp"
 #include "core/replication/replica.hpp"
 #include "core/replication/replica_set.hpp"
+#include "core/replication/tiered/remote_reads.hpp"
+#include "core/replication/tiered/remote_tasks.hpp"
 #include "core/replication/turns.hpp"
 #include "core/trace/log.hpp"
 
@@ -60,26 +62,28 @@ public:
         : runtime_(runtime),
           options_(std::move(options)),
           directory_(runtime, directories),
+          remote_metadata_(runtime, options_.fetcher.listener),
+          remote_reads_(runtime,
+                        remote_metadata_,
+                        options_.rules.tiering,
+                        finder(),
+                        [this](const OffsetRequest& request, auto done) {
+                            list_local_offset(request, std::move(done));
+                        }),
           fetches_(runtime,
-                   {[this](const PartitionId& id) { return replicas_.find(id); },
-                    [this](const PartitionId& id) { return missing(id); }}),
-          waits_(
-              runtime,
-              [this](const PartitionId& id) { return replicas_.find(id); },
-              options_.parked_fetches_max),
-          feeds_(runtime,
-                 options_.node,
-                 fetches_,
-                 throttles_.leader,
-                 [this](const PartitionId& id) { return replicas_.find(id); }),
+                   {finder(), [this](const PartitionId& id) { return missing(id); }},
+                   remote_reads_),
+          waits_(runtime, finder(), options_.parked_fetches_max),
+          feeds_(runtime, options_.node, fetches_, throttles_.leader, finder()),
           fetchers_(runtime,
                     options_.node,
                     options_.fetcher,
-                    throttles_.follower,
-                    [this](const PartitionId& id) { return replicas_.find(id); }),
+                    {throttles_.follower, remote_reads_},
+                    finder()),
           replicas_(runtime, *this, directory_, options_),
           maintenance_(runtime, directory_, replicas_, *this),
-          moves_(runtime, directory_, replicas_, maintenance_) {
+          moves_(runtime, directory_, replicas_, maintenance_),
+          remote_tasks_(runtime, replicas_, remote_metadata_) {
         options_.tail_budget = std::make_shared<storage::TailBudget>();
     }
 
@@ -87,8 +91,10 @@ public:
         if (directory_.paths().size() > 1) subscribe_to_failures();
         set_throttles(*image);
         fetchers_.apply(image);
+        remote_metadata_.apply(image);
         replicas_.start(std::move(image), [this, done = std::move(done)]() mutable {
             maintenance_.start();
+            remote_tasks_.start();
             done();
         });
     }
@@ -100,6 +106,8 @@ public:
             differ(before->configs, image->configs))
             set_throttles(*image);
         fetchers_.apply(image);
+        remote_metadata_.apply(image);
+        remote_tasks_.note_deleted_topics(*before, *image);
         // First, so that no leader asks to add a broker to the ISR that was just fenced.
         report_brokers(*before, *image);
         replicas_.apply(image);
@@ -111,6 +119,7 @@ public:
         fetchers_.stop();
         maintenance_.stop();
         moves_.stop();
+        remote_tasks_.stop();
         replicas_.close_all([this, done = std::move(done)]() mutable {
             maintenance_.write_all([this, done = std::move(done)](bool is_written) mutable {
                 done(is_written && replicas_.is_clean());
@@ -174,22 +183,31 @@ public:
 
     FollowerFeeds& feeds() { return feeds_; }
 
+    RemoteTasks& remote_tasks() { return remote_tasks_; }
+
     ReplicaMoves& moves() { return moves_; }
 
     bool has_failed(std::size_t directory) const { return replicas_.has_failed(directory); }
 
     std::unique_ptr<ShardLog> shard_log(const PartitionId& id, ShardLogListener* listener) {
-        shards_.erase(id);
-        if (listener != nullptr) shards_[id].listener = listener;
+        shards_.listen(id, listener);
         const Replica* const replica = replicas_.find(id);
-        if (replica != nullptr && replica->state() != nullptr) report_to_shard(*replica);
+        if (replica != nullptr && replica->state() != nullptr)
+            shards_.report(id, *replica->state());
         return std::make_unique<ShardLog>(id, [this](const PartitionId& wanted) {
             return replicas_.find(wanted);
         });
     }
 
-    // A search by time decompresses the batch that it finds.
     void list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done) {
+        const Replica* const replica = replicas_.find(request.partition);
+        if (request.timestamp >= 0 && replica != nullptr && replica->settings().is_tiered)
+            return remote_reads_.list_offset(request, std::move(done));
+        list_local_offset(request, std::move(done));
+    }
+
+    // A search by time decompresses the batch that it finds.
+    void list_local_offset(const OffsetRequest& request, Answer<ListOffsetReply> done) {
         const Replica* const replica = replicas_.find(request.partition);
         const bool is_search = request.timestamp >= 0 || request.timestamp == largest_timestamp;
         if (!is_search || replica == nullptr || !replica->is_open())
@@ -249,7 +267,7 @@ public:
     void on_readable(const Replica& replica) override {
         feeds_.on_readable(replica);
         maintenance_.notice(replica);
-        if (!shards_.empty()) report_to_shard(replica);
+        shards_.report(replica.id(), *replica.state());
     }
 
     void on_reconfigured(const Replica& replica) override {
@@ -296,6 +314,10 @@ public:
 
 private:
     static constexpr std::int64_t largest_timestamp = -3;  // in ListOffsets
+
+    RemoteReads::FindReplica finder() {
+        return [this](const PartitionId& id) { return replicas_.find(id); };
+    }
 
     // A callback never runs inside the call that it was passed to.
     template <typename F>
@@ -348,6 +370,9 @@ private:
         };
         throttles_.leader.set_rate(now, rate(Role::leader));
         throttles_.follower.set_rate(now, rate(Role::follower));
+        if (runtime_.store == nullptr) return;
+        remote_reads_.configure({image, options_.file, options_.node});
+        remote_tasks_.configure({image, options_.file, options_.node});
     }
 
     // The leaders of this reactor decide whether their followers can be in the ISR.
@@ -370,41 +395,6 @@ private:
                     one.broker_changed(change);
                 });
             });
-    }
-
-    // What the shard of a partition was notified of.
-    struct ShardNews {
-        ShardLogListener* listener = nullptr;
-        std::optional<LeaderEpoch> leads;
-        Offset committed{0};
-    };
-
-    void report_to_shard(const Replica& replica) {
-        const auto at = shards_.find(replica.id());
-        if (at == shards_.end()) return;
-        ShardNews& news = at->second;
-        const State& state = *replica.state();
-        const bool leads = state.role == Role::leader;
-        const auto epoch = leads ? std::optional(state.leader_epoch) : std::nullopt;
-        ShardLogListener* const listener = news.listener;
-        if (std::exchange(news.leads, epoch) != epoch) {
-            tell_shard(replica.id(), *listener, [leads, latest = state.leader_epoch](auto& shard) {
-                leads ? shard.on_leader(latest) : shard.on_resigned(latest);
-            });
-        }
-        if (std::exchange(news.committed, state.high_watermark) == state.high_watermark) return;
-        tell_shard(replica.id(), *listener, [end = state.high_watermark](auto& shard) {
-            shard.on_committed(end);
-        });
-    }
-
-    // In a later task, unless the listener has been replaced or removed meanwhile.
-    template <typename F>
-    void tell_shard(const PartitionId& id, ShardLogListener& listener, F call) {
-        later([this, id, &listener, call = std::move(call)] {
-            const auto at = shards_.find(id);
-            if (at != shards_.end() && at->second.listener == &listener) call(listener);
-        });
     }
 
     WireError missing(const PartitionId& id) const {
@@ -435,6 +425,8 @@ private:
     ReplicaOptions options_;
     DirectoryClient directory_;
     Throttles throttles_;
+    MetadataTopic remote_metadata_;
+    RemoteReads remote_reads_;
     FetchJoin fetches_;
     FetchWaits waits_;
     FollowerFeeds feeds_;
@@ -442,10 +434,11 @@ private:
     ReplicaSet replicas_;
     LogMaintenance maintenance_;
     ReplicaMoves moves_;
+    RemoteTasks remote_tasks_;
     UniqueFunction<void(IoError)> failed_;
     UniqueFunction<void(const PartitionId&)> offline_;
     UniqueFunction<void(const PartitionId&, AlterIsr)> alter_isr_;
-    std::map<PartitionId, ShardNews> shards_;
+    ShardListeners shards_{runtime_.executor};
     Turns appends_{runtime_};
     Turns searches_{runtime_};
     runtime::Gate gate_;
@@ -482,6 +475,10 @@ void ReplicaManager::append_marker(const PartitionId& partition,
                                    const Marker& marker,
                                    Answer<AppendResult> done) {
     core_->append_marker(partition, marker, std::move(done));
+}
+
+void ReplicaManager::on_missing_metadata_topic(UniqueFunction<void()> create) {
+    core_->remote_tasks().on_missing_topic(std::move(create));
 }
 
 void ReplicaManager::on_offline(UniqueFunction<void(const PartitionId&)> report) {

@@ -77,6 +77,9 @@ public:
     // descriptors. It stays offline on this broker until a restart.
     void on_offline(UniqueFunction<void(const PartitionId&)> report);
 
+    // `create` is called while a tiered partition needs __remote_log_metadata, and it is missing.
+    void on_missing_metadata_topic(UniqueFunction<void()> create);
+
     // One result per partition, in order.
     void fetch(FetchRequest request, Answer<std::vector<ReadResult>> done);
 

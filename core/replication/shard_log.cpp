@@ -43,4 +43,33 @@ std::optional<LeaderEpoch> ShardLog::leader_epoch() const {
     return leads ? std::optional(state->leader_epoch) : std::nullopt;
 }
 
+void ShardListeners::listen(const PartitionId& id, ShardLogListener* listener) {
+    shards_.erase(id);
+    if (listener != nullptr) shards_[id].listener = listener;
+}
+
+void ShardListeners::report(const PartitionId& id, const State& state) {
+    const auto at = shards_.find(id);
+    if (at == shards_.end()) return;
+    News& news = at->second;
+    const bool leads = state.role == Role::leader;
+    const auto epoch = leads ? std::optional(state.leader_epoch) : std::nullopt;
+    if (std::exchange(news.leads, epoch) != epoch) {
+        notify(id, [leads, latest = state.leader_epoch](ShardLogListener& shard) {
+            leads ? shard.on_leader(latest) : shard.on_resigned(latest);
+        });
+    }
+    if (std::exchange(news.committed, state.high_watermark) == state.high_watermark) return;
+    notify(id, [end = state.high_watermark](ShardLogListener& shard) { shard.on_committed(end); });
+}
+
+// Unless the listener has been replaced or removed meanwhile.
+void ShardListeners::notify(const PartitionId& id, UniqueFunction<void(ShardLogListener&)> call) {
+    executor_.post(gate_.wrap(
+        [this, id, listener = shards_.at(id).listener, call = std::move(call)]() mutable {
+            const auto at = shards_.find(id);
+            if (at != shards_.end() && at->second.listener == listener) call(*listener);
+        }));
+}
+
 }  // namespace glasslog::replication

@@ -6,6 +6,8 @@
 
 #include "core/base/bytes.hpp"
 #include "core/replication/requests.hpp"
+#include "core/runtime/executor.hpp"
+#include "core/runtime/gate.hpp"
 #include "core/shard/leader_log.hpp"
 
 #include <cstddef>
@@ -46,6 +48,31 @@ public:
 private:
     PartitionId partition_;
     mutable UniqueFunction<Replica*(const PartitionId&)> find_;
+};
+
+// Notifies the coordinators of a reactor of changes of their partitions, each in a later task.
+class ShardListeners {
+public:
+    explicit ShardListeners(runtime::Executor& executor) : executor_(executor) {}
+
+    // Replaces the listener of a partition; nullptr removes it.
+    void listen(const PartitionId& id, ShardLogListener* listener);
+
+    void report(const PartitionId& id, const State& state);
+
+private:
+    // What the listener of a partition was notified of.
+    struct News {
+        ShardLogListener* listener = nullptr;
+        std::optional<LeaderEpoch> leads;
+        Offset committed{0};
+    };
+
+    void notify(const PartitionId& id, UniqueFunction<void(ShardLogListener&)> call);
+
+    runtime::Executor& executor_;
+    std::map<PartitionId, News> shards_;
+    runtime::Gate gate_;
 };
 
 }  // namespace glasslog::replication

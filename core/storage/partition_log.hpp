@@ -114,6 +114,9 @@ struct RecordPosition {
     friend bool operator==(const RecordPosition&, const RecordPosition&) = default;
 };
 
+// The first record of a batch at or after `from` whose timestamp is `timestamp` or later.
+std::optional<RecordPosition> find_record(ByteView bytes, Offset from, WallTime timestamp);
+
 struct RetentionResult {
     RetentionVerdict verdict;
     Offset log_start;  // after it

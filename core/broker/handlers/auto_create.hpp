@@ -17,6 +17,15 @@ void auto_create_topic(Reactor& reactor, const std::string& name);
 // Creates __share_group_state, or logs why it cannot.
 void prepare_share_state_topic(Reactor& reactor);
 
+// The same for __remote_log_metadata.
+void prepare_remote_metadata_topic(Reactor& reactor);
+
+// rlmm.config.remote.log.metadata.topic.NAME, or `fallback`. A node that is not part of a cluster
+// has one partition with one replica.
+std::int64_t remote_metadata_setting(const Reactor& reactor,
+                                     std::string_view name,
+                                     std::int64_t fallback);
+
 // offsets.topic.replication.factor. In ZooKeeper mode without this setting, at most the number of
 // live brokers, as in Kafka before 0.11, whose server.properties does not have it.
 std::int64_t offsets_replication_factor(const Reactor& reactor);

@@ -131,6 +131,13 @@ void prepare_share_state_topic(Reactor& reactor) {
     prepare_topic(reactor, *coordinator_topic(reactor, KeyType::share));
 }
 
+void prepare_remote_metadata_topic(Reactor& reactor) {
+    prepare_topic(reactor,
+                  {metadata::remote_log_metadata_topic,
+                   "rlmm.config.remote.log.metadata.topic.replication.factor",
+                   remote_metadata_setting(reactor, "replication.factor", 3)});
+}
+
 Routes find_coordinator_routes() {
     return routes_to<handle_find_coordinator>;
 }

@@ -4,12 +4,14 @@
 #include "core/protocol/messages/topics/metadata.hpp"
 
 #include "core/broker/client_view.hpp"
+#include "core/broker/config/node_options.hpp"
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/coordinator/group_driver/service.hpp"
 #include "core/coordinator/share/state_coordinator.hpp"
 #include "core/coordinator/transaction_driver/transaction_topic.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/metadata/controller/topics/topic_name.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
 #include "core/protocol/messages/topics/create_topics.hpp"
@@ -401,6 +403,23 @@ protocol::CreateTopicsRequest::Topic share_topic_to_create(
                         {"segment.bytes", std::to_string(options.segment_bytes)}}};
 }
 
+// A lost record of this topic makes a segment unreadable, so retention must not delete any.
+protocol::CreateTopicsRequest::Topic remote_metadata_topic_to_create(const Reactor& reactor) {
+    const auto setting = [&](std::string_view name, std::int64_t fallback) {
+        return std::min<std::int64_t>(remote_metadata_setting(reactor, name, fallback), INT16_MAX);
+    };
+    const std::int64_t factor = setting("replication.factor", 3);
+    return {.name = std::string(metadata::remote_log_metadata_topic),
+            .num_partitions = static_cast<std::int32_t>(setting("num.partitions", 50)),
+            .replication_factor = static_cast<std::int16_t>(factor),
+            .configs = {
+                {"cleanup.policy", "delete"},
+                {"min.insync.replicas", std::to_string(std::min(setting("min.isr", 2), factor))},
+                {"retention.bytes", "-1"},
+                {"retention.ms", "-1"},
+                {"unclean.leader.election.enable", "false"}}};
+}
+
 protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
                                                      const std::string& name) {
     const Config& config = reactor.config();
@@ -408,6 +427,8 @@ protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
         return transaction_topic_to_create(config.transactions.topic);
     if (name == coordinator::share::state_topic)
         return share_topic_to_create(config.groups.share.state);
+    if (name == metadata::remote_log_metadata_topic)
+        return remote_metadata_topic_to_create(reactor);
     if (name != coordinator::offsets_topic)
         return {.name = name, .num_partitions = -1, .replication_factor = -1};
     const coordinator::OffsetOptions& options = config.groups.offsets;
@@ -445,6 +466,16 @@ Requester own_requester(const Config& config) {
 }
 
 }  // namespace
+
+std::int64_t remote_metadata_setting(const Reactor& reactor,
+                                     std::string_view name,
+                                     std::int64_t fallback) {
+    const Config& config = reactor.config();
+    const auto set =
+        config.properties.find(fmt::format("rlmm.config.remote.log.metadata.topic.{}", name));
+    if (set == config.properties.end()) return is_part_of_cluster(config) ? fallback : 1;
+    return std::max<std::int64_t>(metadata::parse_integer(set->second).value_or(fallback), 1);
+}
 
 std::int64_t offsets_replication_factor(const Reactor& reactor) {
     const Config& config = reactor.config();

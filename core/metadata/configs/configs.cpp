@@ -457,11 +457,22 @@ std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
         settings);
 }
 
-std::int64_t broker_number(const ConfigLayers& layers, std::string_view key) {
+namespace {
+
+std::string broker_text(const ConfigLayers& layers, std::string_view key) {
     const ConfigDefinition* definition = find_broker_config(key);
     CHECK(definition != nullptr, "unknown broker setting {}", key);
-    const ConfigEntry entry = describe_broker_key(*definition, BrokerLayers(layers));
-    return parse_integer(entry.value.value_or("")).value_or(0);
+    return describe_broker_key(*definition, BrokerLayers(layers)).value.value_or("");
+}
+
+}  // namespace
+
+std::int64_t broker_number(const ConfigLayers& layers, std::string_view key) {
+    return parse_integer(broker_text(layers, key)).value_or(0);
+}
+
+bool broker_flag(const ConfigLayers& layers, std::string_view key) {
+    return is_true(broker_text(layers, key));
 }
 
 }  // namespace glasslog::metadata

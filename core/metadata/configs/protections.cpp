@@ -25,9 +25,6 @@ constexpr Protection protection_rows[] = {
     {"principal.builder.class",
      "clients would get other principals",
      "map certificates to users with ssl.principal.mapping.rules"},
-    {"remote.log.storage.system.enable",
-     "remote segments would be neither read nor written",
-     "keep all records on the local disk"},
 };
 
 const Protection* find_protection(std::string_view key) {

@@ -2,6 +2,7 @@
 
 #include "core/replication/fetch/aborted_in_response.hpp"
 #include "core/replication/partition/isr.hpp"
+#include "core/replication/tiered/remote_reads.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -17,8 +18,8 @@ void add_records(ReadResult& result, storage::ReadResult read) {
 
 }  // namespace
 
-FetchJoin::FetchJoin(const runtime::Runtime& runtime, Replicas replicas)
-    : runtime_(runtime), replicas_(std::move(replicas)) {}
+FetchJoin::FetchJoin(const runtime::Runtime& runtime, Replicas replicas, RemoteReads& remote)
+    : runtime_(runtime), replicas_(std::move(replicas)), remote_(remote) {}
 
 FetchJoin::Job* FetchJoin::find(Ticket ticket) {
     const auto at = jobs_.find(ticket);
@@ -99,14 +100,19 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
     const std::int64_t own = job.request.partitions[job.results.size()].max_bytes;
     const std::int64_t limit = std::max<std::int64_t>(std::min(left, own), 0);
     const bool is_first = job.bytes == 0;
-    if (reply.offset >= reply.upto || (limit == 0 && !is_first)) {
+    const Offset from = std::max(reply.offset, job.resume_at);
+    if (from >= reply.upto || (limit == 0 && !is_first)) {
         job.add(std::move(result));
         return true;
     }
-    storage::ReadRequest request{.from = reply.offset,
+    storage::ReadRequest request{.from = from,
                                  .upto = reply.upto,
                                  .max_bytes = static_cast<std::size_t>(limit),
                                  .min_one_batch = is_first};
+    if (has_moved_to_store(job, from)) {
+        read_store(ticket, replica, request, std::move(result));
+        return false;
+    }
     // Before the read, during which retention or compaction can remove entries.
     if (job.request.isolation == IsolationLevel::read_committed) {
         log::AbortedSearch search = replica.find_aborted(request);
@@ -119,10 +125,12 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
         return true;
     }
     replica.read(request,
-                 gate_.wrap([this, ticket, result = std::move(result)](
+                 gate_.wrap([this, ticket, from, result = std::move(result)](
                                 Expected<storage::ReadResult, IoError> read) mutable {
                      Job* waiting = find(ticket);
                      if (waiting == nullptr) return;
+                     // Local retention has deleted the segment during the read (KAFKA-16073).
+                     if (!read && has_moved_to_store(*waiting, from)) return read_on(ticket);
                      if (read) {
                          add_records(result, std::move(*read));
                      } else {
@@ -136,6 +144,42 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
                      read_on(ticket);
                  }));
     return false;
+}
+
+// Of the partition that the job reads now.
+bool FetchJoin::has_moved_to_store(const Job& job, Offset offset) {
+    const Replica* const replica =
+        replicas_.find(job.request.partitions[job.results.size()].partition);
+    return replica != nullptr && replica->has_remote_part() &&
+           offset < replica->log().local_start();
+}
+
+// Clients retry after KAFKA_STORAGE_ERROR. Kafka returns UNKNOWN_SERVER_ERROR, which ends some.
+void FetchJoin::read_store(Ticket ticket,
+                           const Replica& replica,
+                           const storage::ReadRequest& request,
+                           ReadResult result) {
+    Job& begun = *find(ticket);
+    if (!begun.store_deadline) begun.store_deadline = remote_.fetch_deadline();
+    auto add = [this, ticket, from = request.from, result = std::move(result)](
+                   Expected<RemoteResult, IoError> remote) mutable {
+        Job& job = *find(ticket);
+        if (!remote) {
+            job.add({.error = WireError::kafka_storage_error});
+        } else if (remote->read.batches.empty() && remote->read.next > from) {
+            job.resume_at = remote->read.next;  // a gap in a topic that was once compacted
+        } else {
+            result.aborted = std::move(remote->aborted);
+            add_records(result, std::move(remote->read));
+            job.add(std::move(result));
+        }
+        read_on(ticket);
+    };
+    remote_.read(replica,
+                 request,
+                 begun.request.isolation,
+                 *begun.store_deadline,
+                 gate_.wrap(std::move(add)));
 }
 
 void FetchJoin::answer(Ticket ticket) {

@@ -15,6 +15,8 @@
 
 namespace glasslog::replication {
 
+class RemoteReads;
+
 class FetchJoin {
 public:
     // find: returns the replica of a partition, or nullptr. missing: returns the error for a
@@ -24,7 +26,7 @@ public:
         UniqueFunction<WireError(const PartitionId&)> missing;
     };
 
-    FetchJoin(const runtime::Runtime& runtime, Replicas replicas);
+    FetchJoin(const runtime::Runtime& runtime, Replicas replicas, RemoteReads& remote);
 
     void start(FetchRequest request, Answer<std::vector<ReadResult>> done);
 
@@ -37,9 +39,12 @@ private:
         std::vector<ReadResult> results;
         std::uint64_t bytes = 0;
         bool is_in_call = true;
+        std::optional<Instant> store_deadline;  // for all its reads from the store together
+        Offset resume_at = no_offset;           // the current partition has no records below it
 
         void add(ReadResult result) {
             bytes += result.records.size();
+            resume_at = no_offset;
             results.push_back(std::move(result));
         }
     };
@@ -47,11 +52,17 @@ private:
     void read_on(Ticket ticket);
     bool read_next(Ticket ticket, Job& job);
     bool read_log(Ticket ticket, Job& job, Replica& replica, const FetchReply& reply);
+    void read_store(Ticket ticket,
+                    const Replica& replica,
+                    const storage::ReadRequest& request,
+                    ReadResult result);
+    bool has_moved_to_store(const Job& job, Offset offset);
     void answer(Ticket ticket);
     Job* find(Ticket ticket);
 
     const runtime::Runtime& runtime_;
     Replicas replicas_;
+    RemoteReads& remote_;
     std::uint64_t last_ticket_ = 0;
     std::map<Ticket, std::unique_ptr<Job>> jobs_;
     runtime::Gate gate_;

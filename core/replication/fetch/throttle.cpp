@@ -70,6 +70,15 @@ std::optional<std::int64_t> rate_per_reactor(const metadata::Image& image,
     return std::max<std::int64_t>(*rate / std::max<std::int64_t>(std::ssize(busy), 1), 1);
 }
 
+std::optional<std::int64_t> share_of_rate(const metadata::ConfigLayers& layers,
+                                          std::string_view key,
+                                          std::int32_t reactor_count) {
+    constexpr std::int64_t unlimited_from = std::int64_t{1} << 40;
+    const std::int64_t rate = metadata::broker_number(layers, key);
+    if (rate >= unlimited_from) return std::nullopt;
+    return std::max<std::int64_t>(rate / reactor_count, 1);
+}
+
 void Throttle::set_rate(Instant now, std::optional<std::int64_t> bytes_per_second) {
     if (bytes_per_second == rate_) return;
     const std::int64_t ahead_ms = std::max(free_at_ - now, Duration()).milliseconds();

@@ -7,6 +7,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/metadata/configs/configs.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/replication/partition/state.hpp"
 
@@ -26,6 +27,11 @@ std::optional<std::int64_t> rate_per_reactor(const metadata::Image& image,
                                              NodeId broker,
                                              Role role,
                                              std::int32_t reactor_count);
+
+// A broker's setting of bytes per second, divided among its reactors. Empty: no limit.
+std::optional<std::int64_t> share_of_rate(const metadata::ConfigLayers& layers,
+                                          std::string_view key,
+                                          std::int32_t reactor_count);
 
 class Throttle {
 public:

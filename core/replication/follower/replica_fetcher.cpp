@@ -4,6 +4,7 @@
 #include "core/replication/follower/next_request.hpp"
 #include "core/replication/follower/received_batches.hpp"
 #include "core/replication/partition/isr.hpp"
+#include "core/replication/tiered/remote_reads.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -22,6 +23,8 @@ constexpr Duration first_backoff = Duration::milliseconds(10);
 // Special timestamps of ListOffsets.
 constexpr std::int64_t latest = -1;
 constexpr std::int64_t earliest = -2;
+constexpr std::int64_t earliest_local = -4;
+constexpr std::int64_t latest_tiered = -5;
 
 Duration backoff(std::uint32_t failure_count, Duration longest) {
     const std::uint32_t doublings = std::min<std::uint32_t>(failure_count, 16);
@@ -33,12 +36,12 @@ Duration backoff(std::uint32_t failure_count, Duration longest) {
 ReplicaFetcher::ReplicaFetcher(const runtime::Runtime& runtime,
                                Peers peers,
                                const FetcherOptions& options,
-                               Throttle& throttle,
+                               FetcherServices services,
                                UniqueFunction<Replica*(const PartitionId&)> find)
     : runtime_(runtime),
       peers_(std::move(peers)),
       options_(options),
-      throttle_(throttle),
+      services_(services),
       find_(std::move(find)) {
     rpc::ClientConfig config;
     config.client_id = fmt::format("broker-{}-fetcher-{}", peers_.self, runtime_.reactor);
@@ -124,8 +127,8 @@ std::optional<ReplicaFetcher::Position> ReplicaFetcher::position_of(const Partit
     }
     if (!may_fetch(*state) || state->leader_epoch <= followed.fenced) return std::nullopt;
     const Instant now = runtime_.clock.now();
-    if (throttle_.free_at(now) > now && is_slowed(*replica)) {
-        wake_at(throttle_.free_at(now));
+    if (services_.throttle.free_at(now) > now && is_slowed(*replica)) {
+        wake_at(services_.throttle.free_at(now));
         return std::nullopt;
     }
     return Position{next_request(*state), last_fetched_epoch(*state), state->log_start};
@@ -244,6 +247,8 @@ void ReplicaFetcher::take(const PartitionId& id, const FetchResponse::Partition&
             break;
         case WireError::offset_out_of_range:
             return ask_range(id, requested);
+        case WireError::offset_moved_to_tiered_storage:
+            return start_from_store(id, requested);
         case WireError::fenced_leader_epoch:
             followed.fenced = requested.epoch;
             changed_.insert(id);
@@ -272,7 +277,7 @@ void ReplicaFetcher::replicate(const PartitionId& id,
     if (const auto problem = complaint(*replica.state(), response)) return back_off(id, *problem);
     followed.is_busy = true;
     ++writing_count_;
-    if (is_slowed(replica)) throttle_.add(runtime_.clock.now(), received->bytes.size());
+    if (is_slowed(replica)) services_.throttle.add(runtime_.clock.now(), received->bytes.size());
     replica.replicate(std::move(response), received->bytes, gate_.wrap([this, id] {
         written(id);
     }));
@@ -292,24 +297,59 @@ void ReplicaFetcher::written(const PartitionId& id) {
 void ReplicaFetcher::ask_range(const PartitionId& id, const Requested& requested) {
     partitions_.at(id).is_busy = true;
     changed_.insert(id);
-    ask_offset(id, earliest, [this, id, requested](std::optional<Offset> start) {
-        ask_offset(id, latest, [this, id, requested, start](std::optional<Offset> end) {
-            const auto at = partitions_.find(id);
-            if (at == partitions_.end()) return;
-            at->second.is_busy = false;
-            changed_.insert(id);
-            if (!start || !end) return back_off(id, "the range of the leader's log is unknown");
-            Replica* const replica = find_(id);
-            if (replica != nullptr && replica->state() != nullptr)
-                replica->leader_range({requested, *start, *end});
-            pump_soon();
+    ask_offset(id, earliest, [this, id, requested](Listed start) {
+        ask_offset(id, latest, [this, id, requested, start](Listed end) {
+            if (!start || !end) return void(resume(id, "the range of the leader's log is unknown"));
+            if (Replica* const replica = resume(id, {}))
+                replica->leader_range({requested, start->start, end->start});
         });
     });
 }
 
+// No old record is copied between brokers: the log restarts after a segment of the store.
+void ReplicaFetcher::start_from_store(const PartitionId& id, const Requested& requested) {
+    partitions_.at(id).is_busy = true;
+    changed_.insert(id);
+    ask_offset(id, earliest_local, [this, id, requested](Listed local) {
+        ask_offset(id, latest_tiered, [this, id, requested, local](Listed copied) {
+            if (!local || !copied) return void(resume(id, "the leader's tiers are unknown"));
+            read_history(id, requested, {local->start, copied->start, copied->epoch});
+        });
+    });
+}
+
+void ReplicaFetcher::read_history(const PartitionId& id,
+                                  const Requested& requested,
+                                  const LeaderTiers& leader) {
+    const Replica* const asking = find_(id);
+    if (asking == nullptr || !asking->settings().is_tiered)
+        return void(resume(id, "the topic is not tiered on this broker yet"));
+    auto restart = [this, id, requested](Expected<storage::History, IoError> history) {
+        if (!history) return void(resume(id, history.error().text()));
+        if (Replica* const replica = resume(id, {}))
+            replica->start_from_store(requested, std::move(*history));
+    };
+    services_.remote.read_history(*asking, leader, gate_.wrap(std::move(restart)));
+}
+
+// Fetches a busy partition again; after a problem, later. Returns its replica if that is open.
+Replica* ReplicaFetcher::resume(const PartitionId& id, const std::optional<std::string>& problem) {
+    const auto at = partitions_.find(id);
+    if (at == partitions_.end()) return nullptr;
+    at->second.is_busy = false;
+    changed_.insert(id);
+    if (problem) {
+        back_off(id, *problem);
+        return nullptr;
+    }
+    pump_soon();
+    Replica* const replica = find_(id);
+    return replica != nullptr && replica->state() != nullptr ? replica : nullptr;
+}
+
 void ReplicaFetcher::ask_offset(const PartitionId& id,
                                 std::int64_t timestamp,
-                                UniqueFunction<void(std::optional<Offset>)> done) {
+                                UniqueFunction<void(Listed)> done) {
     const Replica* const replica = find_(id);
     if (replica == nullptr) return;
     protocol::ListOffsetsRequest request;
@@ -319,19 +359,19 @@ void ReplicaFetcher::ask_offset(const PartitionId& id,
     wanted.partition_index = id.index;
     wanted.timestamp = timestamp;
     wanted.current_leader_epoch = replica->leader_epoch();
-    using Listed = protocol::ListOffsetsResponse;
-    client_->send<Listed>(
+    using Response = protocol::ListOffsetsResponse;
+    client_->send<Response>(
         std::move(request),
         {.timeout = options_.request_timeout},
         gate_.wrap([done = std::move(done)](
-                       const Expected<rpc::Answered<Listed>, rpc::RpcError>& answer) mutable {
+                       const Expected<rpc::Answered<Response>, rpc::RpcError>& answer) mutable {
             const bool is_whole = answer && answer->response.topics.size() == 1 &&
                                   answer->response.topics.front().partitions.size() == 1;
             if (!is_whole) return done(std::nullopt);
             const auto& one = answer->response.topics.front().partitions.front();
             const bool is_known =
                 one.error_code == protocol::WireError::none && one.offset >= Offset(0);
-            done(is_known ? std::optional(one.offset) : std::nullopt);
+            done(is_known ? Listed({one.leader_epoch, one.offset}) : std::nullopt);
         }));
 }
 

@@ -20,6 +20,15 @@
 
 namespace glasslog::replication {
 
+class RemoteReads;
+struct LeaderTiers;
+
+// throttle: limits the partitions that their topics list.
+struct FetcherServices {
+    Throttle& throttle;
+    RemoteReads& remote;
+};
+
 class ReplicaFetcher {
 public:
     // Where the leader is, and who fetches.
@@ -31,12 +40,11 @@ public:
         Uuid incarnation;   // the same
     };
 
-    // throttle: limits the partitions that their topics list. find: returns the replica of a
-    // partition, or nullptr.
+    // find: returns the replica of a partition, or nullptr.
     ReplicaFetcher(const runtime::Runtime& runtime,
                    Peers peers,
                    const FetcherOptions& options,
-                   Throttle& throttle,
+                   FetcherServices services,
                    UniqueFunction<Replica*(const PartitionId&)> find);
     ~ReplicaFetcher();
 
@@ -72,6 +80,7 @@ private:
         std::map<PartitionId, Position> positions;
     };
 
+    using Listed = std::optional<log::EpochStart>;  // an offset of the leader, and its epoch
     using Answer = Expected<rpc::Answered<protocol::FetchResponse>, rpc::RpcError>;
 
     void pump_soon();
@@ -87,9 +96,12 @@ private:
                    const protocol::FetchResponse::Partition& answer);
     void written(const PartitionId& id);
     void ask_range(const PartitionId& id, const Requested& requested);
+    void start_from_store(const PartitionId& id, const Requested& requested);
+    void read_history(const PartitionId& id, const Requested& requested, const LeaderTiers& leader);
+    Replica* resume(const PartitionId& id, const std::optional<std::string>& problem);
     void ask_offset(const PartitionId& id,
                     std::int64_t timestamp,
-                    UniqueFunction<void(std::optional<Offset>)> done);
+                    UniqueFunction<void(Listed)> done);
     void back_off(const PartitionId& id, const std::string& why);
     bool is_slowed(const Replica& replica) const;
     void wake_at(Instant when);
@@ -97,7 +109,7 @@ private:
     const runtime::Runtime& runtime_;
     Peers peers_;
     const FetcherOptions& options_;
-    Throttle& throttle_;
+    FetcherServices services_;
     UniqueFunction<Replica*(const PartitionId&)> find_;
     std::map<PartitionId, Followed> partitions_;
     std::set<PartitionId> changed_;    // to be compared with what the leader knows

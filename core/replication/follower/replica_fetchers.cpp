@@ -9,12 +9,12 @@ namespace glasslog::replication {
 ReplicaFetchers::ReplicaFetchers(const runtime::Runtime& runtime,
                                  NodeId self,
                                  const FetcherOptions& options,
-                                 Throttle& throttle,
+                                 FetcherServices services,
                                  UniqueFunction<Replica*(const PartitionId&)> find)
     : runtime_(runtime),
       self_(self),
       options_(options),
-      throttle_(throttle),
+      services_(services),
       find_(std::move(find)),
       image_(std::make_shared<const metadata::Image>()) {}
 
@@ -114,7 +114,7 @@ ReplicaFetcher* ReplicaFetchers::fetcher_to(NodeId leader) {
         runtime_,
         ReplicaFetcher::Peers{leader, endpoint, self_, own->epoch, own->incarnation_id},
         options_,
-        throttle_,
+        services_,
         [this](const PartitionId& id) { return find_(id); });
     return fetchers_.emplace(leader, std::move(fetcher)).first->second.get();
 }

@@ -18,7 +18,7 @@ public:
     ReplicaFetchers(const runtime::Runtime& runtime,
                     NodeId self,
                     const FetcherOptions& options,
-                    Throttle& throttle,
+                    FetcherServices services,
                     UniqueFunction<Replica*(const PartitionId&)> find);
     ~ReplicaFetchers();
 
@@ -41,7 +41,7 @@ private:
     const runtime::Runtime& runtime_;
     NodeId self_;
     const FetcherOptions& options_;
-    Throttle& throttle_;
+    FetcherServices services_;
     UniqueFunction<Replica*(const PartitionId&)> find_;
     metadata::ImagePtr image_;
     std::map<NodeId, std::unique_ptr<ReplicaFetcher>> fetchers_;

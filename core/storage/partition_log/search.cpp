@@ -40,16 +40,6 @@ void visit_records(ByteView bytes, Offset from, F visit) {
     }
 }
 
-// The first record of the batch at or after `from` whose timestamp is `timestamp` or later.
-std::optional<RecordPosition> find_record(ByteView bytes, Offset from, WallTime timestamp) {
-    std::optional<RecordPosition> found;
-    visit_records(bytes, from, [&](const RecordPosition& record) {
-        if (record.timestamp >= timestamp) found = record;
-        return found.has_value();
-    });
-    return found;
-}
-
 // The largest timestamp of the batch's records at or after `from`; -1 without such a record.
 WallTime largest_timestamp(const ScannedBatch& batch, ByteView bytes, Offset from) {
     const bool is_empty = bytes.size() == protocol::batch_header_size;
@@ -63,6 +53,15 @@ WallTime largest_timestamp(const ScannedBatch& batch, ByteView bytes, Offset fro
 }
 
 }  // namespace
+
+std::optional<RecordPosition> find_record(ByteView bytes, Offset from, WallTime timestamp) {
+    std::optional<RecordPosition> found;
+    visit_records(bytes, from, [&](const RecordPosition& record) {
+        if (record.timestamp >= timestamp) found = record;
+        return found.has_value();
+    });
+    return found;
+}
 
 // Reads batches from a segment's file, chunk after chunk until the first requested batch is
 // complete. Its callbacks own it.

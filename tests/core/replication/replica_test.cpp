@@ -3,6 +3,7 @@
 #include "core/replication/replica.hpp"
 
 #include "core/replication/fetch/follower_feeds.hpp"
+#include "core/replication/tiered/remote_reads.hpp"
 #include "sim/disk/crash_test_node.hpp"
 #include "tests/core/replication/replica_lab.hpp"
 
@@ -199,7 +200,9 @@ TEST_F(ReplicaTest, AnIdleFeedLooksOnlyAtPartitionsWhoseIsrLacksTheFollower) {
         ++lookup_count;
         return replica_.get();
     };
-    FetchJoin fetches(runtime_, {find, {}});
+    MetadataTopic remote_metadata(runtime_, "PLAINTEXT");
+    RemoteReads remote(runtime_, remote_metadata, TieringRule::correct, find, {});
+    FetchJoin fetches(runtime_, {find, {}}, remote);
     Throttle throttle;
     FollowerFeeds feeds(runtime_, NodeId(1), fetches, throttle, find);
     const auto lookups_of_fetch = [&](std::vector<PartitionRead> reads) {

@@ -1,0 +1,176 @@
+#include "core/replication/tiered/metadata_topic.hpp"
+
+#include "core/metadata/configs/configs.hpp"
+#include "core/protocol/batch/batch_builder.hpp"
+#include "core/protocol/messages/partitions/produce.hpp"
+#include "core/trace/log.hpp"
+
+#include <utility>
+
+namespace glasslog::replication {
+
+namespace {
+
+constexpr std::int32_t metadata_fetch_bytes = 1 << 20;
+constexpr Duration metadata_timeout = Duration::seconds(5);
+
+Unexpected<IoError> topic_error(std::string detail) {
+    return Unexpected{IoError{.subject = std::string(metadata::remote_log_metadata_topic),
+                              .detail = std::move(detail)}};
+}
+
+const RemoteSegmentId& id_of(const RemoteRecord& record) {
+    return std::visit([](const auto& one) -> const RemoteSegmentId& { return one.id; }, record);
+}
+
+using Produced = Expected<rpc::Answered<protocol::ProduceResponse>, rpc::RpcError>;
+
+Expected<Offset, IoError> produced_offset(const Produced& answer) {
+    if (!answer) return topic_error(answer.error().text());
+    const auto& topics = answer->response.responses;
+    if (topics.empty() || topics.front().partition_responses.empty())
+        return topic_error("the response is empty");
+    const auto& partition = topics.front().partition_responses.front();
+    if (partition.error_code != WireError::none)
+        return topic_error(std::string(protocol::name(partition.error_code)));
+    return partition.base_offset;
+}
+
+}  // namespace
+
+MetadataTopic::MetadataTopic(const runtime::Runtime& runtime, const std::string& listener)
+    : runtime_(runtime),
+      reads_(runtime, {listener, "remote-log-metadata-reader"}),
+      writes_(runtime, {listener, "remote-log-metadata-writer"}) {}
+
+void MetadataTopic::apply(metadata::ImagePtr image) {
+    const metadata::Topic* const topic = image->find_topic(metadata::remote_log_metadata_topic);
+    if (topic_ != nullptr && (topic == nullptr || topic->id != topic_->id)) {
+        gate_.close();
+        logs_.clear();
+        for (auto& [index, reading] : std::exchange(readings_, {})) {
+            for (Waiting& waiting : reading.waiting)
+                fail_later(std::move(waiting.done));
+        }
+    }
+    image_ = std::move(image);
+    topic_ = topic;
+}
+
+void MetadataTopic::fail_later(Done done) {
+    runtime_.executor.post(life_.wrap(
+        [done = std::move(done)]() mutable { done(topic_error("the topic does not exist")); }));
+}
+
+void MetadataTopic::refresh(const PartitionId& partition, Done done) {
+    if (!exists()) return fail_later(std::move(done));
+    read_upto(metadata_partition_of(partition, topic_->partitions.size()),
+              {Offset(0), std::move(done)});
+}
+
+void MetadataTopic::append(const RemoteRecord& record, Done done) {
+    if (!exists()) return fail_later(std::move(done));
+    const PartitionIndex index =
+        metadata_partition_of(id_of(record).partition_id(), topic_->partitions.size());
+    const Bytes value = encode_remote_record(record);
+    const Bytes batch = protocol::single_record_batch(
+        {},
+        {.timestamp = runtime_.clock.wall().milliseconds(), .value = value.view()});
+    protocol::ProduceRequest request{
+        .acks = -1,
+        .timeout_ms = static_cast<std::int32_t>(metadata_timeout.milliseconds()),
+        .topic_data = {{topic_->name, topic_->id, {{index, Payload(batch)}}}}};
+    auto read_back =
+        [this, index, topic = topic_->id, done = std::move(done)](const Produced& answer) mutable {
+            const auto offset = produced_offset(answer);
+            if (!offset) return done(Unexpected{offset.error()});
+            if (!exists() || topic_->id != topic) return fail_later(std::move(done));
+            read_upto(index, {*offset + 1, std::move(done)});
+        };
+    writes_.send(*image_,
+                 topic_->find(index)->leader,
+                 std::move(request),
+                 {.timeout = metadata_timeout},
+                 life_.wrap(std::move(read_back)));
+}
+
+void MetadataTopic::read_upto(PartitionIndex index, Waiting waiting) {
+    Reading& reading = readings_[index];
+    reading.waiting.push_back(std::move(waiting));
+    if (reading.waiting.size() == 1) fetch(index);
+}
+
+void MetadataTopic::fetch(PartitionIndex index) {
+    const Reading& begun = readings_.at(index);
+    protocol::FetchRequest request;
+    request.max_bytes = metadata_fetch_bytes;
+    request.topics.push_back({topic_->name,
+                              topic_->id,
+                              {{.partition = index,
+                                .fetch_offset = begun.position,
+                                .partition_max_bytes = metadata_fetch_bytes}}});
+    // Those that begin to wait later need a later Fetch.
+    auto fetched = [this, index, count = begun.waiting.size()](const Fetched& answer) {
+        Reading& reading = readings_.at(index);
+        const Offset before = reading.position;
+        const Expected<void, IoError> outcome = take(reading, answer);
+        if (outcome && reading.position > before) return fetch(index);
+        const auto first = reading.waiting.begin();
+        const auto last = first + static_cast<std::ptrdiff_t>(count);
+        std::vector<Waiting> served(std::make_move_iterator(first), std::make_move_iterator(last));
+        reading.waiting.erase(first, last);
+        if (!reading.waiting.empty()) fetch(index);
+        for (Waiting& one : served) {
+            const bool is_behind = outcome && before < one.upto;
+            one.done(is_behind ? topic_error("its leader has changed") : outcome);
+        }
+    };
+    reads_.send(*image_,
+                topic_->find(index)->leader,
+                std::move(request),
+                {.timeout = metadata_timeout},
+                gate_.wrap(std::move(fetched)));
+}
+
+Expected<void, IoError> MetadataTopic::take(Reading& reading, const Fetched& answer) {
+    if (!answer) return topic_error(answer.error().text());
+    const auto& topics = answer->response.responses;
+    if (topics.empty() || topics.front().partitions.empty())
+        return topic_error("the response is empty");
+    const auto& partition = topics.front().partitions.front();
+    if (partition.error_code != WireError::none)
+        return topic_error(std::string(protocol::name(partition.error_code)));
+    const Bytes batches = partition.records.value_or(Payload()).flatten();
+    ByteView rest = batches.view();
+    while (const auto batch = protocol::BatchView::read(rest)) {
+        if (!batch->is_crc_right()) return topic_error("a batch has a wrong CRC");
+        if (batch->base_offset() >= reading.position && !batch->is_control()) replay(*batch);
+        reading.position = std::max(reading.position, batch->next_offset());
+        rest = rest.subspan(batch->size());
+    }
+    return {};
+}
+
+void MetadataTopic::replay(const protocol::BatchView& batch) {
+    const auto section = protocol::RecordSection::open(batch, metadata_fetch_bytes);
+    if (!section) return;
+    for (protocol::RecordIterator records = section->records(); records.next();) {
+        auto record = decode_remote_record(records.record().value.value_or(ByteView()));
+        if (!record) {
+            trace::log(runtime_.trace,
+                       trace::LogLevel::warning,
+                       "tiered",
+                       fmt::format("skipping the record at offset {} of {}: {}",
+                                   batch.base_offset(),
+                                   topic_->name,
+                                   record.error().text()));
+            continue;
+        }
+        const PartitionId id = id_of(*record).partition_id();
+        if (reactor_of(id, runtime_.reactor_count) != runtime_.reactor) continue;
+        logs_[id].replay(std::move(*record));
+        if (logs_[id].segments().empty()) logs_.erase(id);
+    }
+}
+
+}  // namespace glasslog::replication

@@ -1,0 +1,124 @@
+#include "core/replication/tiered/remote_log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::replication {
+
+namespace {
+
+bool is_next_state(RemoteState state, const RemoteSegmentUpdate& update) {
+    const bool is_abort =
+        update.custom_metadata && as_text(update.custom_metadata->view()) == only_if_copying;
+    if (state == RemoteState::copying && update.state == RemoteState::deleting) return true;
+    return !is_abort && static_cast<int>(update.state) == static_cast<int>(state) + 1;
+}
+
+// matches: by their first offset. At each offset, takes the one that reaches farthest.
+std::vector<RemoteSpan> cover(
+    const std::multimap<Offset, std::pair<Offset, const RemoteSegment*>>& matches, Offset from) {
+    std::vector<RemoteSpan> spans;
+    for (auto next = matches.begin(); next != matches.end();) {
+        from = std::max(from, next->first);
+        auto best = next->second;
+        for (; next != matches.end() && next->first <= from; ++next) {
+            if (next->second.first > best.first) best = next->second;
+        }
+        if (best.first <= from) continue;
+        spans.push_back({from, best.first, *best.second});
+        from = best.first;
+    }
+    return spans;
+}
+
+}  // namespace
+
+// Two logs that have the same epoch at an offset have the same records up to there.
+Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
+    const Offset end = std::min(segment.end(), lineage.log_end);
+    if (lineage.epochs.entries().empty()) return end;
+    const Offset known_from = std::max(lineage.epochs.entries().front().start, segment.base);
+    for (std::size_t i = 0; i < segment.epochs.size(); ++i) {
+        const auto& [epoch, start] = segment.epochs[i];
+        const Offset from = std::max(start, known_from);
+        const Offset upto =
+            i + 1 < segment.epochs.size() ? std::min(segment.epochs[i + 1].start, end) : end;
+        if (from >= upto) continue;
+        if (lineage.epochs.epoch_at(from) != epoch) return from;
+        const Offset own_end = lineage.epochs.end_offset_for(epoch, lineage.log_end).end;
+        if (own_end < upto) return own_end;
+    }
+    return end;
+}
+
+std::size_t Chain::span_from(Offset offset) const {
+    const auto found = std::ranges::upper_bound(spans, offset, {}, &RemoteSpan::upto);
+    return static_cast<std::size_t>(found - spans.begin());
+}
+
+Offset Chain::covered_from(Offset offset) const {
+    for (std::size_t i = span_from(offset); i < spans.size() && spans[i].from <= offset; ++i)
+        offset = spans[i].upto;
+    return offset;
+}
+
+std::vector<storage::SegmentSummary> Chain::with_local(
+    std::span<const storage::SegmentSummary> local) const {
+    std::vector<storage::SegmentSummary> all;
+    for (const auto& [from, span_end, segment] : spans) {
+        const Offset upto = std::min(span_end, local.front().base);
+        if (from >= upto) break;
+        const std::int64_t bytes =
+            segment.size_bytes * (upto - from) / (segment.end() - segment.base);
+        all.push_back({from,
+                       upto,
+                       static_cast<std::uint64_t>(bytes),
+                       WallTime::from_milliseconds(segment.max_timestamp)});
+    }
+    all.insert(all.end(), local.begin(), local.end());
+    return all;
+}
+
+void RemoteLog::replay(RemoteRecord record) {
+    chain_.reset();
+    if (auto* const segment = std::get_if<RemoteSegment>(&record)) {
+        end_ = std::max(end_, segment->end());
+        const Uuid id = segment->id.id;
+        segments_.try_emplace(id, std::move(*segment));
+        return;
+    }
+    const auto& update = std::get<RemoteSegmentUpdate>(record);
+    const auto at = segments_.find(update.id.id);
+    if (at == segments_.end() || !is_next_state(at->second.state, update)) return;
+    at->second.state = update.state;
+    if (update.state == RemoteState::deleted) segments_.erase(at);
+}
+
+ChainPtr RemoteLog::chain(const Lineage& lineage, TieringRule rule) {
+    if (chain_ && lineage.log_start == lineage_.log_start && lineage.epochs == lineage_.epochs &&
+        std::min(lineage.log_end, end_) == std::min(lineage_.log_end, end_))
+        return chain_;
+    lineage_ = lineage;
+    const Lineage any{{}, lineage.log_start, lineage.log_end};
+    Chain chain;
+    std::multimap<Offset, std::pair<Offset, const RemoteSegment*>> matches;
+    for (const auto& [id, segment] : segments_) {
+        const bool counts =
+            segment.state == RemoteState::copied ||
+            (segment.state == RemoteState::copying && rule == TieringRule::counts_started);
+        if (!counts) continue;
+        const Offset end =
+            matching_end(segment, rule == TieringRule::ignores_epochs ? any : lineage);
+        if (end > segment.base) matches.insert({segment.base, {end, &segment}});
+        if (end == segment.end()) chain.whole_end = std::max(chain.whole_end, end);
+    }
+    chain.spans = cover(matches, lineage.log_start);
+    return chain_ = std::make_shared<const Chain>(std::move(chain));
+}
+
+RemoteState RemoteLog::state_of(const Uuid& segment) const {
+    const auto at = segments_.find(segment);
+    return at == segments_.end() ? RemoteState::deleted : at->second.state;
+}
+
+}  // namespace glasslog::replication

@@ -1,0 +1,277 @@
+#include "core/replication/tiered/remote_reads.hpp"
+
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
+#include "core/trace/log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::replication {
+
+namespace {
+
+constexpr std::int64_t cache_bytes_max = 128 << 20;  // of a broker
+constexpr Duration warning_interval = Duration::seconds(10);
+
+Unexpected<IoError> store_error(std::string detail, IoCode code = IoCode::failed) {
+    return Unexpected{
+        IoError{.code = code, .subject = "tiered storage", .detail = std::move(detail)}};
+}
+
+}  // namespace
+
+RemoteReads::RemoteReads(const runtime::Runtime& runtime,
+                         MetadataTopic& metadata,
+                         TieringRule rule,
+                         FindReplica find,
+                         ListLocal list_local)
+    : runtime_(runtime),
+      metadata_(metadata),
+      rule_(rule),
+      find_(std::move(find)),
+      list_local_(std::move(list_local)),
+      cache_(runtime) {}
+
+void RemoteReads::configure(const metadata::ConfigLayers& layers) {
+    const auto number = [&](std::string_view key) {
+        return std::clamp<std::int64_t>(metadata::broker_number(layers, key), 1, INT32_MAX);
+    };
+    fetch_wait_max_ = Duration::milliseconds(number("remote.fetch.max.wait.ms"));
+    search_wait_max_ = Duration::milliseconds(number("remote.list.offsets.request.timeout.ms"));
+    scan_count_max_ = static_cast<std::size_t>(number("remote.log.reader.max.pending.tasks"));
+    const std::int64_t cache_bytes =
+        std::min(number("remote.log.index.file.cache.total.size.bytes"), cache_bytes_max);
+    cache_.set_bytes_max(static_cast<std::size_t>(cache_bytes / runtime_.reactor_count));
+    throttle_.set_rate(runtime_.clock.now(),
+                       share_of_rate(layers,
+                                     "remote.log.manager.fetch.max.bytes.per.second",
+                                     runtime_.reactor_count));
+    starts_after_last_copy_ =
+        metadata::broker_flag(layers, "follower.fetch.last.tiered.offset.enable");
+}
+
+// ------------------------------------------------------------------------------------------- scans
+
+void RemoteReads::read(const Replica& replica,
+                       const storage::ReadRequest& request,
+                       IsolationLevel isolation,
+                       Instant deadline,
+                       runtime::IoDone<RemoteResult> done) {
+    const Instant now = runtime_.clock.now();
+    const RemoteResult nothing{.read = {.next = request.from}};
+    if (throttle_.free_at(now) > now)
+        return runtime_.executor.post(
+            gate_.wrap([nothing, done = std::move(done)]() mutable { done(nothing); }));
+    RemoteQuery query{request, replica.log().local_start()};
+    query.read.upto = std::min(request.upto, query.local_start);
+    // Now, because retention can delete the local segment of a marker during the read.
+    if (isolation == IsolationLevel::read_committed)
+        query.local_aborted = replica.find_aborted({query.local_start, query.local_start}).found;
+    auto answer = [this, nothing, name = replica.name(), done = std::move(done)](
+                      Expected<RemoteResult, IoError> result) mutable {
+        if (!result && result.error().code == IoCode::full) return done(nothing);
+        if (result && !result->read.batches.empty()) {
+            const storage::ReadResult& read = result->read;
+            throttle_.add(runtime_.clock.now(), read.batches.size());
+            trace::emit(runtime_.trace,
+                        trace::kinds::RemoteRead{name.topic,
+                                                 name.index,
+                                                 read.first,
+                                                 read.next,
+                                                 std::ssize(read.batches)});
+        }
+        done(std::move(result));
+    };
+    // Long enough for a read from the cache.
+    start(replica.id(),
+          std::move(query),
+          std::max(deadline, now + Duration::milliseconds(2)),
+          std::move(answer));
+}
+
+// IoCode::full: the deadline has passed, or too many scans are running.
+void RemoteReads::start(const PartitionId& id,
+                        RemoteQuery query,
+                        Instant deadline,
+                        runtime::IoDone<RemoteResult> done) {
+    const std::uint64_t ticket = ++last_ticket_;
+    Scan& scan = scans_[ticket];
+    scan.done = std::move(done);
+    if (runtime_.store == nullptr || scans_.size() > scan_count_max_) {
+        return runtime_.executor.post(gate_.wrap([this, ticket] {
+            finish(ticket,
+                   runtime_.store == nullptr
+                       ? store_error("remote.log.storage.system.enable is false on this broker")
+                       : store_error("too many reads", IoCode::full));
+        }));
+    }
+    scan.deadline = runtime_.executor.at(deadline, gate_.wrap([this, ticket] {
+        std::exchange(scans_.at(ticket).done, {})(store_error("the store is slow", IoCode::full));
+    }));
+    if (try_scan(ticket, id, query)) return;
+    metadata_.refresh(
+        id,
+        gate_.wrap(
+            [this, ticket, id, query = std::move(query)](const Expected<void, IoError>& refreshed) {
+                if (try_scan(ticket, id, query)) return;
+                if (!refreshed) return finish(ticket, Unexpected{refreshed.error()});
+                finish(ticket,
+                       store_error(fmt::format("no segment is known for the offsets from {}",
+                                               query.read.from)));
+            }));
+}
+
+// Returns false if the metadata that was read so far lacks a segment.
+bool RemoteReads::try_scan(std::uint64_t ticket, const PartitionId& id, const RemoteQuery& query) {
+    const Replica* const replica = find_(id);
+    if (replica == nullptr || replica->state() == nullptr) return false;
+    ChainPtr chain = metadata_.log_of(id).chain(replica->lineage(), rule_);
+    // Only a plain read is complete without the later segments.
+    const bool needs_all = query.timestamp || query.local_aborted;
+    const std::size_t first = chain->span_from(query.read.from);
+    if (first == chain->spans.size() || chain->spans[first].from > query.read.from) return false;
+    if (needs_all && chain->covered_from(query.read.from) < query.local_start) return false;
+    std::unique_ptr<RemoteScan>& scan = scans_.at(ticket).scan;
+    scan = std::make_unique<RemoteScan>(cache_, std::move(chain), query, rule_);
+    scan->start([this, ticket](Expected<RemoteResult, IoError> result) {
+        finish(ticket, std::move(result));
+    });
+    return true;
+}
+
+void RemoteReads::finish(std::uint64_t ticket, Expected<RemoteResult, IoError> result) {
+    const Instant now = runtime_.clock.now();
+    if (!result && now >= quiet_until_) {
+        quiet_until_ = now + warning_interval;
+        trace::log(
+            runtime_.trace,
+            trace::LogLevel::warning,
+            "tiered",
+            fmt::format("cannot read from the store: {}; clients retry", result.error().text()));
+    }
+    runtime::IoDone<RemoteResult> done = std::move(scans_.at(ticket).done);
+    scans_.erase(ticket);
+    if (done) done(std::move(result));
+}
+
+// -------------------------------------------------------------------------------- searches by time
+
+// A request for the latest offset has the same errors, and returns how far the client may read.
+void RemoteReads::list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done) {
+    OffsetRequest for_end = request;
+    for_end.timestamp = -1;
+    list_local_(
+        for_end,
+        gate_.wrap([this, request, done = std::move(done)](const ListOffsetReply& end) mutable {
+            if (end.error != WireError::none) return done(end);
+            search(request, end.offset, std::move(done));
+        }));
+}
+
+void RemoteReads::search(const OffsetRequest& request,
+                         Offset readable_end,
+                         Answer<ListOffsetReply> done) {
+    const Replica* const replica = find_(request.partition);
+    if (replica == nullptr || !replica->has_remote_part())
+        return list_local_(request, std::move(done));
+    const Offset local_start = replica->log().local_start();
+    auto searched = [this, request, readable_end, local_start, done = std::move(done)](
+                        const Expected<RemoteResult, IoError>& result) mutable {
+        if (!result) {
+            const bool is_late = result.error().code == IoCode::full;
+            return done(
+                {.error = is_late ? WireError::request_timed_out : WireError::kafka_storage_error});
+        }
+        if (const auto& found = result->found) {
+            if (found->offset >= readable_end) return done({});
+            return done({WireError::none,
+                         found->timestamp.milliseconds(),
+                         found->offset,
+                         found->leader_epoch});
+        }
+        list_local_(request,
+                    gate_.wrap([this, request, local_start, done = std::move(done)](
+                                   const ListOffsetReply& reply) mutable {
+                        // Neither search has seen a segment that was deleted between them.
+                        const Replica* const now = find_(request.partition);
+                        const bool has_moved = now != nullptr && now->has_remote_part() &&
+                                               now->log().local_start() != local_start;
+                        has_moved ? list_offset(request, std::move(done)) : done(reply);
+                    }));
+    };
+    const RemoteQuery query{{replica->log().log_start(), local_start},
+                            local_start,
+                            WallTime::from_milliseconds(request.timestamp)};
+    start(request.partition, query, runtime_.clock.now() + search_wait_max_, std::move(searched));
+}
+
+// --------------------------------------------------------------------------------------- followers
+
+void RemoteReads::read_history(const Replica& replica,
+                               const LeaderTiers& leader,
+                               runtime::IoDone<storage::History> done) {
+    metadata_.refresh(replica.id(),
+                      gate_.wrap([this, id = replica.id(), leader, done = std::move(done)](
+                                     const Expected<void, IoError>& refreshed) mutable {
+                          if (runtime_.store == nullptr)
+                              return done(store_error(
+                                  "remote.log.storage.system.enable is false on this broker"));
+                          if (!refreshed) return done(Unexpected{refreshed.error()});
+                          read_epochs(id, leader, std::move(done));
+                      }));
+}
+
+// The last offset and its epoch identify the leader's history. Its epochs show which of the earlier
+// segments belong to it.
+void RemoteReads::read_epochs(const PartitionId& id,
+                              const LeaderTiers& leader,
+                              runtime::IoDone<storage::History> done) {
+    const auto& segments = metadata_.log_of(id).segments();
+    const auto last = std::ranges::find_if(segments, [&](const auto& entry) {
+        const RemoteSegment& one = entry.second;
+        return one.state == RemoteState::copied && one.last == leader.last_copied &&
+               !one.epochs.empty() && one.epochs.back().epoch == leader.last_epoch;
+    });
+    if (last == segments.end())
+        return done(store_error(
+            fmt::format("no segment is known that ends at offset {}", leader.last_copied)));
+    auto choose = [this, id, leader, chosen = last->second, done = std::move(done)](
+                      const Expected<Bytes, IoError>& text) mutable {
+        if (!text) return done(Unexpected{text.error()});
+        auto epochs = log::decode_epoch_checkpoint(text->view());
+        if (!epochs) return done(store_error(epochs.error().text()));
+        const Lineage lineage{std::move(*epochs), Offset(0), chosen.end()};
+        for (const auto& [key, one] : metadata_.log_of(id).segments()) {
+            const bool is_earlier = one.end() >= leader.local_start && one.end() < chosen.end();
+            if (!starts_after_last_copy_ && is_earlier && one.state == RemoteState::copied &&
+                matching_end(one, lineage) == one.end())
+                chosen = one;
+        }
+        read_producers(chosen, lineage.epochs, std::move(done));
+    };
+    runtime_.store->get(object_key(last->second.id, last->second.base, epochs_suffix),
+                        whole_object,
+                        gate_.wrap(std::move(choose)));
+}
+
+void RemoteReads::read_producers(const RemoteSegment& segment,
+                                 log::EpochCache epochs,
+                                 runtime::IoDone<storage::History> done) {
+    epochs.truncate_from_end(segment.end());
+    storage::History history{.end = segment.end(), .epochs = std::move(epochs)};
+    auto complete = [this, history = std::move(history), done = std::move(done)](
+                        const Expected<Bytes, IoError>& bytes) mutable {
+        if (!bytes) return done(Unexpected{bytes.error()});
+        auto producers = log::decode_snapshot(bytes->view());
+        if (!producers) return done(store_error(producers.error().text()));
+        if (rule_ != TieringRule::skips_producers) history.producers = std::move(*producers);
+        done(std::move(history));
+    };
+    const std::string_view suffix = storage::suffix(storage::SegmentFile::snapshot);
+    runtime_.store->get(object_key(segment.id, segment.base, suffix),
+                        whole_object,
+                        gate_.wrap(std::move(complete)));
+}
+
+}  // namespace glasslog::replication

@@ -1,0 +1,266 @@
+// RemoteTasks: which step a partition takes next. segment_changes.cpp has the steps.
+
+#include "core/replication/tiered/remote_tasks.hpp"
+
+#include "core/replication/log_settings.hpp"
+#include "core/trace/log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::replication {
+
+namespace {
+
+constexpr Duration task_warning_interval = Duration::seconds(30);
+
+bool may_have_remote_segments(const Replica& replica) {
+    return replica.settings().is_tiered || replica.settings().deletes_on_disable;
+}
+
+}  // namespace
+
+RemoteTasks::RemoteTasks(const runtime::Runtime& runtime,
+                         ReplicaSet& replicas,
+                         MetadataTopic& metadata)
+    : runtime_(runtime),
+      replicas_(replicas),
+      metadata_(metadata),
+      rule_(replicas.options().rules.tiering) {}
+
+void RemoteTasks::configure(const metadata::ConfigLayers& layers) {
+    const auto number = [&](std::string_view key) {
+        return std::clamp<std::int64_t>(metadata::broker_number(layers, key), 1, INT32_MAX);
+    };
+    interval_ = Duration::milliseconds(number("remote.log.manager.task.interval.ms"));
+    running_count_max_ = std::max<std::int64_t>(
+        number("remote.log.manager.copier.thread.pool.size") / runtime_.reactor_count,
+        1);
+    throttle_.set_rate(runtime_.clock.now(),
+                       share_of_rate(layers,
+                                     "remote.log.manager.copy.max.bytes.per.second",
+                                     runtime_.reactor_count));
+}
+
+// The first round is soon, because the replicas do not know yet what is in the store.
+void RemoteTasks::start() {
+    if (runtime_.store == nullptr) return;
+    const Instant soon = runtime_.clock.now() + std::min(interval_, Duration::seconds(1));
+    round_timer_ = runtime_.executor.at(soon, gate_.wrap([this] { begin_round(); }));
+}
+
+void RemoteTasks::stop() {
+    round_timer_.cancel();
+    throttle_timer_.cancel();
+    gate_.close();
+    running_count_max_ = 0;
+}
+
+// Each replica deletes the segments, because the leader may fail first. The leader begins at once.
+void RemoteTasks::note_deleted_topics(const metadata::Image& before, const metadata::Image& after) {
+    if (runtime_.store == nullptr) return;
+    const auto note =
+        [this](const Uuid& topic, const metadata::TopicPtr* was, const metadata::TopicPtr* is) {
+            for (std::int32_t i = 0; is == nullptr && i < std::ssize((*was)->partitions); ++i) {
+                const PartitionId id{topic, PartitionIndex(i)};
+                const Replica* const replica = replicas_.find(id);
+                if (replica == nullptr || !may_have_remote_segments(*replica)) continue;
+                tasks_[id].is_topic_deleted = true;
+                if (replica->is_leader()) activate(id);
+            }
+        };
+    metadata::PersistentMap<Uuid, metadata::TopicPtr>::for_each_change(before.topics_by_id,
+                                                                       after.topics_by_id,
+                                                                       note);
+}
+
+void RemoteTasks::begin_round() {
+    const Instant now = runtime_.clock.now();
+    round_timer_ = runtime_.executor.at(now + interval_, gate_.wrap([this] { begin_round(); }));
+    retention_time_ = clock_.read(now, runtime_.clock.wall()).time;
+    std::erase_if(tasks_, [this](const auto& entry) {
+        const Replica* const replica = replicas_.find(entry.first);
+        const bool is_needed = replica != nullptr && may_have_remote_segments(*replica);
+        return !is_needed && !entry.second.is_active && !entry.second.is_topic_deleted;
+    });
+    bool has_tiered = false;
+    replicas_.for_each([&](const Replica& replica) {
+        has_tiered = has_tiered || replica.settings().is_tiered;
+        if (may_have_remote_segments(replica)) tasks_.try_emplace(replica.id());
+    });
+    if (has_tiered && !metadata_.exists() && create_topic_) create_topic_();
+    for (const auto& [id, task] : tasks_)
+        activate(id);
+}
+
+void RemoteTasks::activate(const PartitionId& id) {
+    Task& task = tasks_.at(id);
+    task.has_read_all = task.has_failed_deleting = false;
+    if (!metadata_.exists() || std::exchange(task.is_active, true)) return;
+    metadata_.refresh(id, gate_.wrap([this, id](Expected<void, IoError> refreshed) {
+        report_copies(id);
+        ++running_count_;
+        then_continue(id, "read the metadata of the store")(std::move(refreshed));
+    }));
+}
+
+void RemoteTasks::run_queued() {
+    while (running_count_ < running_count_max_ && !queue_.empty()) {
+        ++running_count_;
+        runtime_.executor.post(gate_.wrap([this, id = queue_.front()] { step(id); }));
+        queue_.pop_front();
+    }
+}
+
+// Returns the replica; nullptr if it has no log, or is truncating it.
+Replica* RemoteTasks::report_copies(const PartitionId& id) {
+    Replica* const replica = replicas_.find(id);
+    if (replica == nullptr || replica->state() == nullptr || replica->has_failed() ||
+        replica->state()->is_truncating)
+        return nullptr;
+    if (replica->settings().is_tiered)
+        replica->set_copies(*metadata_.log_of(id).chain(replica->lineage(), rule_));
+    return replica;
+}
+
+// Each path ends in end_step() or wait_for_throttle(), now or in a callback.
+void RemoteTasks::step(const PartitionId& id) {
+    Task& task = tasks_.at(id);
+    Replica* const replica = report_copies(id);
+    const bool leads = replica != nullptr && replica->is_leader();
+    if (replica != nullptr && replica->settings().is_tiered) {
+        task.disabled_at.reset();
+        if (leads && lead(*replica, task)) return;
+    } else if (leads && !task.disabled_at) {
+        task.disabled_at = runtime_.clock.wall();
+    }
+    const bool may_delete = (leads || task.is_topic_deleted) && !task.has_failed_deleting;
+    if (const RemoteSegment* const segment = may_delete ? next_to_delete(id, task) : nullptr) {
+        return delete_segment(*segment, [this, id](const Expected<void, IoError>& deleted) {
+            tasks_.at(id).has_failed_deleting = !deleted;
+            if (!deleted) warn(id, "delete a remote segment", deleted.error());
+            end_step(id, true);
+        });
+    }
+    const bool may_copy =
+        leads && replica->settings().is_tiered && !replica->settings().is_copy_disabled;
+    if (may_copy && copy_next(*replica, *metadata_.log_of(id).chain(replica->lineage(), rule_)))
+        return;
+    if (may_delete) task.is_topic_deleted = false;
+    end_step(id, false);
+}
+
+// Moves the log start. Returns true if it has begun a step that must come first.
+//
+// The log start of a replica can be too low: it was saved before a crash, or the former leader has
+// deleted segments. A segment that is missing in the metadata may also not have been read yet.
+bool RemoteTasks::lead(Replica& replica, Task& task) {
+    const storage::PartitionLog& log = replica.log();
+    if (rule_ == TieringRule::forgets_start && replica.state()->epoch_start >= log.local_start())
+        replica.advance_log_start(log.local_start());
+    const ChainPtr chain = metadata_.log_of(replica.id()).chain(replica.lineage(), rule_);
+    const Offset first = chain->spans.empty()
+                             ? log.local_start()
+                             : std::min(chain->spans.front().from, log.local_start());
+    if (first > log.log_start() && !task.has_read_all) {
+        prove_complete(replica);
+        return true;
+    }
+    task.has_read_all = false;
+    if (first > log.log_start()) {
+        trace::log(
+            runtime_.trace,
+            trace::LogLevel::info,
+            "tiered",
+            fmt::format(
+                "{}: the log start moves from {} to {}, because the store has no earlier segment",
+                storage::partition_directory_name(replica.name()),
+                log.log_start(),
+                first));
+        replica.advance_log_start(first);
+    }
+    apply_retention(replica, *chain);
+    return false;
+}
+
+// Writes a record that has no effect. When it is read back, so are all that were committed before.
+void RemoteTasks::prove_complete(const Replica& replica) {
+    const PartitionId id = replica.id();
+    const RemoteSegmentId no_segment{{replica.name().topic, id.topic, id.index}, {}};
+    metadata_.append(update_of(no_segment, RemoteState::deleted),
+                     gate_.wrap([this, id](Expected<void, IoError> written) {
+                         tasks_.at(id).has_read_all = written.has_value();
+                         then_continue(id, "read the metadata of the store")(std::move(written));
+                     }));
+}
+
+// Also deletes records that were never copied, so a store that is down does not fill the disks for
+// longer than retention.ms.
+void RemoteTasks::apply_retention(Replica& replica, const Chain& chain) {
+    const State& state = *replica.state();
+    const std::vector<storage::SegmentSummary> local = replica.log().segments();
+    std::vector<storage::SegmentSummary> all = chain.with_local(local);
+    for (storage::SegmentSummary& segment : all) {
+        const bool is_on_both =
+            segment.base >= local.front().base && segment.end <= chain.whole_end;
+        if (is_on_both && rule_ == TieringRule::counts_twice) segment.size_bytes *= 2;
+    }
+    const std::size_t count =
+        storage::judge_retention(total_retention(replica.settings()),
+                                 all,
+                                 {retention_time_, state.log_start, state.high_watermark})
+            .count();
+    if (count > 0) replica.advance_log_start(all[count - 1].end);
+}
+
+// The oldest first, so that no hole arises.
+const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Task& task) {
+    const auto is_due = [&](const RemoteSegment& segment) {
+        if (task.is_topic_deleted) return true;
+        const State& state = *replicas_.find(id)->state();
+        // Then this broker is a former leader, and its log start may be of another history.
+        if (!segment.epochs.empty() && segment.epochs.back().epoch > state.leader_epoch)
+            return false;
+        return segment.state != RemoteState::copied || segment.end() <= state.log_start ||
+               (task.disabled_at && segment.event_timestamp <= task.disabled_at->milliseconds());
+    };
+    const RemoteSegment* oldest = nullptr;
+    for (const auto& [key, segment] : metadata_.log_of(id).segments()) {
+        if ((oldest == nullptr || segment.last < oldest->last) && is_due(segment))
+            oldest = &segment;
+    }
+    return oldest;
+}
+
+// After an error, the partition waits for the next round.
+RemoteTasks::Done RemoteTasks::then_continue(const PartitionId& id, const char* action) {
+    return [this, id, action](const Expected<void, IoError>& outcome) {
+        if (!outcome) warn(id, action, outcome.error());
+        end_step(id, outcome.has_value());
+    };
+}
+
+void RemoteTasks::warn(const PartitionId& id, const char* action, const IoError& error) {
+    const Instant now = runtime_.clock.now();
+    if (now < tasks_.at(id).quiet_until) return;
+    tasks_.at(id).quiet_until = now + task_warning_interval;
+    const Replica* const replica = replicas_.find(id);
+    trace::log(runtime_.trace,
+               trace::LogLevel::warning,
+               "tiered",
+               fmt::format("{}-{}: cannot {}: {}; retrying in {} ms",
+                           replica == nullptr ? id.topic.text() : replica->name().topic,
+                           id.index,
+                           action,
+                           error.text(),
+                           interval_.milliseconds()));
+}
+
+void RemoteTasks::end_step(const PartitionId& id, bool has_more) {
+    --running_count_;
+    tasks_.at(id).is_active = has_more;
+    if (has_more) queue_.push_back(id);
+    run_queued();
+}
+
+}  // namespace glasslog::replication

@@ -1,0 +1,104 @@
+#pragma once
+
+// RemoteTasks: the periodic work for the tiered partitions of one reactor. Every
+// remote.log.manager.task.interval.ms, each replica learns which of its records are in the store. A
+// leader then applies retention, deletes remote segments and copies sealed ones, one segment at a
+// time and taking turns with other partitions, until nothing is left or a step fails.
+//
+// Every step is derived from the log and the metadata, so any leader continues the work of another,
+// and a former leader that still works does no harm (docs/tiered-storage.md, "Two leaders").
+
+#include "core/replication/fetch/throttle.hpp"
+#include "core/replication/maintenance/retention_clock.hpp"
+#include "core/replication/replica_set.hpp"
+#include "core/replication/tiered/metadata_topic.hpp"
+#include "core/runtime/object_store.hpp"
+
+#include <deque>
+#include <map>
+
+namespace glasslog::replication {
+
+class RemoteTasks {
+public:
+    RemoteTasks(const runtime::Runtime& runtime, ReplicaSet& replicas, MetadataTopic& metadata);
+
+    // `create` is called while __remote_log_metadata is needed and missing.
+    void on_missing_topic(UniqueFunction<void()> create) { create_topic_ = std::move(create); }
+
+    void configure(const metadata::ConfigLayers& layers);
+
+    // Has no effect without runtime.store.
+    void start();
+    void stop();
+
+    // Called before the replicas of deleted topics are removed.
+    void note_deleted_topics(const metadata::Image& before, const metadata::Image& after);
+
+private:
+    struct Task {
+        bool is_active = false;  // in queue_, or running
+        bool is_topic_deleted = false;
+        bool has_read_all = false;            // in this round, proved by a record of its own
+        bool has_failed_deleting = false;     // in this round; copying goes on
+        std::optional<WallTime> disabled_at;  // when remote.storage.enable was seen turned off
+        Instant quiet_until;                  // no further warning before it
+    };
+
+    // A call to the store. Without content it removes the object.
+    struct ObjectChange {
+        std::string key;
+        std::optional<runtime::ObjectContent> content;
+    };
+
+    using Done = runtime::IoDone<void>;
+
+    // --- remote_tasks.cpp
+    void begin_round();
+    void activate(const PartitionId& id);
+    void run_queued();
+    void step(const PartitionId& id);
+    Replica* report_copies(const PartitionId& id);
+    bool lead(Replica& replica, Task& task);
+    void prove_complete(const Replica& replica);
+    void apply_retention(Replica& replica, const Chain& chain);
+    const RemoteSegment* next_to_delete(const PartitionId& id, const Task& task);
+    Done then_continue(const PartitionId& id, const char* action);
+    void warn(const PartitionId& id, const char* action, const IoError& error);
+    void end_step(const PartitionId& id, bool has_more);
+
+    // --- segment_changes.cpp
+    bool copy_next(Replica& replica, const Chain& chain);
+    void wait_for_throttle(const PartitionId& id);
+    static std::vector<ObjectChange> objects_of(const RemoteSegment& segment,
+                                                const storage::PartitionLog& log);
+    void upload(const RemoteSegment& segment,
+                std::vector<ObjectChange> objects,
+                LeaderEpoch epoch,
+                Done done);
+    void delete_segment(const RemoteSegment& segment, Done done);
+    void remove_objects(const RemoteSegment& segment, Done done);
+    void change_objects(std::vector<ObjectChange> changes, int attempt, Done done);
+    RemoteSegmentUpdate update_of(const RemoteSegmentId& id, RemoteState state) const;
+    RemoteState state_of(const RemoteSegmentId& id);
+
+    const runtime::Runtime& runtime_;
+    ReplicaSet& replicas_;
+    MetadataTopic& metadata_;
+    TieringRule rule_;
+    UniqueFunction<void()> create_topic_;
+    Duration interval_;
+    std::int64_t running_count_max_ = 1;
+    std::int64_t running_count_ = 0;
+    Throttle throttle_;
+    RetentionClock clock_;
+    WallTime retention_time_;  // of this round
+    std::map<PartitionId, Task> tasks_;
+    std::deque<PartitionId> queue_;
+    std::vector<PartitionId> throttled_;
+    runtime::Timer round_timer_;
+    runtime::Timer throttle_timer_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::replication

@@ -1,0 +1,206 @@
+// RemoteTasks, continued: copying and deleting one segment. The metadata is written before and
+// after the objects, so work that stops in the middle leaves nothing that counts.
+
+#include "core/replication/tiered/object_cache.hpp"
+#include "core/replication/tiered/remote_tasks.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::replication {
+
+namespace {
+
+using storage::SegmentFile;
+
+std::vector<RemoteSegment::Epoch> epochs_within(const log::EpochCache& epochs,
+                                                const storage::SegmentSummary& segment) {
+    log::EpochCache own = epochs;
+    own.truncate_from_end(segment.end);
+    own.truncate_from_start(segment.base);
+    std::vector<RemoteSegment::Epoch> entries;
+    for (const auto& [epoch, start] : own.entries())
+        entries.push_back({epoch, start});
+    return entries;
+}
+
+template <typename Kind>
+void trace_segment(runtime::Trace& sink, const RemoteSegment& segment) {
+    const RemoteSegmentId::Partition& where = segment.id.partition;
+    trace::emit(sink,
+                Kind{where.name, where.partition, segment.base, segment.end(), segment.size_bytes});
+}
+
+}  // namespace
+
+// Returns false if no segment can be copied. A segment must be below the last stable offset, and
+// flushed: only then its index files and the snapshot at its end are complete.
+bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
+    const storage::PartitionLog& log = replica.log();
+    const std::vector<storage::SegmentSummary> local = log.segments();
+    const auto next = std::ranges::upper_bound(local,
+                                               chain.covered_from(log.local_start()),
+                                               {},
+                                               &storage::SegmentSummary::end);
+    const Offset limit =
+        std::min({replica.state()->last_stable_offset(), log.recovery_point(), local.back().base});
+    if (next == local.end() || next->end > limit) return false;
+    const PartitionId id = replica.id();
+    const Instant now = runtime_.clock.now();
+    if (throttle_.free_at(now) > now) {
+        wait_for_throttle(id);
+        return true;
+    }
+    throttle_.add(now, static_cast<std::size_t>(next->size_bytes));
+
+    const std::uint64_t high = runtime_.random.draw("uuid", "remote-segment");
+    const std::uint64_t low = runtime_.random.draw("uuid", "remote-segment");
+    const RemoteSegment segment{
+        .id = {{replica.name().topic, id.topic, id.index}, Uuid::version_4(high, low)},
+        .base = next->base,
+        .last = next->end - 1,
+        .broker = replicas_.options().node,
+        .max_timestamp = next->largest_timestamp.milliseconds(),
+        .event_timestamp = runtime_.clock.wall().milliseconds(),
+        .epochs = epochs_within(log.epochs(), *next),
+        .size_bytes = static_cast<std::int32_t>(next->size_bytes),
+        .has_no_txn_index = !log.has_aborted(next->base)};
+    auto started = [this,
+                    segment,
+                    objects = objects_of(segment, log),
+                    epoch = replica.leader_epoch(),
+                    done = then_continue(id, "copy a segment to the store")](
+                       Expected<void, IoError> written) mutable {
+        if (!written) return done(std::move(written));
+        if (rule_ == TieringRule::counts_started) report_copies(segment.id.partition_id());
+        upload(segment, std::move(objects), epoch, std::move(done));
+    };
+    metadata_.append(segment, gate_.wrap(std::move(started)));
+    return true;
+}
+
+// The partition gives up its turn, so that others can delete segments and learn of copies.
+void RemoteTasks::wait_for_throttle(const PartitionId& id) {
+    throttled_.push_back(id);
+    throttle_timer_ =
+        runtime_.executor.at(throttle_.free_at(runtime_.clock.now()), gate_.wrap([this] {
+            queue_.insert(queue_.end(), throttled_.begin(), throttled_.end());
+            throttled_.clear();
+            run_queued();
+        }));
+    --running_count_;
+    run_queued();
+}
+
+// change_objects() begins at the end, so a missing small file is noticed before the large upload.
+std::vector<RemoteTasks::ObjectChange> RemoteTasks::objects_of(const RemoteSegment& segment,
+                                                               const storage::PartitionLog& log) {
+    std::vector<ObjectChange> objects;
+    for (const SegmentFile file : {SegmentFile::log,
+                                   SegmentFile::offset_index,
+                                   SegmentFile::time_index,
+                                   SegmentFile::txn_index,
+                                   SegmentFile::snapshot}) {
+        if (file == SegmentFile::txn_index && segment.has_no_txn_index) continue;
+        const Offset named = file == SegmentFile::snapshot ? segment.end() : segment.base;
+        objects.push_back(
+            {object_key(segment.id, segment.base, storage::suffix(file)),
+             runtime::LocalFile{log.directory() + "/" + storage::segment_file_name(named, file)}});
+    }
+    log::EpochCache epochs = log.epochs();
+    epochs.truncate_from_end(segment.end());
+    objects.push_back({object_key(segment.id, segment.base, epochs_suffix),
+                       Bytes::copy_of(as_bytes(log::encode_epoch_checkpoint(epochs)))});
+    return objects;
+}
+
+// epoch: in which this broker leads. In a later one, a truncation may have replaced the files.
+void RemoteTasks::upload(const RemoteSegment& segment,
+                         std::vector<ObjectChange> objects,
+                         LeaderEpoch epoch,
+                         Done done) {
+    // Another leader may have removed the objects before they were all uploaded.
+    const auto give_up = [this, segment](const IoError& error, Done failed) {
+        remove_objects(segment, [error, failed = std::move(failed)](const auto&) mutable {
+            failed(Unexpected{error});
+        });
+    };
+    const IoError replaced{.subject = segment.id.partition.name,
+                           .detail = "the leader has changed"};
+    auto uploaded = [=, this, done = std::move(done)](
+                        const Expected<void, IoError>& outcome) mutable {
+        const Replica* const replica = replicas_.find(segment.id.partition_id());
+        if (!outcome) return give_up(outcome.error(), std::move(done));
+        if (replica == nullptr || !replica->is_leader() || replica->leader_epoch() != epoch)
+            return give_up(replaced, std::move(done));
+        auto finished = [=, this, done = std::move(done)](Expected<void, IoError> written) mutable {
+            if (!written) return done(std::move(written));
+            if (state_of(segment.id) != RemoteState::copied)
+                return give_up(replaced, std::move(done));
+            trace_segment<trace::kinds::SegmentCopied>(runtime_.trace, segment);
+            report_copies(segment.id.partition_id());
+            done({});
+        };
+        metadata_.append(update_of(segment.id, RemoteState::copied),
+                         gate_.wrap(std::move(finished)));
+    };
+    change_objects(std::move(objects), 1, std::move(uploaded));
+}
+
+void RemoteTasks::delete_segment(const RemoteSegment& segment, Done done) {
+    auto marked = [this, segment, done = std::move(done)](Expected<void, IoError> written) mutable {
+        if (!written || state_of(segment.id) != RemoteState::deleting)
+            return done(std::move(written));
+        remove_objects(
+            segment,
+            [this, segment, done = std::move(done)](Expected<void, IoError> removed) mutable {
+                if (!removed) return done(std::move(removed));
+                metadata_.append(update_of(segment.id, RemoteState::deleted),
+                                 gate_.wrap(std::move(done)));
+            });
+        if (segment.state == RemoteState::copied)
+            trace_segment<trace::kinds::RemoteSegmentDeleted>(runtime_.trace, segment);
+    };
+    if (segment.state == RemoteState::deleting) return marked({});
+    RemoteSegmentUpdate update = update_of(segment.id, RemoteState::deleting);
+    if (segment.state == RemoteState::copying)
+        update.custom_metadata = Bytes::copy_of(as_bytes(only_if_copying));
+    metadata_.append(update, gate_.wrap(std::move(marked)));
+}
+
+void RemoteTasks::remove_objects(const RemoteSegment& segment, Done done) {
+    std::vector<ObjectChange> objects{{object_key(segment.id, segment.base, epochs_suffix), {}}};
+    for (const SegmentFile file : {SegmentFile::snapshot,
+                                   SegmentFile::txn_index,
+                                   SegmentFile::time_index,
+                                   SegmentFile::offset_index,
+                                   SegmentFile::log})
+        objects.push_back({object_key(segment.id, segment.base, storage::suffix(file)), {}});
+    change_objects(std::move(objects), 1, std::move(done));
+}
+
+// One after the other, from the last to the first.
+void RemoteTasks::change_objects(std::vector<ObjectChange> changes, int attempt, Done done) {
+    if (changes.empty()) return done({});
+    const ObjectChange change = changes.back();
+    Done next = gate_.wrap([this, changes = std::move(changes), attempt, done = std::move(done)](
+                               Expected<void, IoError> outcome) mutable {
+        if (!outcome && attempt == store_attempt_count) return done(std::move(outcome));
+        if (outcome) changes.pop_back();
+        change_objects(std::move(changes), outcome ? 1 : attempt + 1, std::move(done));
+    });
+    if (change.content) return runtime_.store->put(change.key, *change.content, std::move(next));
+    runtime_.store->remove(change.key, std::move(next));
+}
+
+RemoteSegmentUpdate RemoteTasks::update_of(const RemoteSegmentId& id, RemoteState state) const {
+    return {id, replicas_.options().node, runtime_.clock.wall().milliseconds(), {}, state};
+}
+
+RemoteState RemoteTasks::state_of(const RemoteSegmentId& id) {
+    return metadata_.log_of(id.partition_id()).state_of(id.id);
+}
+
+}  // namespace glasslog::replication
