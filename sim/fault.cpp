@@ -13,6 +13,17 @@ std::string node_name(NodeId node, const std::vector<std::string>& names) {
     return index < names.size() ? names[index] : fmt::format("node-{}", node);
 }
 
+const char* verb_of(const StoreFault& fault) {
+    constexpr const char* verbs[]{"slow-store", "flaky-store", "dead-store", "stale-store"};
+    return verbs[static_cast<int>(fault.kind)];
+}
+
+std::string arguments_of(const StoreFault& fault) {
+    if (fault.kind == StoreFault::Kind::dead) return "";
+    if (fault.kind == StoreFault::Kind::flaky) return fmt::format("every {}", fault.every);
+    return fmt::format("by {}ms", fault.time.milliseconds());
+}
+
 }  // namespace
 
 bool heals(const Fault& fault) {
@@ -54,7 +65,8 @@ std::string kind_of(const Fault& fault) {
                                  [](const DeadDisk& f) {
                                      return f.directory.empty() ? "dead-disk" : "dead-directory";
                                  },
-                                 [](const ClockSkew&) { return "clock-skew"; },
+                                 [](const StoreFault& f) { return verb_of(f); },
+[](const ClockSkew&) { return "clock-skew"; },
                                  [](const ClockDrift&) { return "clock-drift"; },
                                  [](const ClockJump&) { return "clock-jump"; }},
                       fault);
@@ -95,9 +107,10 @@ std::string text(const Fault& fault, const std::vector<std::string>& names) {
             [&](const ClockJump& f) {
                 return fmt::format("{} by {} wall {}", n(f.node), ms(f.monotonic), ms(f.wall));
             },
-            [&](const auto& f) { return n(f.node); }},
+            [](const StoreFault& f) { return arguments_of(f); },
+[&](const auto& f) { return n(f.node); }},
         fault);
-    return kind_of(fault) + " " + object;
+    return kind_of(fault) + (object.empty() ? "" : " ") + object;
 }
 
 }  // namespace glasslog::sim

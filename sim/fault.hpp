@@ -196,6 +196,18 @@ struct ClockJump {
     Duration wall;
 };
 
+// --- the object store. It bites for each call that it affects.
+
+// slow: each call takes `time` longer. flaky: one call in `every` fails, possibly after it has taken
+// effect. dead: all calls fail. stale: a get sees a put or a remove only after `time`.
+struct StoreFault {
+    enum class Kind : std::uint8_t { slow, flaky, dead, stale };
+
+    Kind kind = Kind::dead;
+    Duration time = {};
+    std::uint64_t every = 0;
+};
+
 using Fault = std::variant<Crash,
                            PowerLoss,
                            Restart,
@@ -222,7 +234,8 @@ using Fault = std::variant<Crash,
                            DeadDisk,
                            ClockSkew,
                            ClockDrift,
-                           ClockJump>;
+                           ClockJump,
+ StoreFault>;
 
 using FaultId = Strong<struct FaultIdTag, std::int32_t>;
 

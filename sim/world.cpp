@@ -5,6 +5,7 @@
 #include "sim/engine.hpp"
 #include "sim/network/sim_network.hpp"
 #include "sim/node.hpp"
+#include "sim/store/sim_store.hpp"
 
 #include <deque>
 #include <map>
@@ -34,6 +35,7 @@ struct World::Parts {
     SimNetwork network;
     std::vector<std::unique_ptr<Node>> nodes;
     std::deque<ActiveFault> faults;
+    SimStore store{engine};  // after the nodes, because it can have files of theirs
     std::map<NodeId, trace::EventId> last_crash;  // of each node: the event
     Lane lane;
 };
@@ -231,7 +233,8 @@ FaultId World::inject(Fault fault) {
                           [&](const ClockSkew& f) { clock(f.node); },
                           [&](const ClockDrift& f) { clock(f.node); },
                           [&](const ClockJump& f) { clock(f.node); },
-                          [&](const auto&) { parts_->network.inject(active); }},
+                          [&](const StoreFault&) { parts_->store.inject(active); },
+[&](const auto&) { parts_->network.inject(active); }},
                active.fault);
     parts_->engine.set_cause(outer);
     return id;
@@ -263,7 +266,8 @@ void World::heal(FaultId id) {
                           [&](const DeadDisk& f) { disk(f.node); },
                           [&](const ClockSkew& f) { clock(f.node); },
                           [&](const ClockDrift& f) { clock(f.node); },
-                          [&](const auto&) { parts_->network.heal(active); }},
+                          [](const StoreFault&) {},
+[&](const auto&) { parts_->network.heal(active); }},
                active.fault);
 }
 
@@ -303,6 +307,10 @@ void World::tap(Tap tap) {
 
 DiskImage& World::disk(NodeId node) {
     return parts_->at(node).drive().image();
+}
+
+SimStore& World::store() {
+    return parts_->store;
 }
 
 std::uint64_t World::draw(NodeId node, std::string_view domain, std::string_view entity) {

@@ -28,6 +28,8 @@
 
 namespace glasslog::sim {
 
+class SimStore;
+
 // The process that runs on a node: a broker, a controller or a client.
 class Program {
 public:
@@ -134,6 +136,8 @@ public:
     void tap(Tap tap);
 
     DiskImage& disk(NodeId node);
+
+    SimStore& store();
 
     // The next random number of the node, from the same sequence as runtime::Random: H(seed,
     // domain, node, entity, n). no_node: of the world.

@@ -3,8 +3,10 @@
 #include "core/trace/kinds/compaction.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "core/trace/snapshot/snapshot.hpp"
 #include "sim/scenario/parser/step_parser.hpp"
+#include "sim/scenario/storage/tiers.hpp"
 
 #include <fmt/format.h>
 
@@ -40,7 +42,7 @@ constexpr std::array relevant{
     kinds::SessionChanged::kind.number,     kinds::WatchFired::kind.number,
     kinds::SessionSeen::kind.number,        kinds::RoleClaimed::kind.number,
     kinds::TokenChecked::kind.number,       kinds::ShareLoaded::kind.number,
-    kinds::ShareChanged::kind.number,       kinds::WorkReported::kind.number};
+    kinds::ShareChanged::kind.number,       kinds::WorkReported::kind.number,kinds::SegmentCopied::kind.number,kinds::RemoteSegmentDeleted::kind.number,kinds::LocalStartMoved::kind.number,kinds::RemoteRead::kind.number,kinds::StartedFromStore::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {
@@ -103,7 +105,7 @@ trace::AnyKind decode_if_relevant(const trace::Event& event) {
 bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
     const bool is_of_group = shares_.see(node, kind) || groups_.see(node, kind);
     const bool is_of_ensemble = ensemble_.see(node, kind);
-    return see_server(node, kind) || see_transactions(node, kind) || is_of_group || is_of_ensemble;
+    return see_server(node, kind) || see_transactions(node, kind) || see_tiers(node, kind) || is_of_group || is_of_ensemble;
 }
 
 bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
@@ -111,6 +113,7 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LogOpened& e) {
             PartitionValues& values = partitions_[partition_text(e)].replicas[node];
             values.log_start = e.log_start.value();
+            values.local_start = 0;
             values.log_end = e.log_end.value();
             values.synced = e.log_end.value();
             values.held_at = -1;
@@ -176,6 +179,35 @@ bool ConditionEvaluator::see_transactions(NodeId node, const trace::AnyKind& kin
         });
 }
 
+bool ConditionEvaluator::see_tiers(NodeId node, const trace::AnyKind& kind) {
+    return kind.match(
+        [&](const kinds::SegmentCopied& e) {
+            partitions_[partition_text(e)].copied_end = e.upto.value();
+        },
+        [&](const kinds::LocalStartMoved& e) {
+            partitions_[partition_text(e)].replicas[node].local_start = e.to.value();
+        },
+        [&](const kinds::StartedFromStore& e) {
+            ReplicatedPartition& partition = partitions_[partition_text(e)];
+            ++partition.starts_from_store;
+            partition.replicas[node].log_start = e.log_start.value();
+            partition.replicas[node].local_start = e.local_start.value();
+        },
+        [&](const kinds::RemoteRead& e) { ++partitions_[partition_text(e)].remote_reads; },
+        [](const kinds::RemoteSegmentDeleted&) {});
+}
+
+std::optional<std::int64_t> ConditionEvaluator::of_tiers(const Call& call) const {
+    if (call.function == "disk-bytes") return disk_bytes(*world_, call.argument);
+    if (call.function == "store-bytes") return store_bytes(*world_, call.argument);
+    const auto found = partitions_.find(call.argument);
+    const bool is_known = found != partitions_.end();
+    if (call.function == "copied-end") return is_known ? found->second.copied_end : 0;
+    if (call.function == "remote-reads") return is_known ? found->second.remote_reads : 0;
+    if (call.function == "starts-from-store") return is_known ? found->second.starts_from_store : 0;
+    return std::nullopt;
+}
+
 void ReplicatedPartition::see_leader(const kinds::LeaderChanged& change) {
     if (change.leader_epoch < leader_epoch) return;
     leader_epoch = change.leader_epoch;
@@ -236,6 +268,7 @@ std::int64_t ConditionEvaluator::behind(const std::string& consumer) const {
 std::int64_t ConditionEvaluator::of_partition(const std::string& function,
                                               const PartitionValues& values) const {
     if (function == "log-start") return values.log_start;
+    if (function == "local-start") return std::max(values.log_start, values.local_start);
     if (function == "log-end") return values.log_end;
     if (function == "high-watermark") return values.high_watermark;
     if (function == "last-stable")
@@ -347,6 +380,7 @@ std::int64_t ConditionEvaluator::call(const Call& call,
     });
     CHECK(function != condition_functions().end(), "{}", call.function);
     if (function->subject == Subject::partition) {
+        if (const auto value = of_tiers(call)) return *value;
         return of_partition(call.function, partition(call.argument));
     }
     if (call.function == "running") {

@@ -34,6 +34,7 @@ struct PartitionValues {
     std::int64_t cut_bytes = 0;    // in all of them
     std::int64_t compactions = 0;  // cleaned segments that have replaced others
     std::int64_t compacted = 0;    // records that they have removed
+    std::int64_t local_start = 0;
 };
 
 // The latest values of a partition on each of its brokers, its leader and its ISR.
@@ -43,6 +44,9 @@ struct ReplicatedPartition {
     NodeId last_leader = no_node;  // also while the partition is offline
     LeaderEpoch leader_epoch = no_leader_epoch;
     std::string isr;  // "1,3,2"
+    std::int64_t copied_end = 0;  // of the last segment that was copied to the store
+    std::int64_t remote_reads = 0;
+    std::int64_t starts_from_store = 0;
 
     void see_leader(const trace::kinds::LeaderChanged& change);
 };
@@ -53,6 +57,8 @@ struct QuorumMemberValues {
     std::int64_t committed = 0;
     std::int64_t elections = 0;  // elections and pre-votes that it started
 };
+
+class World;
 
 class ConditionEvaluator {
 public:
@@ -81,6 +87,9 @@ public:
     // that it reads.
     std::int64_t behind(const std::string& consumer) const;
 
+    // For the functions that measure files and objects.
+    void measure_in(World& world) { world_ = &world; }
+
     // Registers a partition that a consumer reads, for behind().
     void reads(const std::string& consumer, TopicPartition partition);
 
@@ -106,6 +115,8 @@ public:
 private:
     bool see_server(NodeId node, const trace::AnyKind& kind);
     bool see_transactions(NodeId node, const trace::AnyKind& kind);
+    bool see_tiers(NodeId node, const trace::AnyKind& kind);
+    std::optional<std::int64_t> of_tiers(const Call& call) const;
     bool holds_for_set(const Comparison& comparison,
                        const std::map<std::string, std::int64_t>& bound) const;
     std::int64_t of_group(const std::string& function, const GroupRecord& group) const;
@@ -118,6 +129,7 @@ private:
     std::int64_t of_partition(const std::string& function, const PartitionValues& values) const;
 
     const History& history_;
+    World* world_ = nullptr;
     GroupHistory groups_;
     ShareHistory shares_;
     EnsembleHistory ensemble_;

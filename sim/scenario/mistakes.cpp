@@ -32,6 +32,11 @@ void streams_with(BrokerRules& rules) {
     rules.groups.streams = mistake;
 }
 
+template <replication::TieringRule rule>
+void tier_with(BrokerRules& rules) {
+    rules.replication.tiering = rule;
+}
+
 constexpr std::array mistakes{
     Mistake{
         "keep-torn-tail",
@@ -140,6 +145,12 @@ constexpr std::array mistakes{
     Mistake{"streams-process-ignored", streams_with<coordinator::StreamsMistake::process_ignored>},
     Mistake{"streams-sessions-not-resumed",
             streams_with<coordinator::StreamsMistake::sessions_not_resumed>},
+    Mistake{"tier-counts-started", tier_with<replication::TieringRule::counts_started>},
+    Mistake{"tier-forgets-start", tier_with<replication::TieringRule::forgets_start>},
+    Mistake{"tier-counts-twice", tier_with<replication::TieringRule::counts_twice>},
+    Mistake{"tier-ignores-epochs", tier_with<replication::TieringRule::ignores_epochs>},
+    Mistake{"tier-skips-producers", tier_with<replication::TieringRule::skips_producers>},
+    Mistake{"tier-one-txn-index", tier_with<replication::TieringRule::one_txn_index>},
     Mistake{"read-past-lso",
             [](BrokerRules& rules) {
                 rules.replication.stable_read = replication::StableReadRule::inclusive;

@@ -40,6 +40,7 @@ struct Run::Parts {
         const auto broken = [this](const std::string& promise, const std::string& text) {
             expectations.see_broken(promise, text);
         };
+        conditions.measure_in(cluster.world());
         add_applications();
         watch_workers(scenario, conditions.share_history(), broken);
         if (!conditions.group_history().groups().empty()) group_checks.emplace(conditions, broken);
@@ -368,7 +369,7 @@ void Run::Parts::wait_for_quiet() {
         return topic.replicas > 1;
     });
     const bool has_internal_replicas =
-        (group_checks || transaction_checks || !conditions.share_history().is_empty()) &&
+        (group_checks || transaction_checks || !conditions.share_history().is_empty() || has_store(scenario)) &&
         scenario.brokers.size() > 1;
     if (!is_replicated && !has_internal_replicas) return;
     run_until([this] { return cluster.are_replicas_in_sync() && are_records_committed(); },
@@ -429,6 +430,8 @@ void Run::Parts::wait_for_groups() {
 // Automatic commits continue after the end, so replicas are compared between two of them.
 bool Run::Parts::are_commits_replicated() const {
     if (!conditions.are_transaction_states_replicated()) return false;
+    const PartitionValues copies = conditions.partition("__remote_log_metadata-0");
+    if (copies.high_watermark < copies.log_end && copies.log_end > 0) return false;
     for (const char* name : {"__share_group_state-0", "__consumer_offsets-0"}) {
         if (conditions.share_history().is_empty()) break;
         if (const PartitionValues values = conditions.partition(name);

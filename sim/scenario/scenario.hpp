@@ -248,6 +248,9 @@ std::vector<std::string> all_server_names(const Scenario& scenario);
 bool has_retention(const Settings& configs);
 bool has_compaction(const Settings& configs);
 
+// True if the cluster has tiered storage.
+bool has_store(const Scenario& scenario);
+
 // The scenario as a file that parses to the same value.
 std::string print(const Scenario& scenario);
 std::string print(const Term& term);

@@ -446,7 +446,7 @@ void StepRunner::end_fault(const Injected& fault) {
     if (is_security_fault(fault.verb)) return cluster_.security().heal(fault.id);
     if (fault.verb == "clone") return cluster_.end_clone(world.name_of(fault.node));
     world.heal(fault.id);
-    if (!by_chance_.contains(fault.id)) return;
+    if (!by_chance_.contains(fault.id) || fault.node == no_node) return;
     // After an error of the disk, the process has ended, or some of its partitions are offline.
     if (takes_partitions_offline(fault.verb)) cluster_.stop(fault.node);
     start_again(fault.id, fault.node);
@@ -474,10 +474,11 @@ void StepRunner::happen(FaultStep step) {
     };
     if (is_client(step.first) && is_client(step.second)) step.second = "others";
     const NodeId node = node_of(step.first).value_or(no_node);
-    if (node == no_node || !world.is_running(node) || world.is_paused(node)) return;
+    const bool is_up = node != no_node && world.is_running(node) && !world.is_paused(node);
+    if (!is_up && !step.is_of_store()) return;
     if (!step.second.empty() && !node_of(step.second)) return;
     if (step.verb == "wrong-host" && step.second == "others") return;
-    if (is_replicated_broker(world.name_of(node)) && !spend_budget(step.verb)) return;
+    if (is_up && is_replicated_broker(world.name_of(node)) && !spend_budget(step.verb)) return;
     if (step.verb == "upgrade" && cluster_.metadata(node) == nullptr) return;
     if (on_random_fault_) on_random_fault_({world.now() - Instant(), step});
     if (is_security_fault(step.verb)) return lasts(inject_security(step, node), step);
@@ -559,6 +560,10 @@ std::optional<Fault> StepRunner::fault_of(const FaultStep& step) {
                 static_cast<std::uint8_t>(step.second.empty() ? 0 : step.second[0] - '0')}},
         {"dead-disk", DeadDisk{a}},
         {"dead-directory", DeadDisk{a, step.path.substr(0, step.path.find('/'))}},
+        {"slow-store", StoreFault{StoreFault::Kind::slow, step.time}},
+        {"flaky-store", StoreFault{StoreFault::Kind::flaky, {}, count}},
+        {"dead-store", StoreFault{StoreFault::Kind::dead}},
+        {"stale-store", StoreFault{StoreFault::Kind::stale, step.time}},
         {"clock-skew", ClockSkew{a, step.time}},
         {"clock-drift", ClockDrift{a, static_cast<std::int32_t>(step.number)}},
         {"clock-jump", ClockJump{a, step.time, Duration::nanoseconds(step.number)}}};

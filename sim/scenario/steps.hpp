@@ -122,6 +122,9 @@ struct FaultStep {
     std::optional<Duration> lasting;
     std::string label;
     TextPlace place;
+
+    // Such a fault has no node: `first` is "others".
+    bool is_of_store() const { return verb.ends_with("-store"); }
 };
 
 struct HealStep {

@@ -3,6 +3,7 @@
 #include "core/trace/fold/rule.hpp"
 #include "core/trace/kinds/compaction.hpp"
 #include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 
 #include <algorithm>
 #include <array>
@@ -74,6 +75,7 @@ void cut_at(const Step& step, ReplicaPicture& log, Offset end) {
     if (log.log_end != end) log.log_end_event = step.event.id;
     log.log_end = end;
     log.synced = std::min(log.synced, end);
+    log.local_start = std::min(log.local_start, end);
     log.high_watermark = std::min(log.high_watermark, end);
 }
 
@@ -214,7 +216,54 @@ void directory_failed(const Step& step, const kinds::DirectoryFailed& k) {
 }
 
 void partition_deleted(const Step& step, const kinds::PartitionDeleted& k) {
-    step.snapshot.replicas.edit().erase({{k.topic, k.partition}, step.event.node});
+    const PartitionName name{k.topic, k.partition};
+    auto& replicas = step.snapshot.replicas.edit();
+    replicas.erase({name, step.event.node});
+    const auto is_same = [&name](const auto& entry) { return entry.first.name == name; };
+    if (step.snapshot.copies->contains(name) && std::ranges::none_of(replicas, is_same))
+        step.snapshot.copies.edit().erase(name);
+}
+
+void segment_copied(const Step& step, const kinds::SegmentCopied& k) {
+    if (k.upto <= k.base || k.bytes < 0 || k.bytes > INT32_MAX) return;
+    std::vector<CopyPicture>& copies = step.snapshot.copies.edit()[{k.topic, k.partition}];
+    copies.insert(std::ranges::upper_bound(copies, k.base, {}, &CopyPicture::base),
+                  {k.base, k.upto, k.bytes, step.event.id});
+    if (copies.size() <= pictured_copies_max) return;
+    copies[1].base = copies[0].base;
+    copies[1].bytes += copies[0].bytes;
+    copies.erase(copies.begin());
+}
+
+// The segment can be the first part of joined ones.
+void remote_segment_deleted(const Step& step, const kinds::RemoteSegmentDeleted& k) {
+    const PartitionName name{k.topic, k.partition};
+    if (!step.snapshot.copies->contains(name) || k.bytes < 0) return;
+    std::vector<CopyPicture>& copies = step.snapshot.copies.edit()[name];
+    const auto same = std::ranges::find_if(copies, [&k](const CopyPicture& copy) {
+        return copy.base == k.base && copy.upto == k.upto;
+    });
+    if (same != copies.end()) {
+        copies.erase(same);
+    } else if (!copies.empty() && copies[0].base <= k.base && k.upto < copies[0].upto) {
+        copies[0].base = k.upto;
+        copies[0].bytes = std::max<std::int64_t>(0, copies[0].bytes - k.bytes);
+    }
+}
+
+void local_start_moved(const Step& step, const kinds::LocalStartMoved& k) {
+    replica(step, k).local_start = k.to;
+}
+
+// Its earlier records are not lost: the store has them.
+void started_from_store(const Step& step, const kinds::StartedFromStore& k) {
+    ReplicaPicture& log = replica(step, k);
+    log.log_start = k.log_start;
+    log.local_start = k.local_start;
+    log.segments = 1;
+    log.cut_at.reset();
+    log.recent.clear();
+    log.lost.clear();
 }
 
 }  // namespace
@@ -236,7 +285,11 @@ std::span<const Rule> partition_rules() {
                                       rule<replica_placed>,
                                       rule<directory_failed>,
                                       rule<partition_deleted>,
-                                      rule<isr_changed>};
+                                      rule<segment_copied>,
+rule<remote_segment_deleted>,
+rule<local_start_moved>,
+rule<started_from_store>,
+rule<isr_changed>};
     return rules;
 }
 

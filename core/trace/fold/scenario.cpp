@@ -2,12 +2,14 @@
 
 #include "core/trace/fold/rule.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace glasslog::trace {
 namespace {
 
 constexpr std::size_t violations_max = 100;
+constexpr std::size_t store_faults_max = 16;
 
 void said(const Step& step, const kinds::Said& k) {
     ScenarioPicture& scenario = step.snapshot.scenario.edit();
@@ -23,6 +25,13 @@ void fault_injected(const Step& step, const kinds::FaultInjected& k) {
     scenario.fault_event = step.event.id;
     scenario.fault_at = step.event.time;
     note_attack(step, k.text);
+    const bool is_healed = k.text.starts_with("heal ");
+    const std::string fault = k.text.substr(is_healed ? 5 : 0);
+    if (!fault.substr(0, fault.find(' ')).ends_with("-store")) return;
+    std::vector<std::string>& lasting = scenario.store_faults;
+    if (!is_healed && lasting.size() < store_faults_max) lasting.push_back(fault);
+    const auto same = std::ranges::find(lasting, fault);
+    if (is_healed && same != lasting.end()) lasting.erase(same);
 }
 
 void invariant_violated(const Step& step, const kinds::InvariantViolated& k) {

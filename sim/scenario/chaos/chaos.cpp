@@ -31,16 +31,19 @@ std::vector<std::string> targets_of(const Chaos& chaos, const Scenario& scenario
 
 FaultStep random_fault(const ChaosKind& kind, const std::string& target, Duration lasting) {
     static const std::map<std::string, std::int64_t> numbers{{"slow-disk", 20},
-                                                             {"throttle", 200'000},
+                                                             {"flaky-store", 3},
+{"throttle", 200'000},
                                                              {"full-disk", 20'000},
                                                              {"clock-drift", 50'000},
                                                              {"clock-jump", 20'000'000'000}};
     static const std::map<std::string, Duration> times{{"slow-link", Duration::milliseconds(20)},
-                                                       {"clock-skew", Duration::seconds(30)},
+                                                       {"slow-store", Duration::milliseconds(700)},
+{"stale-store", Duration::seconds(2)},
+{"clock-skew", Duration::seconds(30)},
                                                        {"clock-jump", Duration::seconds(3)}};
     FaultStep step;
     step.verb = kind.verb;
-    step.first = target;
+    step.first = step.is_of_store() ? "others" : target;
     step.second = "others";
     step.path = step.verb == "dead-directory" ? "data2" : "data/";
     step.lasting = lasting;

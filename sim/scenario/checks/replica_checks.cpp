@@ -2,11 +2,12 @@
 
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/trace/kinds/compaction.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "core/zookeeper/kafka/coordination.hpp"
 #include "sim/invariants/replication/leader_candidate_complete.hpp"
 #include "sim/invariants/replication/replicas_equal.hpp"
 #include "sim/invariants/storage/committed_records_recovered.hpp"
-#include "sim/scenario/storage/log_files.hpp"
+#include "sim/scenario/storage/tiers.hpp"
 
 #include <fmt/format.h>
 
@@ -103,12 +104,15 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
                 add_untraced_batches(opened, cluster_.world().disk(node), e);
             opened.cut_to(e.log_end);
             opened.start_at(e.log_start);
+            // It may have started from the store just before its crash.
+            opened.start_at(first_local_offset(cluster_.world().disk(node), fmt::format("{}-{}", e.topic, e.partition)));
             opened.high_watermark = Offset(0);
             opened.is_open = true;
         },
         [&](const kinds::BatchAppended& e) { log(node, e).append(e); },
         [&](const kinds::LogTruncated& e) { log(node, e).cut_to(e.to); },
         [&](const kinds::LogStartMoved& e) { log(node, e).start_at(e.to); },
+        [&](const kinds::StartedFromStore& e) { log(node, e).start_at(e.local_start); },
         [&](const kinds::SegmentsCompacted& e) {
             Partition& where = partition(e.topic, e.partition);
             where.compacted_end = std::max(where.compacted_end, e.upto);

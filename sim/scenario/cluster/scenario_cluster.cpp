@@ -9,6 +9,7 @@
 #include "core/metadata/service.hpp"
 #include "core/trace/log.hpp"
 #include "sim/scenario/mistakes.hpp"
+#include "sim/store/sim_store.hpp"
 
 #include <fmt/format.h>
 
@@ -54,6 +55,13 @@ void use_zookeeper(const Scenario& scenario, broker::Properties& properties) {
                            session == properties.end() ? "9000" : session->second);
 }
 
+void use_store(std::size_t replica_count, broker::Properties& properties) {
+    const std::string topic = "rlmm.config.remote.log.metadata.topic.";
+    properties[topic + "num.partitions"] = "1";
+    properties[topic + "replication.factor"] = std::to_string(replica_count);
+    properties[topic + "min.isr"] = replica_count == 3 ? "2" : "1";
+}
+
 }  // namespace
 
 broker::Properties server_properties(const Scenario& scenario, const std::string& name) {
@@ -97,6 +105,7 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
         properties["listeners"] = is_broker ? clients + "," + quorum : quorum;
         properties["advertised.listeners"] = properties["listeners"];
     }
+    if (has_store(scenario)) use_store(offsets_replicas, properties);
     add_security_properties(scenario.security, properties);
     for (const auto& [key, value] : scenario.broker_configs)
         properties[key] = value;
@@ -185,8 +194,10 @@ void ScenarioCluster::add_broker_node(const std::string& name,
             broker::BrokerRules rules = rules_of(name);
             check_machines(rules, name, broken_rule_);
             std::vector<runtime::Runtime> observed;
-            for (const runtime::Runtime& reactor : reactors)
+            for (runtime::Runtime& reactor : reactors) {
+                if (has_store(scenario_)) reactor.store = &world_.store().attach(reactor);
                 observed.push_back(security_.secured(name, ensemble_.observed(reactor)));
+            }
             return std::make_unique<BrokerProgram>(std::move(observed), settings, rules, ended);
         });
 }

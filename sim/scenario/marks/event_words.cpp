@@ -4,6 +4,7 @@
 #include "core/trace/kinds/fencing.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
@@ -62,6 +63,10 @@ constexpr std::array named_events{
     EventWord{"truncation", has_kind<kinds::LogTruncated>},
     EventWord{"segment-rolled", has_kind<kinds::SegmentRolled>},
     EventWord{"compaction", has_kind<kinds::SegmentsCompacted>},
+    EventWord{"segment-copied", has_kind<kinds::SegmentCopied>},
+    EventWord{"remote-segment-deleted", has_kind<kinds::RemoteSegmentDeleted>},
+    EventWord{"remote-read", has_kind<kinds::RemoteRead>},
+    EventWord{"started-from-store", has_kind<kinds::StartedFromStore>},
     EventWord{"recovery", is_recovery},
     EventWord{"torn-tail", has_kind<kinds::RecoveryCut>},
     EventWord{"group-changed", has_kind<kinds::GroupChanged>},

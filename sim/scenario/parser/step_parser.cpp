@@ -42,6 +42,7 @@ enum class Object : std::uint8_t {
     node_time,  // clock-skew b1 by 5s
     drift,      // clock-drift b1 by 100ppm
     jump,       // clock-jump b1 by 5s wall 3s
+    store,      // dead-store, slow-store by 1s, flaky-store every 3
 };
 
 struct Verb {
@@ -89,7 +90,11 @@ constexpr std::array verbs{Verb{"crash", Object::node},
                            Verb{"renew-certificate", Object::node},
                            Verb{"change-acl", Object::node},
                            Verb{"dead-directory", Object::path},
-                           Verb{"move-replicas", Object::node}};
+                           Verb{"move-replicas", Object::node},
+Verb{"slow-store", Object::store},
+Verb{"flaky-store", Object::store},
+Verb{"dead-store", Object::store},
+Verb{"stale-store", Object::store}};
 
 const Verb* find_verb(const std::string& word) {
     const auto found =
@@ -204,6 +209,16 @@ Read<void> take_cut(TokenReader& line, const Vocabulary& words, FaultStep& step)
     return take_second(line, other, step);
 }
 
+Read<void> take_store(TokenReader& line, FaultStep& step) {
+    step.first = "others";
+    if (step.verb == "dead-store") return {};
+    const bool is_flaky = step.verb == "flaky-store";
+    TRY(line.take_one_of({is_flaky ? "every" : "by"}));
+    if (is_flaky) step.number = TRY(line.take_count(1));
+    if (!is_flaky) step.time = TRY(line.take_duration());
+    return {};
+}
+
 // After the node.
 Read<void> take_rest(TokenReader& line, Object object, FaultStep& step) {
     switch (object) {
@@ -242,6 +257,7 @@ Read<void> take_rest(TokenReader& line, Object object, FaultStep& step) {
         case Object::arrow:
         case Object::pair_time:
         case Object::pair_rate:
+        case Object::store:
             return {};
     }
     return {};
@@ -251,6 +267,8 @@ Read<void> take_object(TokenReader& line, const Vocabulary& words, Object object
     switch (object) {
         case Object::pair:
             return take_pair(line, words, step);
+        case Object::store:
+            return take_store(line, step);
         case Object::cut:
             return take_cut(line, words, step);
         case Object::arrow:
@@ -497,6 +515,9 @@ std::string print_object(const FaultStep& step, Object object) {
                                step.second);
         case Object::node_time:
             return fmt::format("{} by {}", step.first, duration_text(step.time));
+        case Object::store:
+            if (step.verb == "flaky-store") return fmt::format("every {}", step.number);
+            return "by " + duration_text(step.time);
         case Object::drift:
             return fmt::format("{} by {}ppm", step.first, step.number);
         case Object::jump:
@@ -512,6 +533,8 @@ std::string print_fault(const FaultStep& step) {
     std::string out;
     if (step.verb == "cut-one-way") {
         out = fmt::format("cut {} -> {}", step.first, step.second);
+    } else if (step.verb == "dead-store") {
+        out = step.verb;
     } else {
         out = step.verb + " " + print_object(step, find_verb(step.verb)->object);
     }

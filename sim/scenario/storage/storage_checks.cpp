@@ -2,6 +2,7 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/storage/compaction/swap.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "sim/invariants/storage/checkpoints_complete.hpp"
 #include "sim/invariants/storage/compaction_keeps_latest.hpp"
 #include "sim/invariants/storage/idempotence.hpp"
@@ -11,6 +12,7 @@
 #include "sim/invariants/storage/producer_state_kept.hpp"
 #include "sim/invariants/storage/table_matches_log.hpp"
 #include "sim/scenario/parser/token_reader.hpp"
+#include "sim/scenario/storage/tiers.hpp"
 
 #include <fmt/format.h>
 
@@ -40,6 +42,7 @@ const std::string sequences = "sequence-contiguous";
 const std::string ids_unique = "producer-id-unique";
 
 const std::string table_matches = "table-matches-log";
+const std::string tiers_complete = "tiers-complete";
 
 // A setting of topics, and its name in the configuration of a broker.
 struct Limit {
@@ -117,7 +120,8 @@ const std::vector<std::string>& storage_promises() {
                                                 no_duplicate,
                                                 sequences,
                                                 ids_unique,
-                                                table_matches};
+                                                table_matches,
+tiers_complete};
     return names;
 }
 
@@ -126,7 +130,7 @@ void StorageChecks::note(const std::string& promise,
                          const std::optional<std::string>& text) {
     if (!text) return;
     broken_(promise, fmt::format("{}: {}", subject, *text));
-    if (promise == table_matches) return;
+    if (promise == table_matches || promise == tiers_complete) return;
     const bool is_of_producers =
         promise == no_duplicate || promise == sequences || promise == ids_unique;
     broken_(is_of_producers ? idempotence_sound : storage_sound,
@@ -169,6 +173,7 @@ void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
                [&](const kinds::LogTruncated& e) {
                    Replica& replica = of(e).replicas[node];
                    replica.synced = e.to;
+                   replica.local_start = Offset(0);
                    replica.synced_max = std::max(replica.synced_max, e.to);
                },
                [&](const kinds::HighWatermarkMoved& e) {
@@ -176,6 +181,72 @@ void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
                    where.replicas[node].high_watermark = e.to;
                    where.log.read(world_.disk(node), folder(node, where), e.to, world_.now());
                });
+    if (has_store(scenario_)) see_tiers(node, kind);
+}
+
+void StorageChecks::see_tiers(NodeId node, const trace::AnyKind& kind) {
+    const auto check = [this](const auto& e) {
+        const Partition& where = partition({e.topic, e.partition});
+        check_store(where, where.log_start);
+    };
+    const auto start_at = [&](const auto& e) {
+        see_log_start(node, partition({e.topic, e.partition}), e.log_start);
+    };
+    kind.match(
+        [&](const kinds::BatchAppended& e) {
+            std::int64_t& bytes = partition({e.topic, e.partition}).appended_bytes[e.base];
+            bytes = std::max(bytes, e.bytes);
+        },
+        [&](const kinds::LeaderChanged& e) {
+            Partition& where = partition({e.topic, e.partition});
+            if (e.leader != node || e.leader_epoch < where.leader_epoch) return;
+            where.leader = node;
+            where.leader_epoch = e.leader_epoch;
+            check(e);
+        },
+        [&](const kinds::LogOpened& e) { start_at(e); },
+        [&](const kinds::StartedFromStore& e) { start_at(e); },
+        [&](const kinds::RemoteSegmentDeleted& e) { check(e); },
+        // The event comes before the files are renamed.
+        [&](const kinds::LocalStartMoved& e) {
+            Partition& where = partition({e.topic, e.partition});
+            where.replicas[node].local_start = e.to;
+            if (node == where.leader) check(e);
+        });
+}
+
+// The committed records from `start` up to the leader's first segment must be in the store.
+void StorageChecks::check_store(const Partition& where, Offset start) {
+    const auto leader = where.replicas.find(where.leader);
+    if (leader == where.replicas.end() || !leader->second.is_open || where.name.topic.starts_with("__")) return;
+    const std::string name = storage::partition_directory_name(where.name);
+    const Offset end = std::max(leader->second.local_start, first_local_offset(world_.disk(where.leader), name));
+    if (const auto missing = missing_in_store(world_, name, where.log.from(start), end)) {
+        note(tiers_complete,
+             subject(where.leader, where),
+             fmt::format("offset {} is neither on the disk nor in the store", *missing));
+    }
+}
+
+// The log start has moved from `before`. Either the deleted records are old, or the rest of the log
+// has at least retention.bytes.
+void StorageChecks::check_tiered_retention(NodeId node, const Partition& where, Offset before) {
+    std::int64_t bytes = 0;
+    for (const auto& [base, size] : where.appended_bytes)
+        bytes += base >= where.log_start ? size : 0;
+    if (bytes >= lowest(scenario_, where.name.topic, retention_size)) return;
+    const std::int64_t retention_ms = lowest(scenario_, where.name.topic, retention_time);
+    for (const CommittedBatch& batch : where.log.from(std::max(before, where.compacted_end))) {
+        if (batch.facts.base_offset >= where.log_start) break;
+        const auto age_ms = wall_ms(world_.now()) - batch.facts.max_timestamp.milliseconds();
+        if (age_ms >= retention_ms) continue;
+        return note(tiers_complete,
+                    subject(node, where),
+                    fmt::format("offset {} is deleted after {} ms, and only {} bytes are left",
+                                batch.facts.base_offset,
+                                age_ms,
+                                bytes));
+    }
 }
 
 // S4, S9: the files as the last process has left them.
@@ -253,6 +324,7 @@ void StorageChecks::see_failure(NodeId node, const kinds::DiskFailed& failure) {
 
 // S7. Scenarios do not send DeleteRecords. The size of a log is not compared with retention.bytes.
 void StorageChecks::see_log_start(NodeId node, Partition& where, Offset start) {
+    where.replicas[node].log_start = start;
     const Offset before = std::exchange(where.log_start, std::max(where.log_start, start));
     if (start <= before || where.name.topic == "__cluster_metadata") return;
     if (start > where.log.end()) {
@@ -262,6 +334,7 @@ void StorageChecks::see_log_start(NodeId node, Partition& where, Offset start) {
                          start,
                          where.log.end()));
     }
+    if (has_store(scenario_)) check_tiered_retention(node, where, before);
     if (lowest(scenario_, where.name.topic, retention_size) < INT64_MAX) return;
     const std::int64_t retention_ms = lowest(scenario_, where.name.topic, retention_time);
     const std::int64_t now_ms = wall_ms(world_.now());
@@ -337,6 +410,9 @@ Offset StorageChecks::inspect(NodeId node,
 
 void StorageChecks::conclude() {
     for (const auto& [name, where] : partitions_) {
+        // A new leader can have a lower log start than the last one, but not for long.
+        if (const auto leader = where.replicas.find(where.leader); leader != where.replicas.end())
+            check_store(where, leader->second.log_start);
         for (const auto& [node, replica] : where.replicas) {
             const auto entries = world_.disk(node).list(folder(node, where));
             const auto is_swap = [](const auto& one) {

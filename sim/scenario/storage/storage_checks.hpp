@@ -40,6 +40,8 @@ private:
         Offset synced{0};
         Offset synced_max{0};          // also before truncations
         std::optional<Offset> failed;  // the segment whose sync has failed in this process
+        Offset local_start{0};  // from its last LocalStartMoved
+        Offset log_start{0};
     };
 
     struct Partition {
@@ -47,6 +49,9 @@ private:
         UncompactedLog log;
         Offset compacted_end{0};
         Offset log_start{0};  // the highest of all replicas
+        NodeId leader = no_node;
+        LeaderEpoch leader_epoch = no_leader_epoch;
+        std::map<Offset, std::int64_t> appended_bytes;  // by base; also of uncommitted batches
         std::map<NodeId, Replica> replicas;
     };
 
@@ -56,6 +61,9 @@ private:
     void see_appended(Partition& where, const trace::kinds::BatchAppended& batch);
     void see_synced(NodeId node, Partition& where, Offset upto);
     void see_log_start(NodeId node, Partition& where, Offset start);
+    void see_tiers(NodeId node, const trace::AnyKind& kind);
+    void check_store(const Partition& where, Offset start);
+    void check_tiered_retention(NodeId node, const Partition& where, Offset before);
     void see_failure(NodeId node, const trace::kinds::DiskFailed& failure);
     void see_swap(NodeId node, Partition& where, const trace::kinds::SegmentsCompacted& swap);
     std::vector<FileSegment> segments_below(NodeId node, const Partition& where, Offset end);

@@ -3,6 +3,7 @@
 #include "core/coordinator/transaction/log_format.hpp"
 #include "core/coordinator/transaction_driver/transaction_topic.hpp"
 #include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "sim/invariants/transactions/last_stable_offset.hpp"
 #include "sim/invariants/transactions/markers.hpp"
 #include "sim/scenario/transactions/history_checks.hpp"
@@ -61,6 +62,7 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LogOpened& e) { of(e).replicas[node] = {.log_start = e.log_start}; },
         [&](const kinds::PartitionDeleted& e) { of(e).replicas.erase(node); },
         [&](const kinds::LogStartMoved& e) { of(e).replicas[node].log_start = e.to; },
+        [&](const kinds::StartedFromStore& e) { of(e).replicas[node].log_start = e.log_start; },
         [&](const kinds::LeaderChanged& e) { of(e).replicas[node].is_leader = e.leader == node; },
         [&](const kinds::HighWatermarkMoved& e) { see_high_watermark(node, of(e), e.to); },
         [&](const kinds::LastStableOffsetMoved& e) {

@@ -24,6 +24,9 @@ std::array<NodeId, 2> nodes_of(const Fault& fault) {
                                  [](const HalfOpen& f) {
                                      return Pair{f.silent, f.other};
                                  },
+                                 [](const StoreFault&) {
+                                     return Pair{no_node, no_node};
+                                 },
                                  [](const auto& f) {
                                      if constexpr (requires { f.node; }) {
                                          return Pair{f.node, f.node};
