@@ -21,6 +21,7 @@ constexpr Fault fault_table[] = {
     {"skew", tr_later("Set the clock 5 s ahead"), "clock-skew %1 by 5s", Needs::running_node, true},
     {"slow-disk", tr_later("Slow down the disk"), "slow-disk %1 x100", Needs::running_server, true},
     {"full-disk", tr_later("Fill the disk"), "full-disk %1 after 0", Needs::running_server, true},
+    {"dead-store", tr_later("Take the store down"), "dead-store", Needs::store, true},
     {"cut", tr_later("Cut the link"), "cut %1 | %2", Needs::link, true},
     {"clog", tr_later("Hold all messages"), "clog %1 | %2", Needs::link, true},
     {"slow-link", tr_later("Delay by 500 ms"), "slow-link %1 | %2 by 500ms", Needs::link, true}};
@@ -54,6 +55,10 @@ Expected<std::string, std::string> step_of(const Fault& fault,
                                            const std::string& selected,
                                            Translator tr) {
     const Translator fill;
+    if (fault.needs == Needs::store) {
+        if (now.copies->empty()) return Unexpected{tr("nothing is in a store")};
+        return std::string(fault.step);
+    }
     if (fault.needs != Needs::link) {
         const auto id = node_in(selected);
         if (!id) return Unexpected{tr("click a node first")};

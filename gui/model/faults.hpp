@@ -12,7 +12,14 @@
 namespace glasslog::gui {
 
 // The selection that a fault needs.
-enum class Needs : std::uint8_t { running_node, running_server, paused_node, ended_node, link };
+enum class Needs : std::uint8_t {
+    running_node,
+    running_server,
+    paused_node,
+    ended_node,
+    link,
+    store
+};
 
 // In `step`, %1 and %2 are the names of nodes. A lasting fault stays until it is healed.
 struct Fault {

@@ -451,6 +451,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts_before_a()
         Text{"Tab moves to the next pane, Up and Down to the next object, and Enter presses it.",
              "Tab vai para o próximo painel, as setas para cima e para baixo vão para o próximo "
              "objeto, e Enter o aciona."},
+        Text{"Take the store down", "Derrubar o armazenamento remoto"},
         Text{"Text", "Texto"},
         Text{"Text of the scenario", "Texto do cenário"},
         Text{"That was luck: with the same faults a moment later, %1 of %2 runs lose records.",

@@ -12,6 +12,7 @@ Look look_of(CellState state) {
     if (state == CellState::open) return Look::stroke(Color::committed, 1.4, Dash::dashed);
     if (state == CellState::aborted) return Look::framed(Color::secondary, 1, Color::grid);
     if (state == CellState::removed) return Look::stroke(Color::outline, 1, Dash::dotted);
+    if (state == CellState::stored) return stored_look(Dash::dotted);
     Look look = Look::stroke(Color::trouble, 1.4, Dash::dashed);
     if (state == CellState::above) look = Look::stroke(Color::ink);
     if (state == CellState::above || state == CellState::torn) look.fill = Fill::hatched;
@@ -37,6 +38,12 @@ void add_marker(Scene& scene, Box box, CellState state, const std::string& id) {
 
 }  // namespace
 
+Look stored_look(Dash dash) {
+    Look look = Look::stroke(Color::quorum, 1.6, dash);
+    look.corner = 7;
+    return look;
+}
+
 void add_cell(
     Scene& scene, Box box, CellState state, const std::string& text, const std::string& id) {
     const Box inner = box.adjusted(1, 0, -1, 0);
@@ -52,7 +59,7 @@ void add_cell(
     if (state == CellState::aborted)
         scene.line(inner.bottom_left(), inner.top_right(), Look::stroke(Color::outline, 1.2));
     Color color = state == CellState::committed ? Color::paper : Color::ink;
-    if (state == CellState::removed) color = Color::secondary;
+    if (state == CellState::removed || state == CellState::stored) color = Color::secondary;
     const Letters letters = Letters::small(color).centred();
     if (state >= CellState::above && !text.empty()) {  // digits need a plain background
         const double half = std::min(letters.width(text) / 2, inner.width / 2 - 2);
@@ -87,6 +94,7 @@ void explain_cells(Scene& scene, Legend& legend, const std::set<CellState>& stat
                                  tr("commit marker"),
                                  tr("abort marker"),
                                  tr("removed by compaction"),
+                                 tr("only in the store"),
                                  tr("above the high watermark"),
                                  tr("uncertain"),
                                  tr("lost"),

@@ -11,7 +11,7 @@
 
 namespace glasslog::gui {
 
-// open, aborted: a record of such a transaction. removed: by compaction.
+// open, aborted: a record of such a transaction. removed: by compaction. stored: only in the store.
 enum class CellState : std::uint8_t {
     consumed,
     committed,
@@ -21,11 +21,15 @@ enum class CellState : std::uint8_t {
     commit_marker,
     abort_marker,
     removed,
+    stored,
     above,
     unsure,
     lost,
     torn,
 };
+
+// The round outline of what is in the store.
+Look stored_look(Dash dash);
 
 void add_cell(
     Scene& scene, Box box, CellState state, const std::string& text, const std::string& id);

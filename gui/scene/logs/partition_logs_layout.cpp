@@ -278,7 +278,9 @@ void Lane::draw_synced() {
     const double synced = x_of(std::min(log_.synced, log_.log_end));
     const Color tail = log_.is_unsure ? Color::trouble : Color::secondary;
     scene_.text_at({margin, y}, view_.tr("disk"), Letters::small(Color::secondary));
-    scene_.line({left(), y}, {synced, y}, Look::stroke(Color::ink, 4));
+    scene_.line({std::min(x_of(log_.local_start), synced), y},
+                {synced, y},
+                Look::stroke(Color::ink, 4));
     scene_.line({synced, y - 5}, {synced, y + 5}, Look::stroke(Color::ink, 2));
     if (has_tail()) scene_.line({synced + 3, y}, {end, y}, Look::stroke(tail, 2, Dash::dashed));
     const std::string text =
@@ -355,9 +357,9 @@ bool has_tombstone(const View& view) {
            });
 }
 
-// Transactions have more states of cells, which need another line or two.
+// Transactions and tiers have more states of cells, which need another line or two.
 double legend_height_of(const View& view) {
-    if (view.all.transactions->empty()) return legend_height_min;
+    if (view.all.transactions->empty() && view.all.copies->empty()) return legend_height_min;
     return legend_height_min + (view.size.width < 640 ? 34 : 0);
 }
 

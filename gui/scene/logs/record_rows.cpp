@@ -5,6 +5,7 @@
 #include "gui/scene/groups_layout.hpp"
 
 #include <algorithm>
+#include <span>
 
 namespace glasslog::gui {
 namespace {
@@ -111,10 +112,45 @@ double draw_brackets(
     return top + text_row_height + 11;
 }
 
+// A box for each segment in the columns of its records, then their sum and the faults of the store.
+double draw_store(
+    Scene& scene, const View& view, const ReplicaPicture& log, const Columns& columns, double top) {
+    constexpr double height = 20;
+    const Letters letters = Letters::small(Color::ink);
+    scene.text_at({caption_x, top + 2 + height / 2},
+                  view.tr("store"),
+                  Letters::strong(Color::quorum));
+    const auto found = view.now.copies->find(log.name);
+    std::span<const trace::CopyPicture> copies;
+    if (found != view.now.copies->end()) copies = found->second;
+    std::int64_t bytes = 0;
+    Offset drawn = columns.first;  // copies of different leaders can overlap
+    for (const trace::CopyPicture& copy : copies) {
+        bytes += copy.bytes;
+        const double x = columns.x_of(std::max(copy.base, drawn));
+        const Box box(x + 1, top + 2, columns.x_of(copy.upto) - x - 2, height);
+        if (box.width < 4) continue;
+        drawn = copy.upto;
+        scene.rectangle(box, stored_look(Dash::solid), event_id("batch", copy.event));
+        const std::string text = fmt::format("{}–{}", copy.base, copy.upto - 1);
+        if (letters.width(text) < box.width - 4) scene.text(box, text, letters.centred());
+    }
+    const double x = columns.x_of(columns.first);
+    Box line(x, top + height + 5, view.size.width - x - caption_x, 0);
+    line.y =
+        scene.paragraph(line,
+                        view.tr("segments in the store: %1, with %2 bytes", copies.size(), bytes),
+                        letters);
+    const std::vector<std::string>& faults = view.now.scenario->store_faults;
+    if (faults.empty()) return line.y + 4;
+    return scene.paragraph(line, "✕ " + join(faults, ", "), Letters::strong(Color::trouble)) + 4;
+}
+
 }  // namespace
 
 CellState refined_state(const ReplicaPicture& log, Offset first, Offset last, CellState plain) {
     if (plain >= CellState::unsure) return plain;
+    if (last < log.local_start) return CellState::stored;
     if (log.is_removed(first, last)) return CellState::removed;
     const TransactionalPicture* const batch = log.transactional_at(first);
     if (batch == nullptr) return plain;
@@ -126,6 +162,7 @@ CellState refined_state(const ReplicaPicture& log, Offset first, Offset last, Ce
 }
 
 Offset end_of_refined_state(const ReplicaPicture& log, Offset from, Offset end) {
+    if (from < log.local_start) return std::min(end, log.local_start);
     const auto limit = [&](const auto& ranges) {
         const auto next = std::ranges::partition_point(ranges, [from](const auto& range) {
             return range.last < from;
@@ -151,6 +188,10 @@ Offset consumed_end(const View& view, const std::vector<const trace::ClientPictu
     }
     if (positions.empty()) return Offset(0);
     return needs_all ? std::ranges::min(positions) : std::ranges::max(positions);
+}
+
+bool is_tiered(const View& view, const trace::PartitionName& partition) {
+    return view.all.copies->contains(partition) || view.now.copies->contains(partition);
 }
 
 bool has_values(const View& view, const trace::PartitionName& partition) {
@@ -188,6 +229,7 @@ double draw_record_rows(
     Scene& scene, const View& view, const ReplicaPicture& log, const Columns& columns, double top) {
     if (has_values(view, log.name)) top = draw_values(scene, view, log, columns, top);
     if (has_transactions(view, log.name)) top = draw_brackets(scene, view, log, columns, top);
+    if (is_tiered(view, log.name)) top = draw_store(scene, view, log, columns, top);
     return top;
 }
 

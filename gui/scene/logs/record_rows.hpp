@@ -1,6 +1,6 @@
 #pragma once
 
-// What single and replicated logs show about transactions, compaction, keys and values.
+// What single and replicated logs show about transactions, compaction, keys, values and the store.
 
 #include "gui/scene/logs/cells.hpp"
 #include "gui/scene/view.hpp"
@@ -16,8 +16,8 @@ struct Columns {
     bool is_by_record = true;  // false: a cell can have several records
 };
 
-// The state of a cell that would be `plain` without transactions and compaction. That it is above
-// the high watermark, uncertain or lost is more important. last: inclusive.
+// The state of a cell that would be `plain` without transactions, compaction and tiers. That it is
+// above the high watermark, uncertain or lost is more important. last: inclusive.
 CellState refined_state(const trace::ReplicaPicture& log,
                         Offset first,
                         Offset last,
@@ -36,6 +36,9 @@ Offset consumed_end(const View& view, const std::vector<const trace::ClientPictu
 // The same as has_transactions() for keys and values, if the view shows them.
 bool has_values(const View& view, const trace::PartitionName& partition);
 
+// The same for segments in the store.
+bool is_tiered(const View& view, const trace::PartitionName& partition);
+
 // The width that a cell needs for the keys and values below it.
 double width_of_values(const View& view, const trace::PartitionName& partition);
 
@@ -48,7 +51,7 @@ Box draw_last_stable(Scene& scene,
                      Box rows);
 
 // Draws from `top` downwards: a row of keys, a row of values, and a bracket below the batches of
-// each transaction, with its producer and outcome. Returns the y below.
+// each transaction, with its producer and outcome, and a row for the store. Returns the y below.
 double draw_record_rows(Scene& scene,
                         const View& view,
                         const trace::ReplicaPicture& log,

@@ -133,7 +133,8 @@ private:
     Box stable_flag_;
 };
 
-// The high watermark and the ends of all running replicas are visible.
+// The high watermark and the ends of all running replicas are visible, and where the disk of the
+// leader begins.
 void ReplicatedLog::choose_columns() {
     for (const ReplicaPicture* log : replicas_) {
         end_ = std::max(end_, log->log_end);
@@ -144,6 +145,8 @@ void ReplicatedLog::choose_columns() {
     for (const ReplicaPicture* log : replicas_) {
         if (log->state == LogState::open) interesting = std::min(interesting, log->log_end);
     }
+    if (newest_->local_start > newest_->log_start)
+        interesting = std::min(interesting, newest_->local_start);
     const double widest = Letters::small(Color::ink).width(std::to_string(end_.value()));
     cell_width_ = std::max({cell_width_, widest + 6, width_of_values(view_, newest_->name)});
     const double width = view_.size.width - left - end_width - margin;
@@ -233,7 +236,7 @@ void ReplicatedLog::draw_row(const ReplicaPicture& log) {
     const double bottom = y_ + cell_height;
     if (log.log_end >= first_) add_bracket(scene_, x_of(log.log_end), y_, bottom);
     const double synced = x_of(std::min(log.synced, log.log_end));
-    const double begin = x_of(log.log_start);
+    const double begin = x_of(std::max(log.log_start, log.local_start));
     if (synced > begin && view_.has_disks)
         scene_.line({begin, bottom + 5}, {synced, bottom + 5}, Look::stroke(Color::ink, 3));
     if (&log != leader_ && log.is_high_watermark_known && log.high_watermark >= first_) {
