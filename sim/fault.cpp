@@ -66,7 +66,7 @@ std::string kind_of(const Fault& fault) {
                                      return f.directory.empty() ? "dead-disk" : "dead-directory";
                                  },
                                  [](const StoreFault& f) { return verb_of(f); },
-[](const ClockSkew&) { return "clock-skew"; },
+                                 [](const ClockSkew&) { return "clock-skew"; },
                                  [](const ClockDrift&) { return "clock-drift"; },
                                  [](const ClockJump&) { return "clock-jump"; }},
                       fault);
@@ -108,7 +108,7 @@ std::string text(const Fault& fault, const std::vector<std::string>& names) {
                 return fmt::format("{} by {} wall {}", n(f.node), ms(f.monotonic), ms(f.wall));
             },
             [](const StoreFault& f) { return arguments_of(f); },
-[&](const auto& f) { return n(f.node); }},
+            [&](const auto& f) { return n(f.node); }},
         fault);
     return kind_of(fault) + (object.empty() ? "" : " ") + object;
 }

@@ -198,8 +198,8 @@ struct ClockJump {
 
 // --- the object store. It bites for each call that it affects.
 
-// slow: each call takes `time` longer. flaky: one call in `every` fails, possibly after it has taken
-// effect. dead: all calls fail. stale: a get sees a put or a remove only after `time`.
+// slow: each call takes `time` longer. flaky: one call in `every` fails, possibly after it has
+// taken effect. dead: all calls fail. stale: a get sees a put or a remove only after `time`.
 struct StoreFault {
     enum class Kind : std::uint8_t { slow, flaky, dead, stale };
 
@@ -235,7 +235,7 @@ using Fault = std::variant<Crash,
                            ClockSkew,
                            ClockDrift,
                            ClockJump,
- StoreFault>;
+                           StoreFault>;
 
 using FaultId = Strong<struct FaultIdTag, std::int32_t>;
 

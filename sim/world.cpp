@@ -234,7 +234,7 @@ FaultId World::inject(Fault fault) {
                           [&](const ClockDrift& f) { clock(f.node); },
                           [&](const ClockJump& f) { clock(f.node); },
                           [&](const StoreFault&) { parts_->store.inject(active); },
-[&](const auto&) { parts_->network.inject(active); }},
+                          [&](const auto&) { parts_->network.inject(active); }},
                active.fault);
     parts_->engine.set_cause(outer);
     return id;
@@ -267,7 +267,7 @@ void World::heal(FaultId id) {
                           [&](const ClockSkew& f) { clock(f.node); },
                           [&](const ClockDrift& f) { clock(f.node); },
                           [](const StoreFault&) {},
-[&](const auto&) { parts_->network.heal(active); }},
+                          [&](const auto&) { parts_->network.heal(active); }},
                active.fault);
 }
 

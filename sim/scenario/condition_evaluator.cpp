@@ -42,7 +42,10 @@ constexpr std::array relevant{
     kinds::SessionChanged::kind.number,     kinds::WatchFired::kind.number,
     kinds::SessionSeen::kind.number,        kinds::RoleClaimed::kind.number,
     kinds::TokenChecked::kind.number,       kinds::ShareLoaded::kind.number,
-    kinds::ShareChanged::kind.number,       kinds::WorkReported::kind.number,kinds::SegmentCopied::kind.number,kinds::RemoteSegmentDeleted::kind.number,kinds::LocalStartMoved::kind.number,kinds::RemoteRead::kind.number,kinds::StartedFromStore::kind.number};
+    kinds::ShareChanged::kind.number,       kinds::WorkReported::kind.number,
+    kinds::SegmentCopied::kind.number,      kinds::RemoteSegmentDeleted::kind.number,
+    kinds::LocalStartMoved::kind.number,    kinds::RemoteRead::kind.number,
+    kinds::StartedFromStore::kind.number};
 
 // Indexed by kind number; the last entry stands for all higher numbers.
 constexpr auto is_relevant = [] {
@@ -105,7 +108,8 @@ trace::AnyKind decode_if_relevant(const trace::Event& event) {
 bool ConditionEvaluator::see(NodeId node, const trace::AnyKind& kind) {
     const bool is_of_group = shares_.see(node, kind) || groups_.see(node, kind);
     const bool is_of_ensemble = ensemble_.see(node, kind);
-    return see_server(node, kind) || see_transactions(node, kind) || see_tiers(node, kind) || is_of_group || is_of_ensemble;
+    return see_server(node, kind) || see_transactions(node, kind) || see_tiers(node, kind) ||
+           is_of_group || is_of_ensemble;
 }
 
 bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {

@@ -369,7 +369,8 @@ void Run::Parts::wait_for_quiet() {
         return topic.replicas > 1;
     });
     const bool has_internal_replicas =
-        (group_checks || transaction_checks || !conditions.share_history().is_empty() || has_store(scenario)) &&
+        (group_checks || transaction_checks || !conditions.share_history().is_empty() ||
+         has_store(scenario)) &&
         scenario.brokers.size() > 1;
     if (!is_replicated && !has_internal_replicas) return;
     run_until([this] { return cluster.are_replicas_in_sync() && are_records_committed(); },

@@ -9,9 +9,8 @@ namespace glasslog::sim {
 namespace {
 
 // Of each phase of a call.
-constexpr Latency store_latency{Duration::milliseconds(2),
-                                Duration::milliseconds(10),
-                                Shape::exponential};
+constexpr Latency store_latency{
+    Duration::milliseconds(2), Duration::milliseconds(10), Shape::exponential};
 
 // After it, a call without a response fails. A failed call can take effect up to this much later.
 constexpr Duration store_timeout = Duration::seconds(1);

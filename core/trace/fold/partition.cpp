@@ -269,27 +269,14 @@ void started_from_store(const Step& step, const kinds::StartedFromStore& k) {
 }  // namespace
 
 std::span<const Rule> partition_rules() {
-    static constexpr std::array rules{rule<log_opened>,
-                                      rule<recovery_started>,
-                                      rule<recovery_cut>,
-                                      rule<recovery_finished>,
-                                      rule<batch_appended>,
-                                      rule<log_synced>,
-                                      rule<high_watermark_moved>,
-                                      rule<log_start_moved>,
-                                      rule<log_truncated>,
-                                      rule<segment_rolled>,
-                                      rule<segment_deleted>,
-                                      rule<segments_compacted>,
-                                      rule<leader_changed>,
-                                      rule<replica_placed>,
-                                      rule<directory_failed>,
-                                      rule<partition_deleted>,
-                                      rule<segment_copied>,
-rule<remote_segment_deleted>,
-rule<local_start_moved>,
-rule<started_from_store>,
-rule<isr_changed>};
+    static constexpr std::array rules{
+        rule<log_opened>,           rule<recovery_started>,   rule<recovery_cut>,
+        rule<recovery_finished>,    rule<batch_appended>,     rule<log_synced>,
+        rule<high_watermark_moved>, rule<log_start_moved>,    rule<log_truncated>,
+        rule<segment_rolled>,       rule<segment_deleted>,    rule<segments_compacted>,
+        rule<leader_changed>,       rule<replica_placed>,     rule<directory_failed>,
+        rule<partition_deleted>,    rule<segment_copied>,     rule<remote_segment_deleted>,
+        rule<local_start_moved>,    rule<started_from_store>, rule<isr_changed>};
     return rules;
 }
 

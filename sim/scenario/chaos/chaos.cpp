@@ -32,14 +32,14 @@ std::vector<std::string> targets_of(const Chaos& chaos, const Scenario& scenario
 FaultStep random_fault(const ChaosKind& kind, const std::string& target, Duration lasting) {
     static const std::map<std::string, std::int64_t> numbers{{"slow-disk", 20},
                                                              {"flaky-store", 3},
-{"throttle", 200'000},
+                                                             {"throttle", 200'000},
                                                              {"full-disk", 20'000},
                                                              {"clock-drift", 50'000},
                                                              {"clock-jump", 20'000'000'000}};
     static const std::map<std::string, Duration> times{{"slow-link", Duration::milliseconds(20)},
                                                        {"slow-store", Duration::milliseconds(700)},
-{"stale-store", Duration::seconds(2)},
-{"clock-skew", Duration::seconds(30)},
+                                                       {"stale-store", Duration::seconds(2)},
+                                                       {"clock-skew", Duration::seconds(30)},
                                                        {"clock-jump", Duration::seconds(3)}};
     FaultStep step;
     step.verb = kind.verb;

@@ -111,7 +111,8 @@ Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
         return Unexpected{line.error("a kind of random fault", chaos_words())};
     FaultStep step = std::get<FaultStep>(TRY(take_step(line, vocabulary_of(scenario))));
     const auto is_many = [](const std::string& node) { return node.starts_with("followers("); };
-    if ((step.first == "others" && !step.is_of_store()) || is_many(step.first) || is_many(step.second)) {
+    if ((step.first == "others" && !step.is_of_store()) || is_many(step.first) ||
+        is_many(step.second)) {
         return Unexpected{line.error_at(place,
                                         "a random fault of several nodes",
                                         "one node first, and one node or others second",
@@ -133,13 +134,14 @@ std::string print_lasting(const ChaosKind& kind) {
 
 const std::vector<std::string>& chaos_words() {
     static const std::vector<std::string> words{
-        "crash",          "power-loss",        "pause",        "cut",         "cut-one-way",
-        "clog",           "slow-disk",         "stall-disk",   "stop",        "busy",
-        "slow-link",      "throttle",          "reset",        "half-open",   "refuse-connects",
-        "hang-connects",  "wrong-host",        "full-disk",    "fail-sync",   "fail-read",
-        "no-descriptors", "dead-disk",         "clock-skew",   "clock-drift", "clock-jump",
-        "upgrade",        "stall-connections", "eavesdrop",    "meddle",      "expire-certificate",
-        "change-acl",     "dead-directory",    "move-replicas", "slow-store", "flaky-store", "dead-store", "stale-store"};
+        "crash",          "power-loss",        "pause",         "cut",         "cut-one-way",
+        "clog",           "slow-disk",         "stall-disk",    "stop",        "busy",
+        "slow-link",      "throttle",          "reset",         "half-open",   "refuse-connects",
+        "hang-connects",  "wrong-host",        "full-disk",     "fail-sync",   "fail-read",
+        "no-descriptors", "dead-disk",         "clock-skew",    "clock-drift", "clock-jump",
+        "upgrade",        "stall-connections", "eavesdrop",     "meddle",      "expire-certificate",
+        "change-acl",     "dead-directory",    "move-replicas", "slow-store",  "flaky-store",
+        "dead-store",     "stale-store"};
     return words;
 }
 

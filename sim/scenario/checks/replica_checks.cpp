@@ -105,7 +105,8 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
             opened.cut_to(e.log_end);
             opened.start_at(e.log_start);
             // It may have started from the store just before its crash.
-            opened.start_at(first_local_offset(cluster_.world().disk(node), fmt::format("{}-{}", e.topic, e.partition)));
+            opened.start_at(first_local_offset(cluster_.world().disk(node),
+                                               fmt::format("{}-{}", e.topic, e.partition)));
             opened.high_watermark = Offset(0);
             opened.is_open = true;
         },

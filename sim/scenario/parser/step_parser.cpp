@@ -91,10 +91,10 @@ constexpr std::array verbs{Verb{"crash", Object::node},
                            Verb{"change-acl", Object::node},
                            Verb{"dead-directory", Object::path},
                            Verb{"move-replicas", Object::node},
-Verb{"slow-store", Object::store},
-Verb{"flaky-store", Object::store},
-Verb{"dead-store", Object::store},
-Verb{"stale-store", Object::store}};
+                           Verb{"slow-store", Object::store},
+                           Verb{"flaky-store", Object::store},
+                           Verb{"dead-store", Object::store},
+                           Verb{"stale-store", Object::store}};
 
 const Verb* find_verb(const std::string& word) {
     const auto found =

@@ -121,7 +121,7 @@ const std::vector<std::string>& storage_promises() {
                                                 sequences,
                                                 ids_unique,
                                                 table_matches,
-tiers_complete};
+                                                tiers_complete};
     return names;
 }
 
@@ -218,9 +218,12 @@ void StorageChecks::see_tiers(NodeId node, const trace::AnyKind& kind) {
 // The committed records from `start` up to the leader's first segment must be in the store.
 void StorageChecks::check_store(const Partition& where, Offset start) {
     const auto leader = where.replicas.find(where.leader);
-    if (leader == where.replicas.end() || !leader->second.is_open || where.name.topic.starts_with("__")) return;
+    if (leader == where.replicas.end() || !leader->second.is_open ||
+        where.name.topic.starts_with("__"))
+        return;
     const std::string name = storage::partition_directory_name(where.name);
-    const Offset end = std::max(leader->second.local_start, first_local_offset(world_.disk(where.leader), name));
+    const Offset end =
+        std::max(leader->second.local_start, first_local_offset(world_.disk(where.leader), name));
     if (const auto missing = missing_in_store(world_, name, where.log.from(start), end)) {
         note(tiers_complete,
              subject(where.leader, where),

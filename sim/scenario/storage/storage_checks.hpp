@@ -40,7 +40,7 @@ private:
         Offset synced{0};
         Offset synced_max{0};          // also before truncations
         std::optional<Offset> failed;  // the segment whose sync has failed in this process
-        Offset local_start{0};  // from its last LocalStartMoved
+        Offset local_start{0};         // from its last LocalStartMoved
         Offset log_start{0};
     };
 

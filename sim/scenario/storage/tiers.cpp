@@ -15,8 +15,8 @@ constexpr std::size_t topic_id_size = 22;
 std::vector<ByteView> stored_segments(World& world, const std::string& partition) {
     std::vector<ByteView> segments;
     for (const auto& [key, content] : world.store().objects()) {
-        const bool is_own =
-            key.starts_with(partition + "-") && key.find('/') == partition.size() + 1 + topic_id_size;
+        const bool is_own = key.starts_with(partition + "-") &&
+                            key.find('/') == partition.size() + 1 + topic_id_size;
         if (is_own && key.ends_with(".log")) segments.push_back(content.view());
     }
     return segments;
