@@ -131,7 +131,7 @@ double draw_store(
         const Box box(x + 1, top + 2, columns.x_of(copy.upto) - x - 2, height);
         if (box.width < 4) continue;
         drawn = copy.upto;
-        scene.rectangle(box, stored_look(Dash::solid), event_id("batch", copy.event));
+        scene.rectangle(box, stored_look(Dash::solid), event_id("event", copy.event));
         const std::string text = fmt::format("{}–{}", copy.base, copy.upto - 1);
         if (letters.width(text) < box.width - 4) scene.text(box, text, letters.centred());
     }

@@ -136,6 +136,14 @@ TEST_F(LessonTest, AShareGroupShowsItsLocksAndArchivedRecords) {
     EXPECT_THAT(words("groups"), HasSubstr("2 · 3x\narchived"));
 }
 
+TEST_F(LessonTest, ATieredLogShowsWhatIsOnlyInTheStore) {
+    open_lesson("the-bill");
+
+    show_stop(2);
+
+    EXPECT_THAT(words("logs"), HasSubstr("only in the store"));
+}
+
 TEST_F(LessonTest, NothingGivesTheAnswerAway) {
     open_lesson("leader-crash");
     EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));

@@ -1,6 +1,7 @@
 // Transactions, compaction and values in the logs, in their pane, on the map and in the inspector.
 
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/storage/tiered.hpp"
 #include "gui/model/inspection.hpp"
 #include "gui/scene/logs/partition_logs_layout.hpp"
 #include "gui/scene/map/map_layout.hpp"
@@ -63,6 +64,30 @@ TEST_P(RecordRowsTest, OutcomesDifferByShapeAndText) {
     EXPECT_EQ(lines_with(scene, batches_[2]), "rectangle " + batches_[2] + " dashed");
     EXPECT_EQ(lines_with(scene, markers_[0]), "polygon " + markers_[0] + " filled");
     EXPECT_THAT(scene.words(), ::testing::HasSubstr("commit marker\nabort marker"));
+    expect_readable();
+}
+
+TEST_P(RecordRowsTest, TheStoreHasARowWithItsSegmentsAndFaults) {
+    namespace kinds = trace::kinds;
+    for (int i = 0; i < 8; ++i)
+        batches_.push_back(event_id("batch", orders_.append()));
+    for (const std::int64_t base : {0, 2, 4})
+        orders_.add(trace::broker,
+                    kinds::SegmentCopied{"orders", {}, Offset(base), Offset(base + 2), 200});
+    orders_.add(trace::broker, kinds::LocalStartMoved{"orders", {}, Offset(4)});
+    orders_.add(trace::broker, kinds::LogStartMoved{"orders", {}, Offset(2)});
+    orders_.add(trace::broker,
+                kinds::RemoteSegmentDeleted{"orders", {}, Offset(0), Offset(2), 200});
+    for (const char* text : {"slow-store by 5ms", "dead-store", "heal slow-store by 5ms"})
+        orders_.add(no_node, kinds::FaultInjected{text});
+
+    const Scene scene = layout_lanes(view());
+
+    EXPECT_THAT(scene.words(),
+                ::testing::HasSubstr(
+                    "store\n2–3\n4–5\nsegments in the store: 2, with 400 bytes\n✕ dead-store\n"));
+    EXPECT_THAT(lines_with(scene, batches_[3]), ::testing::HasSubstr("dotted"));
+    EXPECT_THAT(lines_with(scene, batches_[4]), ::testing::HasSubstr("filled"));
     expect_readable();
 }
 
