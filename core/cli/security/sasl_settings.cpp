@@ -3,6 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/broker/security/mechanisms.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/os/process.hpp"
 #include "core/os/security/jaas.hpp"
 #include "core/os/security/oauth/jwt_key_source.hpp"
@@ -60,6 +61,15 @@ Expected<std::shared_ptr<os::JwtKeySource>, InputError> read_key_source(
         return sasl_error(where,
                           "OAUTHBEARER has no keys",
                           "set sasl.oauthbearer.jwks.endpoint.url");
+    // An issuer signs the tokens of many services with the same keys.
+    for (const std::string claim : {"audience", "issuer"}) {
+        const std::string expected = "sasl.oauthbearer.expected." + claim;
+        const std::string waiver = "sasl.oauthbearer.allow.unverified." + claim;
+        if (!trim(settings[expected]).empty() || metadata::is_true(settings[waiver])) continue;
+        return sasl_error(where,
+                          "OAUTHBEARER would not check the " + claim + " of tokens",
+                          fmt::format("set {}, or {}=true", expected, waiver));
+    }
     Duration interval = Duration::seconds(3'600);
     TRY(read_sasl_time(settings, "sasl.oauthbearer.jwks.endpoint.refresh.ms", 1, interval));
     auto keys = os::fetch_jwt_keys(url);
@@ -82,6 +92,9 @@ Expected<void, InputError> read_bearer(broker::Properties& settings,
     os::JwtRules rules{.issuer = settings["sasl.oauthbearer.expected.issuer"]};
     for (const auto audience : split_list(settings["sasl.oauthbearer.expected.audience"], ','))
         rules.audiences.emplace(audience);
+    rules.ignores_audience =
+        rules.audiences.empty() &&
+        metadata::is_true(settings["sasl.oauthbearer.allow.unverified.audience"]);
     if (const std::string& claim = settings["sasl.oauthbearer.sub.claim.name"]; !claim.empty())
         rules.subject_claim = claim;
     TRY(read_sasl_time(settings, "sasl.oauthbearer.clock.skew.seconds", 1'000, rules.clock_skew));

@@ -66,6 +66,7 @@ Expected<void, std::string> check_signature(std::string_view token,
 }
 
 bool has_audience(const json_t* audience, const JwtRules& rules) {
+    if (rules.ignores_audience) return true;
     if (audience == nullptr) return rules.audiences.empty();
     for (std::size_t i = 0; i < json_array_size(audience); ++i) {
         if (rules.audiences.contains(json_text(json_array_get(audience, i)))) return true;

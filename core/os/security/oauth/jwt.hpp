@@ -28,6 +28,7 @@ struct JwtRules {
     std::string issuer;               // empty: any
     std::string subject_claim = "sub";
     Duration clock_skew = Duration::seconds(30);
+    bool ignores_audience = false;
 };
 
 struct JwtClaims {

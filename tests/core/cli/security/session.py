@@ -252,6 +252,7 @@ class SaslTest(NodeTest):
 
     def test_a_node_does_not_start_without_a_protection_that_was_asked_for(self):
         plain = "sasl.enabled.mechanisms=PLAIN\n"
+        signed = "sasl.enabled.mechanisms=OAUTHBEARER\nsasl.oauthbearer.jwks.endpoint.url=file:keys.json\n"
         for text, reason in (("", "SASL has no mechanism"),
                              ("sasl.enabled.mechanisms=GSSAPI", "GSSAPI is not supported"),
                              (plain, "PLAIN has no users"),
@@ -260,7 +261,9 @@ class SaslTest(NodeTest):
                              (plain + self.USERS.replace("alice=", "alice=\n"), "is not a setting"),
                              (plain + self.USERS + "sasl.server.callback.handler.class=Own", "is not supported"),
                              (plain + self.USERS + "inter.broker.listener.name=SASL_SSL", "sasl.mechanism.inter.broker.protocol"),
-                             ("sasl.enabled.mechanisms=OAUTHBEARER", "OAUTHBEARER has no keys")):
+                             ("sasl.enabled.mechanisms=OAUTHBEARER", "OAUTHBEARER has no keys"),
+                             (signed, "would not check the audience"),
+                             (signed + "sasl.oauthbearer.expected.audience=log", "would not check the issuer")):
             said = self.glasslog("broker", self.configure(1, self.LISTENERS.format(0, 0) + text), code=2)
             self.assertIn(reason, said)
             self.assertNotIn("marked-", said)
@@ -331,6 +334,7 @@ class ProtectedTest(NodeTest):
                   "sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER\nsasl.mechanism.inter.broker.protocol=SCRAM-SHA-512\n"
                   f"listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config={jaas('scram.Scram', username='node', password='marked-node')}\n"
                   f"sasl.oauthbearer.jwks.endpoint.url={self.serve_keys()}\nsasl.oauthbearer.expected.audience=log\n"
+                  "sasl.oauthbearer.allow.unverified.issuer=true\n"
                   "transaction.state.log.num.partitions=1\ntransaction.state.log.replication.factor=2\n")
         own = [f"process.roles=controller\nlisteners=CONTROLLER://127.0.0.1:{controller}\n",
                *(f"{broker}listeners=SASL_SSL://127.0.0.1:{port}\n" for port in self.ports)]
