@@ -140,6 +140,11 @@ TEST(ReleasesTest, BeginWithTheLevelsOfKafka) {
     }
 }
 
+TEST(ReleasesTest, ANewClusterGetsAVersionThatKafka43Supports) {
+    EXPECT_EQ(initial_levels(std::nullopt, {})->at("metadata.version"), 30);
+    EXPECT_EQ(initial_levels(*find_release("4.4"), {})->at("metadata.version"), 33);
+}
+
 TEST(ReleasesTest, RejectUnknownNames) {
     for (const char* name : {"9.9", "4.3-IV1", "", "4", "IV0", "3.2"})
         EXPECT_EQ(find_release(name), nullptr) << name;
@@ -161,7 +166,7 @@ TEST(ReleasesTest, AcceptOverridesAndRejectUnknownLevels) {
     ASSERT_FALSE(no_feature || no_level || no_release || two);
     EXPECT_THAT(no_feature.error().text(), HasSubstr("one of metadata.version, eligible"));
     EXPECT_THAT(no_level.error().text(), HasSubstr("a level from 0 to 1"));
-    EXPECT_THAT(no_release.error().text(), HasSubstr("a level from 7 to 30"));
+    EXPECT_THAT(no_release.error().text(), HasSubstr("a level from 7 to 33"));
     EXPECT_THAT(two.error().text(), HasSubstr("contradict"));
 }
 

@@ -101,8 +101,8 @@ TEST(ErrorsTest, HaveTheNamesOfKafka) {
         EXPECT_EQ(is_retriable(static_cast<WireError>(code)), retry == "retriable") << code_name;
     }
     EXPECT_EQ(name(static_cast<WireError>(-2)), "");
-    EXPECT_EQ(name(static_cast<WireError>(134)), "");
-    EXPECT_FALSE(is_retriable(static_cast<WireError>(134)));
+    EXPECT_EQ(name(static_cast<WireError>(137)), "");
+    EXPECT_FALSE(is_retriable(static_cast<WireError>(137)));
 }
 
 TEST(FrameTest, RoundTripsARequest) {

@@ -155,14 +155,21 @@ TEST(MetadataRecordTest, CredentialsAreNotPrinted) {
               R"("server_key":"hidden","iterations":4096})");
 }
 
+// The bytes are from the log of Apache Kafka 4.4.0.
+TEST(MetadataRecordTest, EncodesUnregisterControllerLikeKafka) {
+    const Bytes value = encode_metadata_record({UnregisterControllerRecord{NodeId(7)}, Version{0}});
+
+    EXPECT_EQ(to_hex(value.view()), "011d000000000700");
+}
+
 TEST(MetadataRecordTest, KeepsRecordsOfUnknownTypes) {
-    const std::vector<std::uint8_t> value{1, 29, 0, 9, 9};
+    const std::vector<std::uint8_t> value{1, 30, 0, 9, 9};
 
     const auto decoded = decode_metadata_record(Bytes::from(value));
 
     ASSERT_TRUE(decoded.has_value());
-    EXPECT_EQ(metadata_record_name(decoded->record), "record type 29");
-    EXPECT_EQ(to_hex(encode_metadata_record(*decoded).view()), "011d000909");
+    EXPECT_EQ(metadata_record_name(decoded->record), "record type 30");
+    EXPECT_EQ(to_hex(encode_metadata_record(*decoded).view()), "011e000909");
 }
 
 TEST(MetadataRecordTest, RejectsStringsThatAreTooLongForKafka) {

@@ -22,7 +22,7 @@ Generated from `core/cli/doctor/settings_table.cpp` and `core/metadata/configs/c
 To update it, run `cli_operations_test` with `GLASSLOG_UPDATE=1`.
 
 A node reads Kafka's `server.properties` (`glasslog broker --config FILE`); `--set KEY=VALUE`
-overrides the file. Names and defaults are those of Apache Kafka 4.3, except for defaults in bold.
+overrides the file. Names and defaults are those of Apache Kafka 4.4, except for defaults in bold.
 A change of the file needs a restart. Blanks around values, repeated words in a list, and the case
 of `true`, `false` and the names of listeners do not count. A backslash begins an escape, as in
 Java's properties files.

@@ -16,10 +16,13 @@ protected:
                         Offset offset,
                         const std::string& member = "",
                         std::int32_t generation = -1) {
-        return lab.error_of(CommitInTransaction{commit_request(member, generation, offset),
-                                                producer,
-                                                ProducerEpoch(0)});
+        const CommitInTransaction request{commit_request(member, generation, offset),
+                                          producer,
+                                          ProducerEpoch(0)};
+        return lab.error(lab.send(request, version));
     }
+
+    protocol::Version version{5};
 };
 
 TEST_F(PendingOffsetsTest, AreUnstableUntilTheMarkerAlsoAfterAFailOver) {
@@ -32,6 +35,15 @@ TEST_F(PendingOffsetsTest, AreUnstableUntilTheMarkerAlsoAfterAFailOver) {
     lab.end_transaction(early, commits);
 
     EXPECT_EQ(lab.stable().committed_offset, Offset(9));
+}
+
+TEST_F(PendingOffsetsTest, NewVersionsHaveTheErrorsOfOffsetCommit) {
+    version = protocol::Version(9);
+    EXPECT_EQ(commit_in(early, Offset(9), "a", 3), WireError::group_id_not_found);
+
+    lab.beat(joining_beat("a"));
+
+    EXPECT_EQ(commit_in(early, Offset(9), "a", 99), WireError::stale_member_epoch);
 }
 
 TEST_F(PendingOffsetsTest, AnAbortLeavesNoGroup) {

@@ -68,6 +68,23 @@ TEST_F(AuthorizerTest, AHostCountsInEveryFormOfItsAddress) {
     EXPECT_FALSE(may(read, "b"));
 }
 
+TEST_F(AuthorizerTest, ARangeOfHostsHasTheAddressesWithItsFirstBits) {
+    const auto has = [this](const char* range, const char* host) {
+        Acl allowed = acl('+', "bob", read, "a");
+        allowed.host = range;
+        set({allowed});
+        return authorizer_.decide({"User:bob", host, read, topic_type, "a"}).is_allowed;
+    };
+
+    EXPECT_TRUE(has("10.1.16.0/20", "10.1.31.255"));
+    EXPECT_FALSE(has("10.1.16.0/20", "10.1.32.0"));
+    EXPECT_FALSE(has("10.1.16.0/20", "10.1.15.255"));
+    EXPECT_TRUE(has("0.0.0.0/0", "1.2.3.4"));
+    EXPECT_FALSE(has("0.0.0.0/0", "::1"));
+    EXPECT_TRUE(has("fc00::/7", "fd12:0:0:0:0:0:0:1"));
+    EXPECT_FALSE(has("::/128", "::1"));
+}
+
 TEST_F(AuthorizerTest, AResourceWithoutAclsIsOpenOnlyAfterTheyAreLoaded) {
     authorizer_ = Authorizer({.allows_without_acl = true});
     EXPECT_FALSE(may(read, "b"));

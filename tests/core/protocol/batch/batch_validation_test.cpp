@@ -193,6 +193,17 @@ TEST(BatchValidationTest, RejectsRecordsThatDecompressToTooManyBytes) {
     EXPECT_EQ(check(bomb, {.decompressed_bytes_max = 200'000}), taken);
 }
 
+TEST(BatchValidationTest, LimitsTheSizeOfARecordOnlyIfItIsCompressed) {
+    const std::vector<std::uint8_t> zeros(1000);
+    const std::vector records{NewRecord{.timestamp = now_ms, .value = zeros}};
+    const Draft compressed(records, {.compression = Compression::gzip});
+
+    EXPECT_EQ(check(compressed, {.compressed_record_bytes_max = 999}).code,
+              WireError::invalid_record);
+    EXPECT_EQ(check(compressed, {.compressed_record_bytes_max = 1000}), taken);
+    EXPECT_EQ(check(Draft(records, {}), {.compressed_record_bytes_max = 999}), taken);
+}
+
 CheckedBatch checked(const Draft& draft, BatchRules rules = {}) {
     rules.now_ms = now_ms;
     return check_produced_batch(check_produced_format(draft.bytes(), latest).value(), rules)

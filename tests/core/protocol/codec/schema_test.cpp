@@ -54,7 +54,8 @@ std::vector<nlohmann::json> kafka_definitions(const std::string& facts) {
 TEST(SchemaTest, HasAllMessagesOfKafkaInAllVersions) {
     const auto facts = support::facts_folder();
     if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
-    std::map<std::string, std::string> expected;
+    // The definitions lack this record of Kafka 4.4; metadata_record_test.cpp has its bytes.
+    std::map<std::string, std::string> expected{{"UnregisterControllerRecord", "0"}};
     for (const auto& message : kafka_definitions(*facts)) {
         const auto versions = message["validVersions"].get<std::string>();
         if (versions != "none") expected[message["name"].get<std::string>()] = versions;

@@ -15,6 +15,7 @@ struct Instance {
     std::string process;
     std::int32_t epoch = 0;
     RoleTasks tasks = {};
+    std::optional<std::string> instance_id = {};
 };
 
 // Subtopology 0 reads "orders" and writes "by-key"; subtopology 1 reads that, and has a store.
@@ -35,6 +36,7 @@ protected:
     StreamsBeat beat_of(const Instance& member) const {
         StreamsBeat beat{.member_id = member.id,
                          .member_epoch = member.epoch,
+                         .instance_id = member.instance_id,
                          .rebalance_timeout_ms = 30'000,
                          .process_id = member.process};
         beat.active_tasks = beat.standby_tasks = beat.warmup_tasks =
@@ -50,7 +52,7 @@ protected:
         const WireError error = lab.error(token);
         if (error == WireError::coordinator_not_available) return;
         if (error != WireError::none) {
-            member = {member.id, member.process};
+            member = {member.id, member.process, 0, {}, member.instance_id};
             return;
         }
         const auto& response = lab.result<StreamsHeartbeatResult>(token).response;
@@ -58,6 +60,19 @@ protected:
         if (response.active_tasks)
             member.tasks = {from_task_list(*response.active_tasks),
                             from_task_list(*response.standby_tasks)};
+    }
+
+    // A static member stops, and will join with another id.
+    void restart(Instance& member, const std::string& process) {
+        lab.send(StreamsBeat{.member_id = member.id,
+                             .member_epoch = -2,
+                             .instance_id = member.instance_id});
+        member = {member.id + "+", process, 0, {}, member.instance_id};
+    }
+
+    bool asks_for_description(const Instance& member) {
+        return lab.result<StreamsHeartbeatResult>(lab.send(beat_of(member)))
+            .response.topology_description_required;
     }
 
     void settle(std::vector<Instance>& members) {
@@ -146,13 +161,94 @@ TEST_F(StreamsGroupTest, KeepsTheOffsetsOfAClassicGroupInBothDirections) {
     EXPECT_EQ(lab.committed(), Offset(5));
 }
 
+TEST_F(StreamsGroupTest, AStaticMemberGetsItsTasksBackAfterARestartAndAFailOver) {
+    create_internal_topics();
+    std::vector<Instance> members{{"a", "p", 0, {}, "i"}, {"b", "q"}};
+    settle(members);
+    const std::vector<Instance> before = members;
+    EXPECT_EQ(lab.error_of(beat_of({"x", "p", 0, {}, "i"})), WireError::unreleased_instance_id);
+
+    restart(members[0], "p");
+    lab.fail_over();
+    step(members[1]);
+    step(members[0]);
+
+    for (std::size_t i = 0; i < members.size(); ++i) {
+        EXPECT_EQ(members[i].tasks, before[i].tasks);
+        EXPECT_EQ(members[i].epoch, before[i].epoch);
+    }
+    EXPECT_EQ(lab.error_of(beat_of(before[0])), WireError::fenced_instance_id);
+}
+
+TEST_F(StreamsGroupTest, AStaticMemberThatStaysAwayLosesItsTasks) {
+    create_internal_topics();
+    std::vector<Instance> members{{"a", "p", 0, {}, "i"}};
+    settle(members);
+
+    restart(members[0], "p");
+    lab.run_for(Duration::seconds(46));
+
+    EXPECT_EQ(lab.group_state(), "Empty");
+}
+
+TEST_F(StreamsGroupTest, AStaticMemberDoesNotTakeItsTasksToTheProcessOfTheirStandbys) {
+    create_internal_topics();
+    std::vector<Instance> members{{"a", "p", 0, {}, "i"}, {"b", "q"}};
+    settle(members);
+
+    restart(members[0], "q");
+    settle(members);
+
+    EXPECT_EQ(lab.violation(), "");
+    EXPECT_EQ(members[0].tasks.active.size(), 4U);
+}
+
+TEST_F(StreamsGroupTest, TasksGoToTheMembersThatHaveTheirStateOnDisk) {
+    lab.configure_group({{"streams.initial.rebalance.delay.ms", "1000"}});
+    create_internal_topics();
+    std::vector<Instance> members{{"a", "p"}, {"b", "q"}};
+    StreamsBeat beat = beat_of(members[0]);
+    beat.task_offsets.emplace();
+    for (const int index : {1, 2, 3})
+        beat.task_offsets->push_back({"1", PartitionIndex(index), Offset(50)});
+
+    lab.send(beat);
+    step(members[1]);
+    lab.run_for(Duration::seconds(2));
+    settle(members);
+
+    for (const int index : {1, 2, 3})
+        EXPECT_TRUE(members[0].tasks.active.contains({"1", PartitionIndex(index)})) << index;
+}
+
+TEST_F(StreamsGroupTest, AsksForTheDescriptionUntilItHasOneAndAfterAFailOver) {
+    lab = GroupLab({.streams = {.keeps_descriptions = true}});
+    const protocol::TopologyDescription graph{{{"0", {{"source", 1, {"orders"}}}}}};
+    const Instance member{"a", "p"};
+    EXPECT_TRUE(asks_for_description(member));
+    EXPECT_FALSE(asks_for_description(member));
+    lab.run_for(Duration::seconds(31));
+    EXPECT_TRUE(asks_for_description(member));
+
+    lab.send(protocol::StreamsGroupTopologyDescriptionUpdateRequest{"g", "a", 0, graph});
+    lab.run_for(Duration::seconds(31));
+
+    EXPECT_FALSE(asks_for_description(member));
+    const Token described = lab.send(DescribeStreamsGroup{true});
+    EXPECT_EQ(
+        lab.result<protocol::StreamsGroupDescribeResponse::Group>(described).topology_description,
+        graph);
+    lab.fail_over();
+    EXPECT_TRUE(asks_for_description(member));
+}
+
 // The lab checks that no task has two owners, and no process two copies.
 TEST_F(StreamsGroupTest, ConvergesAfterLostResponsesRefusedAppendsAndFailOvers) {
     EXPECT_TRUE(rc::check([this] {
         lab = GroupLab();
         configure();
         create_internal_topics();
-        std::vector<Instance> members{{"a", "p"}, {"b", "p"}, {"c", "q"}, {"d", "r"}};
+        std::vector<Instance> members{{"a", "p"}, {"b", "p"}, {"c", "q"}, {"d", "r", 0, {}, "i"}};
         for (int steps = *rc::gen::inRange(0, 30); steps > 0; --steps) {
             Instance& member = members[*rc::gen::inRange<std::size_t>(0, members.size())];
             const int action = *rc::gen::inRange(0, 10);
@@ -160,6 +256,7 @@ TEST_F(StreamsGroupTest, ConvergesAfterLostResponsesRefusedAppendsAndFailOvers) 
             if (action == 1) lab.send(beat_of(member));
             if (action == 2) lab.fail_over();
             if (action == 3) lab.run_for(Duration::seconds(20));
+            if (action == 4 && member.instance_id) restart(member, member.process);
             if (action == 0 || action > 3) step(member);
         }
         lab.refuse_appends(false);
