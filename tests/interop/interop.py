@@ -19,8 +19,9 @@ from suite.outcome import Failure, Skip, say
 
 def tests():
     """{name: function of a session}; imported late, since the clients may be absent."""
-    from suite.cases.clients import (case_admin, case_advertised, case_clients, case_guides,
-                                     case_hostile, case_hostile_peer, case_judge, case_suites)
+    from suite.cases.clients import (case_admin, case_advertised, case_changes, case_clients,
+                                     case_guides, case_hostile, case_hostile_peer, case_judge,
+                                     case_suites)
     from suite.cases.cluster import (case_chaos, case_controller, case_digest, case_failover,
                                      case_mixed, case_quorum, case_replica_tools, case_replication)
     from suite.cases.groups import (case_group_chaos, case_group_directory, case_group_size,
@@ -42,6 +43,7 @@ def tests():
         "matrix": case_clients.run_matrix,
         "admin": case_admin.run,
         "judge": case_judge.run,
+        "changes": case_changes.run,
         "advertised": case_advertised.run,
         "kill9": case_kill9.run,
         "restarts": case_restarts.run,

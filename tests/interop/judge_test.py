@@ -34,6 +34,11 @@ class JudgeTest(unittest.TestCase):
         problems = case_judge.problems_of(report(case(1, "equal")), {("fetch", 1): "why"})
         self.assertIn("remove the line", problems[0])
 
+    def test_a_case_that_follows_a_newer_kafka_must_have_its_answer(self):
+        allowed = {("fetch", 1): "as in Kafka 4.4: why"}
+        problems = case_judge.problems_of(report(case(1, "different")), allowed)
+        self.assertIn("is not in", problems[0])
+
     def test_the_list_can_be_read(self):
         self.assertTrue(case_judge.read_exceptions(case_judge.EXCEPTIONS))
 

@@ -19,7 +19,7 @@ OWN_NODES = (7, 8, -1, 2**31 - 1)
 CHANGES_TOPICS = {"Produce", "CreateTopics", "DeleteTopics", "DeleteRecords", "CreatePartitions",
                   "AlterConfigs", "IncrementalAlterConfigs", "AlterPartitionReassignments",
                   "WriteTxnMarkers"}
-CHANGES_NODES = {"UnregisterBroker", "AddRaftVoter", "RemoveRaftVoter"}
+CHANGES_NODES = {"UnregisterBroker", "UnregisterController", "AddRaftVoter", "RemoveRaftVoter"}
 CHANGES_CLUSTER = {"UpdateFeatures", "AlterClientQuotas"}
 QUORUM_APIS = {"Vote", "BeginQuorumEpoch", "EndQuorumEpoch", "Fetch", "FetchSnapshot",
                "DescribeQuorum", "UpdateRaftVoter"}

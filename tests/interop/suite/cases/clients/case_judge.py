@@ -12,6 +12,10 @@ AREAS = ("produce", "idempotence", "fetch", "list-offsets", "metadata", "topics"
 # The cases that need a controller's listener; each must be in the report.
 AT_CONTROLLER = {("admin", 641), ("wire", 707), ("wire", 708)}
 EXCEPTIONS = place.HERE / "judge_exceptions.txt"
+# What the judge prints for a newer Kafka than the recorded one. An exception whose reason begins
+# with FOLLOWS_NEWER must differ in the same way.
+NEWER = place.HERE.parent / "golden" / "wire" / "judge_of_kafka_4.4.txt"
+FOLLOWS_NEWER = "as in Kafka 4.4"
 SECONDS = 170
 
 
@@ -46,6 +50,10 @@ def problems_of(report, allowed):
     problems = [f"{name(c)}: " + (f"blocked: {c['got']}" if c["status"] == "blocked"
                                   else f"expected {c['expected']}; got {c['got']}")
                 for key, c in judged.items() if key not in allowed]
+    newer = NEWER.read_text().splitlines()
+    problems += [f"{name(c)}: got {c['got']}, which is not in {NEWER.name}"
+                 for key, c in judged.items() if allowed.get(key, "").startswith(FOLLOWS_NEWER)
+                 and f"{name(c)}: expected {c['expected']}; got {c['got']}" not in newer]
     problems += [f"{f['area']}, set-up: {f['step']}: expected to work; got {f['got']}"
                  for f in report["setupFailures"]]
     problems += [f"{area} {n} is listed in {EXCEPTIONS.name} and does not differ: remove the line"
