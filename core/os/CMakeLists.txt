@@ -52,3 +52,11 @@ glasslog_library(glasslog_os_security
         security/oauth/jwt.hpp security/oauth/jwt_key_source.hpp security/tls_transport.hpp
     DEPENDS glasslog_os
     EXTERNAL OpenSSL::SSL ${GSASL} ${CJOSE} ${JANSSON})
+
+# The stores of tiered storage. Only the `glasslog` command links it.
+find_library(CURL curl REQUIRED)
+glasslog_library(glasslog_os_store
+    SOURCES store/directory_store.cpp store/s3_store.cpp store/store_threads.cpp
+    HEADERS store/blocking_store.hpp store/directory_store.hpp store/s3_store.hpp store/store_threads.hpp
+    DEPENDS glasslog_os
+    EXTERNAL OpenSSL::Crypto ${CURL})

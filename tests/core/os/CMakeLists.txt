@@ -6,6 +6,9 @@ glasslog_test(web_server_test LABEL fast SOURCES http/web_server_test.cpp DEPEND
 glasslog_test(security_test LABEL fast
     SOURCES security/jaas_test.cpp security/key_store_test.cpp security/sasl_server_test.cpp security/tls_transport_test.cpp
     DEPENDS glasslog_os_security)
+glasslog_test(store_test LABEL fast
+    SOURCES store/directory_store_test.cpp store/store_threads_test.cpp
+    DEPENDS glasslog_os_store)
 glasslog_test(os_cost_test LABEL fast
     SOURCES cost_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp
     DEPENDS glasslog_os)
