@@ -125,6 +125,23 @@ constexpr std::array flags{
     FlagOption{"glasslog.log.json", &Config::logs_json},
 };
 
+// In Kafka these belong to plug-ins, so its table of settings does not have them.
+constexpr std::string_view tiered_keys[] = {
+    "rsm.config.dir",
+    "rsm.config.timeout.ms",
+    "rsm.config.s3.bucket",
+    "rsm.config.s3.endpoint",
+    "rsm.config.s3.region",
+    "rsm.config.s3.prefix",
+    "rsm.config.s3.addressing",
+    "rsm.config.s3.access.key.id",
+    "rsm.config.s3.secret.access.key",
+    "rsm.config.s3.ca.file",
+    "rlmm.config.remote.log.metadata.topic.num.partitions",
+    "rlmm.config.remote.log.metadata.topic.replication.factor",
+    "rlmm.config.remote.log.metadata.topic.min.isr",
+};
+
 constexpr const char* metrics_listener_key = "glasslog.metrics.listener";
 
 Expected<std::int64_t, InputError> number_in(const std::string& where,
@@ -453,7 +470,8 @@ std::vector<std::string> unknown_keys(const Config& config) {
             metadata::find_broker_config(key) != nullptr || is_of(key, numbers) ||
             is_of(key, durations) || is_of(key, flags) || key == metrics_listener_key ||
             key == "glasslog.anonymous.listeners" || is_zookeeper_setting(key) ||
-            is_authorizer_setting(config.properties, key) || key.starts_with("listener.name.");
+            is_authorizer_setting(config.properties, key) || key.starts_with("listener.name.") ||
+            std::ranges::count(tiered_keys, std::string_view(key)) > 0;
         if (!is_known) unknown.push_back(key);
     }
     return unknown;

@@ -35,6 +35,9 @@ std::string nearest_setting(const std::string& key) {
         known.emplace_back(definition.name);
     for (const DescribedSetting& setting : own_settings().settings)
         known.emplace_back(setting.key);
+    for (const DescribedSetting& setting : tiered_settings()) {
+        if (metadata::find_broker_config(setting.key) == nullptr) known.emplace_back(setting.key);
+    }
     const std::string nearest = sim::nearest_word(key, known);
     return nearest == "log.dir" ? "log.dirs" : nearest;
 }

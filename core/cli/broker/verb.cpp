@@ -11,6 +11,7 @@
 #include "core/cli/broker/output/log_line.hpp"
 #include "core/cli/broker/output/trace_flusher.hpp"
 #include "core/cli/broker/output/trace_output.hpp"
+#include "core/cli/broker/store_settings.hpp"
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/messages.hpp"
 #include "core/cli/security/node_transport.hpp"
@@ -180,12 +181,20 @@ os::OsNodeConfig node_config(const broker::Config& config,
             }};
 }
 
+// What was read and checked before the node starts.
+struct NodeSetup {
+    const NodeDirectory& directory;
+    const NodeSecurity& security;
+    std::shared_ptr<os::BlockingStore> store;  // null without tiered storage
+    os::StoreThreadOptions store_threads;
+};
+
 // `parent` is the process that a temporary broker runs for.
 ExitCode serve(broker::Config config,
-               const NodeDirectory& directory,
-               const NodeSecurity& security,
+               const NodeSetup& setup,
                TraceOutput& output,
                std::optional<int> parent) {
+    const NodeSecurity& security = setup.security;
     config.creating_logs_max = creating_logs_max(config);
     std::vector<BrokerTrace*> traces;
     os::OsNode node(node_config(config, output, traces));
@@ -195,8 +204,12 @@ ExitCode serve(broker::Config config,
         const auto flushers = flushers_of(node, traces);
         std::list<NodeTransport> transports;
         std::vector<runtime::Runtime> runtimes;
-        for (const runtime::Runtime& plain : node.runtimes())
+        std::optional<os::StoreThreads> store;
+        if (setup.store) store.emplace(node, setup.store, setup.store_threads);
+        for (runtime::Runtime& plain : node.runtimes()) {
+            if (store) plain.store = &store->of(plain.reactor);
             runtimes.push_back(transports.emplace_back(plain, security).runtime());
+        }
         broker::Broker broker(runtimes, config);
         const auto abandon = [&](IoError error) {
             failure = std::move(error);
@@ -225,7 +238,7 @@ ExitCode serve(broker::Config config,
         };
         ClusterCheck cluster_check(runtimes[0].with(transports.front().to_controllers()),
                                    config,
-                                   directory);
+                                   setup.directory);
         cluster_check.start([&](const Expected<void, IoError>& passed) {
             if (!passed) return abandon(passed.error());
             if (is_stopping) return;
@@ -289,6 +302,8 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     }
     const auto security = read_node_security(*config, flags.node.where());
     if (!security) return complain("broker", security.error());
+    const auto store_settings = read_store_settings(*config, flags.node.where());
+    if (!store_settings) return complain("broker", store_settings.error());
     const auto directory = check_node_directory(*config);
     if (!directory) return complain("broker", directory.error());
     const auto reserved_max = plan_broker_id(*config, directory->node_id, flags.node.where());
@@ -307,7 +322,14 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     if (!output) return complain("broker", output.error());
     if ((*output)->is_ring() && config->reactor_count > 1)
         return complain("broker", ring_needs_one);
-    return serve(*config, *directory, *security, **output, parent);
+    NodeSetup setup{.directory = *directory, .security = *security};
+    if (const std::optional<StoreSettings>& settings = *store_settings) {
+        const auto store = open_store(*settings);
+        if (!store) return complain("broker", store.error());
+        setup.store = *store;
+        setup.store_threads = settings->threads;
+    }
+    return serve(*config, setup, **output, parent);
 }
 
 // A broker for the tests of an application: docs/testing-your-application.md.
@@ -331,10 +353,12 @@ ExitCode run_temporary(BrokerFlags flags) {
          {"group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1"})
         flags.node.properties.emplace(flags.node.properties.begin(), setting);
     const ExitCode code = run(flags, parent);
-    if (const auto removed = os::remove_tree(*directory); !removed)
-        print_line({.logs_json = flags.logs_json},
-                   trace::LogLevel::warning,
-                   removed.error().text());
+    for (const std::string& path : {*directory, default_store_directory(*directory)}) {
+        if (const auto removed = os::remove_tree(path); !removed)
+            print_line({.logs_json = flags.logs_json},
+                       trace::LogLevel::warning,
+                       removed.error().text());
+    }
     return code;
 }
 

@@ -322,6 +322,51 @@ constexpr DescribedSetting quorum_setting_rows[] = {
      "A broker that cannot register within this time stops."},
 };
 
+constexpr DescribedSetting tiered_setting_rows[] = {
+    {"remote.log.storage.system.enable",
+     "Allows tiered topics; set it on all nodes. See [tiered-stores.md](tiered-stores.md)."},
+    {"rsm.config.dir",
+     "The directory of the store. It must exist, and all brokers must share it.",
+     "for a single node, the data directory and -store"},
+    {"rsm.config.s3.bucket", "Uses this bucket of S3 as the store."},
+    {"rsm.config.s3.endpoint", "http://HOST:PORT or https://HOST:PORT of the server.", "AWS"},
+    {"rsm.config.s3.region", "The region of the bucket.", "AWS_REGION, or us-east-1"},
+    {"rsm.config.s3.prefix", "A folder in the bucket for all objects."},
+    {"rsm.config.s3.addressing",
+     "path or host: the part of a URL that names the bucket.",
+     "path with an endpoint"},
+    {"rsm.config.s3.access.key.id", "The id of the access key.", "AWS_ACCESS_KEY_ID"},
+    {"rsm.config.s3.secret.access.key", "Its secret.", "AWS_SECRET_ACCESS_KEY"},
+    {"rsm.config.s3.ca.file", "The CAs of the server, as PEM; by default those of the system."},
+    {"rsm.config.timeout.ms",
+     "A call of the store fails after this time without progress.",
+     "30000"},
+    {"remote.log.manager.task.interval.ms",
+     "How often a leader looks for segments to copy to the store, or to delete there."},
+    {"remote.log.manager.copier.thread.pool.size",
+     "Partitions that copy or delete at a time. At most 64 threads write to the store."},
+    {"remote.log.manager.copy.max.bytes.per.second", "Limits the copies of a broker to the store."},
+    {"remote.log.manager.fetch.max.bytes.per.second", "Limits its reads from the store."},
+    {"remote.log.reader.threads", "Threads that read from the store; at most 64 are used."},
+    {"remote.log.reader.max.pending.tasks", "Reads from the store that can be in progress."},
+    {"remote.fetch.max.wait.ms", "How long a Fetch waits for records from the store."},
+    {"remote.list.offsets.request.timeout.ms", "The time limit of a search by time in the store."},
+    {"remote.log.index.file.cache.total.size.bytes",
+     "Memory for what was read from the store; at most 128 MiB are used."},
+    {"follower.fetch.last.tiered.offset.enable",
+     "An empty follower begins behind the last record in the store, not at the leader's first "
+     "local record."},
+    {"rlmm.config.remote.log.metadata.topic.num.partitions",
+     "Partitions of __remote_log_metadata, when it is created.",
+     "50"},
+    {"rlmm.config.remote.log.metadata.topic.replication.factor",
+     "Its replicas; 1 for a single node.",
+     "3"},
+    {"rlmm.config.remote.log.metadata.topic.min.isr",
+     "Its min.insync.replicas; 1 for a single node.",
+     "2"},
+};
+
 constexpr DescribedSetting glasslog_setting_rows[] = {
     {"glasslog.reactors", "Threads that serve requests, from 1 to 64.", "1"},
     {"glasslog.metrics.listener", "HOST:PORT for /metrics and /health over HTTP.", "none"},
@@ -353,6 +398,13 @@ constexpr DescribedSetting topic_setting_rows[] = {
     {"delete.retention.ms", "How long a tombstone or a marker stays after its first compaction."},
     {"retention.ms", "Deletes segments whose records are older; -1: never."},
     {"retention.bytes", "Deletes the oldest segments of a larger partition; -1: never."},
+    {"remote.storage.enable", "Copies closed segments to the store of tiered storage."},
+    {"local.retention.ms",
+     "Deletes older segments from the local disk once they are in the store; -2: retention.ms."},
+    {"local.retention.bytes", "The same for a larger local log; -2: retention.bytes."},
+    {"remote.log.copy.disable", "Copies no further segments; those in the store stay readable."},
+    {"remote.log.delete.on.disable",
+     "Allows remote.storage.enable=false, which deletes the segments in the store."},
     {"segment.bytes", "Begins a new segment at this size."},
     {"segment.ms", "Begins a new segment after this time."},
     {"segment.jitter.ms", "Shortens that time by a random part of this one."},
@@ -385,6 +437,7 @@ constexpr SettingSection setting_sections[] = {
     {"ZooKeeper mode", zookeeper_setting_rows},
     {"Topics and logs", log_setting_rows},
     {"Replication", replication_setting_rows},
+    {"Tiered storage", tiered_setting_rows},
     {"Groups and their offsets", group_setting_rows},
     {"Transactions", transaction_setting_rows},
     {"Controllers", quorum_setting_rows},
@@ -431,6 +484,10 @@ std::span<const SettingSection> broker_setting_sections() {
 
 SettingSection own_settings() {
     return broker_setting_sections().back();
+}
+
+std::span<const DescribedSetting> tiered_settings() {
+    return tiered_setting_rows;
 }
 
 std::span<const DescribedSetting> described_topic_settings() {

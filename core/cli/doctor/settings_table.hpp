@@ -29,6 +29,9 @@ std::span<const SettingSection> broker_setting_sections();
 // The section with the settings that Kafka does not have.
 SettingSection own_settings();
 
+// The settings of brokers for tiered storage.
+std::span<const DescribedSetting> tiered_settings();
+
 std::span<const DescribedSetting> described_topic_settings();
 
 // True for a key of server.properties that is described, or is the default of a described topic

@@ -3,6 +3,7 @@
 #include "core/cli/broker/checks/broker_id.hpp"
 #include "core/cli/broker/checks/start_checks.hpp"
 #include "core/cli/broker/node_flags.hpp"
+#include "core/cli/broker/store_settings.hpp"
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/json.hpp"
 #include "core/cli/messages.hpp"
@@ -69,6 +70,8 @@ Diagnoses examine_node(const broker::Config& config) {
     broker::Config secured = config;
     if (const auto security = read_node_security(secured, "security"); !security)
         all.push_back({Severity::failure, "settings", security.error().text()});
+    if (const auto store = read_store_settings(config, "tiered storage"); !store)
+        all.push_back({Severity::failure, "settings", store.error().text()});
     for (const std::string& warning : unknown_setting_warnings(config))
         all.push_back({Severity::warning, "settings", warning});
     diagnose_unused_settings(config, all);

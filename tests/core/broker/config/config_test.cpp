@@ -261,10 +261,12 @@ TEST(ConfigTest, RejectsInvalidDefaultsOfTopics) {
 }
 
 TEST(ConfigTest, ListsUnknownSettings) {
-    const auto config =
-        config_of("log.dirs=/tmp/a\nlog.segment.byte=5\nglasslog.reactors=2\nfoo=1");
+    const auto config = config_of(
+        "log.dirs=/tmp/a\nlog.segment.byte=5\nglasslog.reactors=2\nfoo=1\n"
+        "rsm.config.dir=/a\nrsm.config.dirs=/a");
     ASSERT_TRUE(config.has_value());
-    EXPECT_THAT(unknown_keys(*config), testing::ElementsAre("foo", "log.segment.byte"));
+    EXPECT_THAT(unknown_keys(*config),
+                testing::ElementsAre("foo", "log.segment.byte", "rsm.config.dirs"));
 }
 
 TEST(ConfigTest, ParsesAllFormsOfListeners) {
