@@ -78,6 +78,7 @@ Expected<void, InputError> make_node_files(const ClusterPlan& plan) {
     for (const NodePlan& node : plan.nodes) {
         const auto made = os::make_directories(node.data);
         if (!made) return Unexpected{unwritable(made.error())};
+        if (node.is_tiered) TRY(create_directory(plan.store_directory()));
         const std::string text = properties_text(plan, node);
         const auto written = os::replace_file(node.config_file(), as_bytes(text));
         if (!written) return Unexpected{unwritable(written.error())};

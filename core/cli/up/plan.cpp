@@ -40,6 +40,7 @@ NodePlan make_node(const PlanWish& wish, std::int32_t number, Roles roles) {
     node.id = NodeId(number);
     node.directory = fmt::format("{}/node-{}", wish.directory, number);
     node.data = node.directory + "/data";
+    node.is_tiered = wish.is_tiered;
     if (roles != Roles::controller) node.broker = endpoint_at(port);
     if (roles != Roles::broker) node.controller = endpoint_at(port + controller_port_distance);
     if (node.broker && wish.zones)
@@ -89,6 +90,22 @@ std::string replication_text(std::int64_t broker_count) {
         "share.coordinator.state.topic.min.isr={1}\n",
         copies,
         least);
+}
+
+// The intervals are shorter than Kafka's, so that a class sees segments move within seconds.
+std::string tiered_text(const ClusterPlan& plan, std::int64_t broker_count) {
+    const auto copies = std::min<std::int64_t>(broker_count, 3);
+    return fmt::format(
+        "remote.log.storage.system.enable=true\n"
+        "rsm.config.dir={}\n"
+        "rlmm.config.remote.log.metadata.topic.num.partitions=3\n"
+        "rlmm.config.remote.log.metadata.topic.replication.factor={}\n"
+        "rlmm.config.remote.log.metadata.topic.min.isr={}\n"
+        "remote.log.manager.task.interval.ms=1000\n"
+        "log.retention.check.interval.ms=1000\n",
+        with_doubled_backslashes(plan.store_directory()),
+        copies,
+        copies == 3 ? 2 : 1);
 }
 
 std::string heading(const ClusterPlan& plan, const NodePlan& node) {
@@ -222,9 +239,11 @@ std::string properties_text(const ClusterPlan& plan, const NodePlan& node) {
     text += plan.has_zookeeper() ? zookeeper_mode_text(plan, node) : kraft_text(plan, node);
     if (!node.rack.empty()) text += fmt::format("broker.rack={}\n", node.rack);
     text += fmt::format("log.dirs={}\n", with_doubled_backslashes(node.data));
-    return text + replication_text(std::ranges::count_if(plan.nodes, [](const NodePlan& one) {
-               return one.broker.has_value();
-           }));
+    const auto broker_count = std::ranges::count_if(plan.nodes, [](const NodePlan& one) {
+        return one.broker.has_value();
+    });
+    text += replication_text(broker_count);
+    return node.is_tiered ? text + tiered_text(plan, broker_count) : text;
 }
 
 Expected<NodePlan, InputError> read_node(std::string_view text,
@@ -239,6 +258,8 @@ Expected<NodePlan, InputError> read_node(std::string_view text,
         node.controller = config.quorum.listeners.front().advertised;
     const auto rack = config.properties.find("broker.rack");
     if (rack != config.properties.end()) node.rack = rack->second;
+    const auto tiered = config.properties.find("remote.log.storage.system.enable");
+    node.is_tiered = tiered != config.properties.end() && tiered->second == "true";
     return node;
 }
 
@@ -262,6 +283,10 @@ Expected<NodePlan, InputError> read_zookeeper_node(std::string_view text,
 }
 
 Expected<void, InputError> check_wish(const ClusterPlan& existing, const PlanWish& wish) {
+    if (wish.is_tiered && !std::ranges::all_of(existing.nodes, &NodePlan::is_tiered)) {
+        return Unexpected{
+            contradiction(existing.directory, "--tiered", "a cluster without tiered storage")};
+    }
     std::int32_t both = 0;
     std::int32_t brokers = 0;
     std::int32_t controllers = 0;

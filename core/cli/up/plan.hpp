@@ -7,6 +7,7 @@
 //   DIR/node-1/server.properties     the configuration of the node; created only once
 //   DIR/node-4/zoo.cfg               the same for a ZooKeeper server
 //   DIR/node-1/data/ log trace       the data directory, log file and trace of the node
+//   DIR/store/                       the store of tiered storage, with --tiered
 //   DIR/lock control up.json         the state of the running cluster; see files.hpp
 //
 // Node i uses port PORT+i-1 for clients and PORT+1000+i-1 for the quorum. Without --port, the
@@ -39,6 +40,8 @@ struct NodePlan {
     std::optional<runtime::Endpoint> zookeeper;  // for clients
     std::optional<runtime::Endpoint> ensemble;   // for the other servers, if there are any
 
+    bool is_tiered = false;  // remote.log.storage.system.enable
+
     std::string config_file() const {
         return directory + (zookeeper ? "/zoo.cfg" : "/server.properties");
     }
@@ -57,6 +60,8 @@ struct ClusterPlan {
     std::vector<NodePlan> nodes;  // by id
 
     bool has_zookeeper() const;
+
+    std::string store_directory() const { return directory + "/store"; }
 };
 
 // The cluster that the command line asks for. Either nodes, or controllers and brokers, or
@@ -69,6 +74,7 @@ struct PlanWish {
     std::optional<std::int32_t> port;
     std::optional<std::int32_t> zones;  // racks zone-1 to zone-N, which the brokers use in turn
     std::optional<std::int32_t> zookeeper_servers;
+    bool is_tiered = false;
 };
 
 inline constexpr std::string_view controller_listener_name = "CONTROLLER";

@@ -224,6 +224,10 @@ void add_node_flags(CLI::App& verb, UpFlags& flags) {
             "Spread the brokers over the racks zone-1 to zone-N (broker.rack); the replicas "
             "of a partition are on different racks")
         ->check(CLI::Range(1, 100));
+    verb.add_flag("--tiered",
+                  flags.wish.is_tiered,
+                  "Enable tiered storage, with DIR/store as the store of all brokers")
+        ->excludes("--zookeeper");
     verb.add_option("--scenario FILE",
                     flags.scenario,
                     "Start the cluster and the topics of a scenario, and play its crashes, pauses, "

@@ -65,8 +65,9 @@ TEST(UpPlanTest, RejectsInvalidClusters) {
 }
 
 TEST(UpPlanTest, BrokersAcceptTheGeneratedProperties) {
-    for (const PlanWish& wish :
-         {PlanWish{}, PlanWish{.nodes = 1}, PlanWish{.controllers = 3, .brokers = 2, .zones = 2}}) {
+    for (const PlanWish& wish : {PlanWish{},
+                                 PlanWish{.nodes = 1, .is_tiered = true},
+                                 PlanWish{.controllers = 3, .brokers = 2, .zones = 2}}) {
         const ClusterPlan plan = plan_of(wish);
         for (const NodePlan& node : plan.nodes) {
             const std::string text = properties_text(plan, node);
