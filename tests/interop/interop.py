@@ -30,6 +30,8 @@ def tests():
                                     case_share_tools, case_streams_group)
     from suite.cases.storage import (case_compaction, case_directory, case_disk, case_dump,
                                      case_kill9, case_log_dirs, case_restarts, case_storage)
+    from suite.cases.tiered import (case_tiered_behaviour, case_tiered_chaos, case_tiered_s3,
+                                    case_tiered_speed)
     from suite.cases.transactions import case_chain, case_transactions
     from suite.engines import runner as engines
     from suite.reports import runner as reports
@@ -75,6 +77,10 @@ def tests():
         "share-chaos": case_share_chaos.run,
         "share-speed": case_share_speed.run,
         "streams-group": case_streams_group.run,
+        "tiered-behaviour": case_tiered_behaviour.run,
+        "tiered-s3": case_tiered_s3.run,
+        "tiered-chaos": case_tiered_chaos.run,
+        "tiered-speed": case_tiered_speed.run,
         "transactions": case_transactions.run,
         "transaction-directory": case_transactions.run_directory,
         "transaction-client": case_transactions.run_own_client,
@@ -106,7 +112,8 @@ def parse(arguments):
                         help="groups, transactions: these clients; the suites of clients: these "
                              "tests; hostile-peer: these listeners; transaction-client: these "
                              "brokers; seams: these pairs; reports: these probes; engines: "
-                             "these jobs; share-tools: these parts; share-speed: these brokers")
+                             "these jobs; share-tools, tiered-behaviour: these parts; share-speed: "
+                             "these brokers")
     parser.add_argument("--older-bin", metavar="PATH",
                         help="seams: the glasslog program from which the cluster is upgraded")
     parser.add_argument("--older-scenarios", metavar="DIR",
@@ -116,8 +123,11 @@ def parse(arguments):
     parser.add_argument("--kafka", action="store_true",
                         help="chaos, failover, replica-tools, group-chaos, group-size, engines, "
                              "reports, share-tools, share-chaos, share-speed, streams-group, "
-                             "the suites of clients: test Apache Kafka instead "
-                             "(KAFKA_PEER=DIR: another version)")
+                             "tiered-behaviour, tiered-speed, the suites of clients: test Apache "
+                             "Kafka instead (KAFKA_PEER=DIR: another version)")
+    parser.add_argument("--s3", metavar="URL/BUCKET",
+                        help="tiered-s3: use this server, with AWS_ACCESS_KEY_ID and "
+                             "AWS_SECRET_ACCESS_KEY")
     parser.add_argument("--compare", action="store_true",
                         help="engines: run each job on Apache Kafka, too")
     parser.add_argument("--json", action="store_true",

@@ -8,8 +8,8 @@
 #   tests/interop/setup.sh --with PART [DIR]
 #
 # A PART takes minutes or needs another toolchain, so it is installed by the test that needs it:
-# kafkajs, confluent-js, franz-go, sarama, librdkafka-suite, kafka-python-suite; and for zookeeper/:
-# zookeeper, zookeeper-classes, kafka39, kazoo, kazoo-suite.
+# kafkajs, confluent-js, franz-go, sarama, librdkafka-suite, kafka-python-suite, kafka-store; and for
+# zookeeper/: zookeeper, zookeeper-classes, kafka39, kazoo, kazoo-suite.
 set -euo pipefail
 part=
 if [ "${1:-}" = --with ]; then
@@ -139,6 +139,13 @@ install_kafka_python_suite() {
         echo 'ExternalService = SpawnedService = lambda *_: None' >test/service.py
 }
 
+# The test jar with LocalTieredStorage, in the version of the other jars.
+install_kafka_store() {
+    rm -rf "$dir/kafka-store" &&
+        mvn -q -B -f "$here/pom.xml" dependency:copy "-DoutputDirectory=$dir/kafka-store" \
+            "-Dartifact=org.apache.kafka:kafka-storage:$(sed -n 's|.*<kafka.version>\(.*\)<.*|\1|p' "$here/pom.xml"):jar:test"
+}
+
 zookeeper_pom="$here/zookeeper/pom.xml"
 
 fetch_profile() {
@@ -168,6 +175,7 @@ if [ -n "$part" ]; then
     franz-go) once franz_go "$here"/members/go/* ;;
     sarama) once sarama "$here"/members/sarama/* ;;
     kafka-python-suite) once kafka_python_suite "$here/requirements.txt" ;;
+    kafka-store) once kafka_store "$here/pom.xml" ;;
     zookeeper | kafka39) once "$part" "$zookeeper_pom" ;;
     zookeeper-classes) once zookeeper_classes "$zookeeper_pom" "$here"/zookeeper/java/*.java ;;
     kazoo) once kazoo "$here/requirements.txt" ;;
