@@ -1,6 +1,7 @@
 #include "core/cli/broker/store_settings.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/broker/config/node_options.hpp"
 #include "core/cli/up/files.hpp"
 #include "core/os/process.hpp"
 #include "core/os/store/directory_store.hpp"
@@ -101,7 +102,7 @@ private:
             return reject(fmt::format("rsm.config.dir={} is not a directory", settings.directory),
                           "mount its file system; if the store is new, create the directory");
         }
-        if (!text("process.roles").empty()) {
+        if (broker::is_part_of_cluster(config_)) {
             return reject("tiered storage in a cluster needs a store that all brokers share",
                           "set rsm.config.dir to a shared directory, or set rsm.config.s3.bucket");
         }

@@ -455,6 +455,12 @@ constexpr std::string_view dynamic_broker_keys[] = {"max.connections",
                                                     "log.cleaner.io.buffer.load.factor",
                                                     "log.cleaner.io.buffer.size",
                                                     "log.cleaner.io.max.bytes.per.second",
+                                                    "remote.fetch.max.wait.ms",
+                                                    "remote.list.offsets.request.timeout.ms",
+                                                    "remote.log.index.file.cache.total.size.bytes",
+                                                    "remote.log.manager.copy.max.bytes.per.second",
+                                                    "remote.log.manager.fetch.max.bytes.per.second",
+                                                    "follower.fetch.last.tiered.offset.enable",
                                                     "leader.replication.throttled.rate",
                                                     "follower.replication.throttled.rate"};
 
