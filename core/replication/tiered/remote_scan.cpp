@@ -32,6 +32,21 @@ const std::uint8_t* last_entry(const Bytes& index, std::size_t entry_bytes, std:
     return found;
 }
 
+// Checks the fields that the CRC does not cover. previous_end: of the batch before.
+bool belongs_to(const RemoteSegment& segment,
+                const protocol::BatchView& batch,
+                Offset previous_end) {
+    const Offset base = batch.base_offset();
+    if (base < previous_end || base > segment.last || batch.last_offset_delta() < 0 ||
+        batch.last_offset_delta() > segment.last - base)
+        return false;
+    const auto later = std::ranges::upper_bound(segment.epochs,
+                                                batch.last_offset(),
+                                                {},
+                                                &RemoteSegment::Epoch::start);
+    return later == segment.epochs.begin() || std::prev(later)->epoch == batch.leader_epoch();
+}
+
 }  // namespace
 
 RemoteScan::RemoteScan(ObjectCache& cache, ChainPtr chain, RemoteQuery query, TieringRule rule)
@@ -91,6 +106,7 @@ void RemoteScan::add_aborted(const Bytes& index) {
 
 void RemoteScan::begin_span() {
     sought_ = std::max(query_.read.from, span().from);
+    scanned_end_ = span().segment.base;
     if (query_.timestamp)
         return get(span(), SegmentFile::time_index, whole_object, &RemoteScan::seek_time);
     query_.read.upto = aborted_.upto;
@@ -139,6 +155,9 @@ void RemoteScan::parse(const Bytes& block) {
     auto batch = protocol::BatchView::read(bytes.view());
     for (; batch; batch = protocol::BatchView::read(bytes.view().subspan(at))) {
         if (!batch->is_crc_right()) return fail("a batch has a wrong CRC");
+        if (!belongs_to(span().segment, *batch, scanned_end_))
+            return fail("a batch has a wrong offset or epoch");
+        scanned_end_ = batch->next_offset();
         if (std::exchange(is_at_index_entry_, false) && batch->base_offset() > sought_)
             return fail("its index is wrong");
         if (batch->base_offset() >= std::min(query_.read.upto, span().upto)) return end_span();

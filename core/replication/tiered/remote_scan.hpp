@@ -67,6 +67,7 @@ private:
     log::AbortedSearch aborted_;
     std::string object_;          // that was requested last
     Offset sought_;               // the scan of the segment begins at or before it
+    Offset scanned_end_;          // of the previous batch
     std::uint64_t position_ = 0;  // in the segment, after `partial_`
     bool is_at_index_entry_ = false;
     Payload partial_;  // the start of a batch that continues in the next block

@@ -12,3 +12,5 @@ glasslog_test(partition_cost_test LABEL fast
 glasslog_test(growth_test LABEL fast
     SOURCES growth_test.cpp replica_lab.cpp ${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp
     DEPENDS glasslog_replication_driver glasslog_sim)
+glasslog_test(tiered_test LABEL fast SOURCES tiered/remote_log_test.cpp tiered/remote_scan_test.cpp
+    DEPENDS glasslog_replication_driver glasslog_sim)

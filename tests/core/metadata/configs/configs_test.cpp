@@ -2,6 +2,7 @@
 
 #include "tests/support/facts.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
@@ -163,6 +164,31 @@ TEST_F(ConfigsTest, TopicKeysAreThoseOfKafka) {
 
 TEST_F(ConfigsTest, BrokerKeysAreThoseOfKafka) {
     compare_with_facts("broker.json", broker_config_table());
+}
+
+TEST_F(ConfigsTest, RejectsSettingsThatTieredStorageCannotHonour) {
+    const ConfigValues tiered{{"remote.storage.enable", "true"}};
+    const auto why =
+        [&](const ConfigValues& before, ConfigValues after, std::string_view topic = "orders") {
+            after.insert(tiered.begin(), tiered.end());
+            return tiering_complaint(layers(), {topic, before, after}).value_or("accepted");
+        };
+    EXPECT_THAT(why({}, {}), testing::HasSubstr("remote.log.storage.system.enable=true"));
+    file["remote.log.storage.system.enable"] = "true";
+
+    EXPECT_EQ(why({}, {{"local.retention.ms", "1"}, {"local.retention.bytes", "9"}}), "accepted");
+    EXPECT_THAT(why({}, {}, "__remote_log_metadata"), testing::HasSubstr("internal"));
+    EXPECT_THAT(why({}, {{"cleanup.policy", "compact,delete"}}), testing::HasSubstr("compacted"));
+    EXPECT_THAT(why({}, {{"local.retention.ms", "-1"}}), testing::HasSubstr("more than"));
+    EXPECT_THAT(why({}, {{"local.retention.bytes", "9"}, {"retention.bytes", "8"}}),
+                testing::HasSubstr("more than"));
+    EXPECT_THAT(why({}, {{"local.retention.ms", "1"}, {"remote.log.copy.disable", "true"}}),
+                testing::HasSubstr("-2"));
+    EXPECT_THAT(why(tiered, {{"remote.storage.enable", "false"}}),
+                testing::HasSubstr("delete.on.disable"));
+    EXPECT_EQ(
+        why(tiered, {{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}}),
+        "accepted");
 }
 
 }  // namespace
