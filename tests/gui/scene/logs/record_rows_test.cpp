@@ -3,6 +3,7 @@
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/storage/tiered.hpp"
 #include "gui/model/inspection.hpp"
+#include "gui/scene/groups_layout.hpp"
 #include "gui/scene/logs/partition_logs_layout.hpp"
 #include "gui/scene/map/map_layout.hpp"
 #include "gui/scene/transactions_layout.hpp"
@@ -161,6 +162,20 @@ TEST_P(RecordRowsTest, ALongNameOfAGroupLeavesItsMarkerVisible) {
     });
     ASSERT_NE(label, drawn.end());
     EXPECT_FALSE(label->box.intersects(std::prev(label)->box));
+}
+
+TEST_P(RecordRowsTest, AMemberOfAStreamsGroupShowsOrCountsItsTasks) {
+    using trace::kinds::GroupChanged;
+    using trace::kinds::MemberAssigned;
+    orders_.add(trace::broker, GroupChanged{"g", "streams", "Stable", 2, 2, ""});
+    orders_.add(trace::broker, MemberAssigned{"g", "m1", 2, "orders-0 (standby)"});
+    orders_.add(trace::broker,
+                MemberAssigned{"g", "m2", 2, "orders-0,g-repartition-0,g-repartition-1 (standby)"});
+
+    const std::vector<Drawable> drawn = layout_groups(view()).drawables();
+
+    EXPECT_EQ(std::ranges::count(drawn, "orders-0 (standby)", &Drawable::text), 1);
+    EXPECT_EQ(std::ranges::count(drawn, "2 active, 1 standby", &Drawable::text), 1);
 }
 
 TEST_P(RecordRowsTest, AScreenReaderGetsTheSameFacts) {
