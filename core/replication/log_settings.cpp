@@ -31,6 +31,8 @@ storage::LogConfig log_config(const metadata::TopicSettings& settings,
                       .index_bytes_max = static_cast<std::uint32_t>(settings.segment_index_bytes)};
     config.retention = total_retention(settings);
     config.is_tiered = settings.is_tiered;
+    // Whatever the cleanup.policy is, because the store keeps the records.
+    if (settings.is_tiered) config.retention.deletes_by_time_and_size = true;
     if (settings.is_tiered && settings.local_retention_ms >= 0)
         config.retention.time = milliseconds_or_never(settings.local_retention_ms);
     if (settings.is_tiered && settings.local_retention_bytes >= 0)

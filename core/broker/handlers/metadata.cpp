@@ -414,6 +414,7 @@ protocol::CreateTopicsRequest::Topic remote_metadata_topic_to_create(const React
             .replication_factor = static_cast<std::int16_t>(factor),
             .configs = {
                 {"cleanup.policy", "delete"},
+                {"flush.messages", "1"},
                 {"min.insync.replicas", std::to_string(std::min(setting("min.isr", 2), factor))},
                 {"retention.bytes", "-1"},
                 {"retention.ms", "-1"},

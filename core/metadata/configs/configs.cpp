@@ -422,7 +422,16 @@ std::optional<std::string> local_retention_complaint(const RetentionPair& pair,
 }  // namespace
 
 TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic) {
-    return settings_from(describe_topic(layers, topic));
+    TopicSettings settings = settings_from(describe_topic(layers, topic));
+    // A default of the brokers can change after the topic was checked. Compaction would rewrite a
+    // segment during its upload, and drop tombstones and markers whose records are in the store.
+    if (settings.is_tiered) settings.is_compacting = false;
+    // Replicas delete synced segments because of its records, so no record of it may be lost.
+    if (topic == remote_log_metadata_topic) {
+        settings.flush_messages = 1;
+        settings.is_deleting = settings.is_compacting = false;
+    }
+    return settings;
 }
 
 std::optional<std::string> tiering_complaint(const ConfigLayers& layers,

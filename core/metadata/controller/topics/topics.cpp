@@ -1,6 +1,7 @@
 // CreateTopics, DeleteTopics and CreatePartitions. Checks in the same order as Kafka.
 
 #include "core/base/check.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/controller/refusal.hpp"
 #include "core/metadata/controller/topics/placement.hpp"
@@ -375,6 +376,20 @@ std::optional<Deleted> malformed_target(const DeletionTarget& target) {
     return std::nullopt;
 }
 
+// The error if tiered topics would lose their records in the store with this topic.
+std::optional<Deleted> needed_target(const Image& image, const DeletionTarget& target) {
+    if (target.name != remote_log_metadata_topic) return std::nullopt;
+    bool is_needed = false;
+    image.configs.for_each([&](const ConfigResource&, const ConfigValuesPtr& values) {
+        const auto tiered = values->find("remote.storage.enable");
+        is_needed = is_needed || (tiered != values->end() && is_true(tiered->second));
+    });
+    if (!is_needed) return std::nullopt;
+    return deletion_answer(target,
+                           WireError::policy_violation,
+                           "tiered topics would lose their remote segments; delete them first");
+}
+
 // Finds the topic, and completes name and id of the target. Returns an error if it does not exist.
 std::optional<Deleted> unknown_target(const Image& image, DeletionTarget& target) {
     const Topic* topic = target.name ? image.find_topic(*target.name) : image.find_topic(target.id);
@@ -437,6 +452,10 @@ Response Controller::decide(const DeleteTopics& request, const Moment& /*at*/, R
                                 "duplicate topic: it is listed by name and by id"));
             continue;
         }
+        if (auto answer = needed_target(image_, target)) {
+            response.responses.push_back(std::move(*answer));
+            continue;
+        }
         records.emplace_back(protocol::RemoveTopicRecord{target.id});
         response.responses.push_back(deletion_answer(target, WireError::none, ""));
     }
@@ -493,6 +512,8 @@ std::optional<Refusal> growth_refusal(const Topic* topic, std::int32_t count) {
     }
     if (is_internal_topic(topic->name))
         return Refusal{WireError::invalid_partitions, "coordinators would not find their records"};
+    if (topic->name == remote_log_metadata_topic)
+        return Refusal{WireError::invalid_partitions, "brokers would not find the remote segments"};
     const std::size_t present = topic->partitions.size();
     if (count > static_cast<std::int64_t>(present)) return std::nullopt;
     return Refusal{

@@ -4,6 +4,8 @@ import shutil
 import time
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
+from confluent_kafka.admin import (AlterConfigOpType, ConfigEntry, ConfigResource, NewPartitions,
+                                   ResourceType)
 
 from suite.cases.queues.common import WAIT_SECONDS, wait_until
 from suite.cases.tiered import common
@@ -19,6 +21,8 @@ NOTHING_LOCAL = {"local.retention.ms": 1}
 def run(session):
     parts = {part.__name__: part for part in (offsets, transactions, retention, disabling, deletion,
                                               rejections, outage, restart)}
+    if not session.options.kafka:
+        parts.update(protection=protection, compacting_default=compacting_default)
     names = session.options.only or list(parts)
     check(set(names) <= set(parts), f"unknown part in --only; choose from {', '.join(parts)}")
     store, is_kafka = session.scratch / "store", session.options.kafka
@@ -51,11 +55,11 @@ def wait_for_no_objects(store, topic):
                lambda: f"the store still has {common.objects(store, topic.name)}")
 
 
-def check_rejected(what, action):
+def check_rejected(what, action, code=KafkaError.INVALID_CONFIG):
     try:
         action()
     except KafkaException as problem:
-        check(problem.args[0].code() == KafkaError.INVALID_CONFIG, f"{what}: {problem}")
+        check(problem.args[0].code() == code, f"{what}: {problem}")
         return
     raise Failure(f"{what} was accepted")
 
@@ -178,6 +182,8 @@ def outage(node, store):
     """While the store is missing, no records are returned, and no offset is out of range."""
     topic = stored_topic(node, "outage")
     away = store.rename(store.with_name("away"))
+    topic.write(1)
+    topic.check_offsets({topic.timestamp(9): 9})  # no segment of the store is that recent
     error = topic.fetch(0).error
     check(error not in (0, OFFSET_OUT_OF_RANGE), f"without the store, a Fetch has error {error}")
     say(f"  without the store, a Fetch has error {error}")
@@ -194,3 +200,35 @@ def restart(node, _store):
     topic.check_offsets({EARLIEST: 0, EARLIEST_LOCAL: 9})
     topic.write(1)
     topic.check_records()
+
+
+def protection(node, _store):
+    """Only on Glasslog: no request may take records from __remote_log_metadata."""
+    topic, name = stored_topic(node, "protection", 3), "__remote_log_metadata"
+    admin = topic.admin
+    check_rejected(f"a further partition of {name}",
+                   admin.create_partitions([NewPartitions(name, 7)])[name].result,
+                   KafkaError.INVALID_PARTITIONS)
+    for future in admin.delete_records([TopicPartition(name, 0, -1)]).values():
+        check_rejected(f"DeleteRecords of {name}", future.result, KafkaError.TOPIC_EXCEPTION)
+    check_rejected(f"the deletion of {name}", admin.delete_topics([name])[name].result,
+                   KafkaError.POLICY_VIOLATION)
+    topic.check_records()
+
+
+def compacting_default(node, _store):
+    """Only on Glasslog: a tiered topic is not compacted if that becomes the broker's default. A
+    compacted topic would reject these records, which have no key."""
+    topic = stored_topic(node, "default", 3)
+
+    def set_default(policy):
+        entry = ConfigEntry("log.cleanup.policy", policy,
+                            incremental_operation=AlterConfigOpType.SET)
+        broker = ConfigResource(ResourceType.BROKER, "1", incremental_configs=[entry])
+        topic.admin.incremental_alter_configs([broker])[broker].result()
+    set_default("compact")
+    time.sleep(0.5)  # the broker applies it after the controller's response
+    topic.write(3)
+    topic.wait_for(EARLIEST_LOCAL, 6)
+    topic.check_records()
+    set_default("delete")
