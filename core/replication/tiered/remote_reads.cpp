@@ -14,6 +14,11 @@ namespace {
 constexpr std::int64_t cache_bytes_max = 128 << 20;  // of a broker
 constexpr Duration warning_interval = Duration::seconds(10);
 
+// Results that came after their deadline wait for the next Fetch, because the cache can be too
+// small for the blocks of all reads, or of one large batch.
+constexpr std::size_t late_result_count_max = 8;
+constexpr Duration late_result_time = Duration::seconds(60);
+
 Unexpected<IoError> store_error(std::string detail, IoCode code = IoCode::failed) {
     return Unexpected{
         IoError{.code = code, .subject = "tiered storage", .detail = std::move(detail)}};
@@ -84,10 +89,31 @@ void RemoteReads::read(const Replica& replica,
         done(std::move(result));
     };
     // Long enough for a read from the cache.
-    start(replica.id(),
-          std::move(query),
-          std::max(deadline, now + Duration::milliseconds(2)),
-          std::move(answer));
+    deadline = std::max(deadline, now + Duration::milliseconds(2));
+    const Source source{replica.id(), replica.state()->epochs.latest(), isolation};
+    for (auto& [ticket, scan] : scans_) {
+        const storage::ReadRequest& begun = scan.read;
+        if (scan.done || scan.source != source || begun.from != request.from ||
+            begun.upto > query.read.upto || begun.max_bytes > request.max_bytes ||
+            begun.min_one_batch != request.min_one_batch)
+            continue;
+        scan.done = std::move(answer);
+        return set_deadline(ticket, late_results_.contains(ticket) ? now : deadline);
+    }
+    const storage::ReadRequest read = query.read;
+    start(replica.id(), std::move(query), deadline, std::move(answer));
+    scans_.at(last_ticket_).source = source;
+    scans_.at(last_ticket_).read = read;
+}
+
+void RemoteReads::set_deadline(std::uint64_t ticket, Instant deadline) {
+    scans_.at(ticket).deadline = runtime_.executor.at(deadline, gate_.wrap([this, ticket] {
+        runtime::IoDone<RemoteResult> done = std::exchange(scans_.at(ticket).done, {});
+        auto late = late_results_.extract(ticket);
+        if (late.empty()) return done(store_error("the store is slow", IoCode::full));
+        scans_.erase(ticket);
+        if (done) done(std::move(late.mapped()));
+    }));
 }
 
 // IoCode::full: the deadline has passed, or too many scans are running.
@@ -98,7 +124,7 @@ void RemoteReads::start(const PartitionId& id,
     const std::uint64_t ticket = ++last_ticket_;
     Scan& scan = scans_[ticket];
     scan.done = std::move(done);
-    if (runtime_.store == nullptr || scans_.size() > scan_count_max_) {
+    if (runtime_.store == nullptr || scans_.size() - late_results_.size() > scan_count_max_) {
         return runtime_.executor.post(gate_.wrap([this, ticket] {
             finish(ticket,
                    runtime_.store == nullptr
@@ -106,9 +132,7 @@ void RemoteReads::start(const PartitionId& id,
                        : store_error("too many reads", IoCode::full));
         }));
     }
-    scan.deadline = runtime_.executor.at(deadline, gate_.wrap([this, ticket] {
-        std::exchange(scans_.at(ticket).done, {})(store_error("the store is slow", IoCode::full));
-    }));
+    set_deadline(ticket, deadline);
     if (try_scan(ticket, id, query)) return;
     metadata_.refresh(
         id,
@@ -132,6 +156,15 @@ bool RemoteReads::try_scan(std::uint64_t ticket, const PartitionId& id, const Re
     const std::size_t first = chain->span_from(query.read.from);
     if (first == chain->spans.size() || chain->spans[first].from > query.read.from) return false;
     if (needs_all && chain->covered_from(query.read.from) < query.local_start) return false;
+    // A search for a recent time also works while the store is down.
+    const auto may_match = [&](const RemoteSpan& span) {
+        return span.from < query.local_start &&
+               span.segment.max_timestamp >= query.timestamp->milliseconds();
+    };
+    if (query.timestamp && std::ranges::none_of(chain->spans, may_match)) {
+        runtime_.executor.post(gate_.wrap([this, ticket] { finish(ticket, RemoteResult()); }));
+        return true;
+    }
     std::unique_ptr<RemoteScan>& scan = scans_.at(ticket).scan;
     scan = std::make_unique<RemoteScan>(cache_, std::move(chain), query, rule_);
     scan->start([this, ticket](Expected<RemoteResult, IoError> result) {
@@ -150,9 +183,22 @@ void RemoteReads::finish(std::uint64_t ticket, Expected<RemoteResult, IoError> r
             "tiered",
             fmt::format("cannot read from the store: {}; clients retry", result.error().text()));
     }
-    runtime::IoDone<RemoteResult> done = std::move(scans_.at(ticket).done);
+    Scan& scan = scans_.at(ticket);
+    if (result && !scan.done && scan.source) return keep_late(ticket, std::move(*result));
+    runtime::IoDone<RemoteResult> done = std::move(scan.done);
     scans_.erase(ticket);
     if (done) done(std::move(result));
+}
+
+void RemoteReads::keep_late(std::uint64_t ticket, RemoteResult result) {
+    const auto oldest = late_results_.begin();
+    if (late_results_.size() >= late_result_count_max && !scans_.at(oldest->first).done) {
+        scans_.erase(oldest->first);
+        late_results_.erase(oldest);
+    }
+    late_results_.emplace(ticket, std::move(result));
+    scans_.at(ticket).scan.reset();
+    set_deadline(ticket, runtime_.clock.now() + late_result_time);
 }
 
 // -------------------------------------------------------------------------------- searches by time

@@ -38,8 +38,8 @@ public:
     Instant fetch_deadline() const { return runtime_.clock.now() + fetch_wait_max_; }
 
     // request.from is below the local start. The result is empty at the deadline, above the limit
-    // for bytes per second, and if too many reads wait. A late read still fills the cache, so that
-    // the next Fetch makes progress however slow the store is.
+    // for bytes per second, and if too many reads wait. A late read goes on, and the next Fetch
+    // takes it over, so that it makes progress however slow the store is.
     void read(const Replica& replica,
               const storage::ReadRequest& request,
               IsolationLevel isolation,
@@ -56,7 +56,18 @@ public:
                       runtime::IoDone<storage::History> done);
 
 private:
+    // After a truncation, other records come with another latest epoch.
+    struct Source {
+        PartitionId partition;
+        std::optional<LeaderEpoch> latest_epoch;
+        IsolationLevel isolation;
+
+        friend bool operator==(const Source&, const Source&) = default;
+    };
+
     struct Scan {
+        std::optional<Source> source;  // of a read; empty for a search
+        storage::ReadRequest read;
         runtime::IoDone<RemoteResult> done;  // empty after the deadline
         runtime::Timer deadline;
         std::unique_ptr<RemoteScan> scan;
@@ -66,6 +77,8 @@ private:
                RemoteQuery query,
                Instant deadline,
                runtime::IoDone<RemoteResult> done);
+    void set_deadline(std::uint64_t ticket, Instant deadline);
+    void keep_late(std::uint64_t ticket, RemoteResult result);
     bool try_scan(std::uint64_t ticket, const PartitionId& id, const RemoteQuery& query);
     void finish(std::uint64_t ticket, Expected<RemoteResult, IoError> result);
     void search(const OffsetRequest& request, Offset readable_end, Answer<ListOffsetReply> done);
@@ -89,7 +102,8 @@ private:
     bool starts_after_last_copy_ = false;  // follower.fetch.last.tiered.offset.enable
     std::uint64_t last_ticket_ = 0;
     std::map<std::uint64_t, Scan> scans_;
-    Instant quiet_until_;  // no further warning before it
+    std::map<std::uint64_t, RemoteResult> late_results_;  // of scans_ that have finished
+    Instant quiet_until_;                                 // no further warning before it
     runtime::Gate gate_;
 };
 

@@ -57,7 +57,12 @@ void RemoteScan::start(runtime::IoDone<RemoteResult> done) {
     storage::ReadRequest& read = query_.read;
     span_ = aborted_span_ = chain_->span_from(read.from);
     result_.read.next = read.from;
-    if (query_.timestamp) return begin_span();
+    if (query_.timestamp) {
+        while (span().segment.max_timestamp < query_.timestamp->milliseconds() &&
+               span_ + 1 < chain_->spans.size() && span().upto < read.upto)
+            ++span_;
+        return begin_span();
+    }
     read.upto = std::min(read.upto, span().upto);
     read.max_bytes = std::min(read.max_bytes, remote_read_bytes_max);
     aborted_ = {read.from, read.upto};
