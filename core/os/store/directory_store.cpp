@@ -54,6 +54,8 @@ Expected<void, IoError> publish(const Descriptor& target,
     }
     if (::fsync(target.get()) != 0) return Unexpected{sync_error(errno, paths.unfinished)};
     progress.advance();
+    // After a timeout, the name can belong to the unfinished file of the next attempt.
+    if (progress.is_cancelled()) return Unexpected{io_error(ECANCELED, paths.unfinished, "write")};
     if (::rename(paths.unfinished.c_str(), paths.file.c_str()) != 0)
         return Unexpected{io_error(errno, paths.unfinished, "rename")};
     return sync_directory_at(paths.folder);

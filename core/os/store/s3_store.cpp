@@ -228,7 +228,8 @@ private:
     }
 
     void set_server_options(CURL* curl) const {
-        const auto stall_seconds = static_cast<long>(options_.stall_max.milliseconds() / 1000 + 1);
+        // StoreThreads ends a call without any progress earlier.
+        const auto stall_seconds = static_cast<long>(options_.stall_max.milliseconds() / 500 + 2);
         curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + options_.region + ":s3").c_str());
         curl_easy_setopt(curl, CURLOPT_USERNAME, options_.access_key_id.c_str());
         curl_easy_setopt(curl, CURLOPT_PASSWORD, options_.secret_access_key.c_str());

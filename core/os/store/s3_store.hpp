@@ -21,7 +21,7 @@ struct S3Options {
     std::string secret_access_key;
     std::string session_token;  // may be empty
     std::string ca_file;        // empty: the CAs of the system
-    Duration stall_max;         // a request fails if it moves less than 1 KiB/s for this time
+    Duration stall_max;         // a request fails after twice this time below 1 KiB/s
 };
 
 // Call it while the process has one thread.

@@ -163,8 +163,8 @@ def hanging_server(session):
             began = time.monotonic()
             broker.stop()
             check(time.monotonic() - began < STOP_SECONDS, "the stop waits for the store")
-        settings = {**server.settings(), "rsm.config.timeout.ms": 500}
+        settings = {**server.settings(), "rsm.config.timeout.ms": 300}
         with written_topic(session, settings) as (broker, topic):
-            check_reports(broker, topic, "has not responded for 500 ms")
+            check_reports(broker, topic, "has not responded for 300 ms")
             server.is_responding.set()
             check_round_trip(topic)
