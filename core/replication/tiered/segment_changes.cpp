@@ -132,7 +132,11 @@ void RemoteTasks::upload(const RemoteSegment& segment,
     auto uploaded = [=, this, done = std::move(done)](
                         const Expected<void, IoError>& outcome) mutable {
         const Replica* const replica = replicas_.find(segment.id.partition_id());
-        if (!outcome) return give_up(outcome.error(), std::move(done));
+        if (!outcome) {
+            // Now, because the removal takes minutes if the store hangs.
+            warn(segment.id.partition_id(), "copy a segment to the store", outcome.error());
+            return give_up(outcome.error(), std::move(done));
+        }
         if (replica == nullptr || !replica->is_leader() || replica->leader_epoch() != epoch)
             return give_up(replaced, std::move(done));
         auto finished = [=, this, done = std::move(done)](Expected<void, IoError> written) mutable {
