@@ -159,6 +159,37 @@ TEST(MemberParserTest, RejectsOptionsThatCannotApply) {
     EXPECT_THAT(error_of("protocol streams static"), HasSubstr("process"));
 }
 
+// The states that the leader gives to records, if a worker starts after this fault of the disk.
+std::set<std::string> share_states_after(const std::string& fault) {
+    const auto scenario = parse_scenario(
+        "cluster brokers b1\ntopic t\nload p produce t rate 20/s count 10\n"
+        "load w consume t share g batch 10 later\nat 1s stop b1\nat 1500ms restart b1\n"
+        "at 2s restart w\nat 2s " +
+            fault + "\nat 5s crash w\nend at 6s\n",
+        "test");
+    std::set<std::string> states;
+    RunOptions options;
+    options.observe = [&states](const trace::Event& event) {
+        if (trace::decode<kinds::ShareLoaded>(event)) states.insert("loaded");
+        if (const auto change = trace::decode<kinds::ShareChanged>(event))
+            states.insert(change->state);
+    };
+    const RunReport report = run_scenario(scenario.value(), 1, std::move(options));
+    for (const FaultReport& one : report.faults)
+        EXPECT_GT(one.bites, 0) << fault;
+    return states;
+}
+
+TEST(ShareGroupTest, DeliversTheRecordsAfterReadsHaveFailed) {
+    EXPECT_THAT(share_states_after("fail-read b1 data/t-0 for 1s"),
+                ElementsAre("acknowledged", "acquired", "loaded"));
+}
+
+TEST(ShareGroupTest, ArchivesNoRecordBecauseOfADamagedBaseOffset) {
+    EXPECT_THAT(share_states_after("bit-rot b1 data/t-0/00000000000000000000.log byte 4 bit 3"),
+                ElementsAre("loaded"));
+}
+
 // Runs a streams group with these lines, which holds, and returns its verdict with the mistake.
 std::string streams_verdict(const std::string& mistake, const std::string& lines) {
     auto scenario = parse_scenario(
