@@ -32,6 +32,12 @@ coordinator::ShareWorkDone work_done(const coordinator::ShareWork& work,
     }
     for (const auto& [partition, error] : errors)
         done.removed.erase(partition.topic);
+    // A new topic succeeds as a whole, or its failed partitions would count as added ones.
+    std::erase_if(done.initialized, [&](const coordinator::TopicIdPartition& partition) {
+        const auto failed = errors.lower_bound({partition.topic, PartitionIndex(0)});
+        return failed != errors.end() && failed->first.topic == partition.topic &&
+               work.starts.at(partition) == no_offset;
+    });
     return done;
 }
 

@@ -124,8 +124,13 @@ ShareWork take_share_work(Step& step) {
     if (!has_work || step.context.now < step.group.share.work_at) return {};
     const TopicStates states(step.group);
     ShareWork work = removal_of(step, states.deleting);
-    for (const TopicIdPartition& partition : states.initializing)
-        work.starts[partition] = no_offset;
+    // A partition that was added to a topic of the group starts at 0. "latest" would skip the
+    // records that arrive before the first fetch (KAFKA-20742).
+    for (const TopicIdPartition& partition : states.initializing) {
+        const auto known = states.initialized.lower_bound({partition.topic, PartitionIndex(0)});
+        const bool is_added = known != states.initialized.end() && known->topic == partition.topic;
+        work.starts[partition] = is_added ? Offset(0) : no_offset;
+    }
     return hand_out(step, std::move(work));
 }
 

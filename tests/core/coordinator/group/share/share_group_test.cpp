@@ -44,6 +44,16 @@ TEST_F(ShareGroupTest, ANewCoordinatorRepeatsUnfinishedWork) {
     EXPECT_EQ(join("b").work.starts.size(), 4U);
 }
 
+// KAFKA-20742.
+TEST_F(ShareGroupTest, OnlyFurtherPartitionsOfAKnownTopicStartAtZero) {
+    using testing::_;
+    EXPECT_THAT(join("a").work.starts, testing::Each(testing::Pair(_, no_offset)));
+    lab.send(ShareWorkDone{orders({0, 1, 2})});
+    lab.fail_over();
+
+    EXPECT_THAT(join("a").work.starts, testing::ElementsAre(testing::Pair(_, Offset(0))));
+}
+
 TEST_F(ShareGroupTest, SpreadsManyMembersEvenlyAndMovesFew) {
     form("m0");
     for (int i = 1; i < 10; ++i)
