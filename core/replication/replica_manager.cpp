@@ -201,7 +201,8 @@ public:
 
     void list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done) {
         const Replica* const replica = replicas_.find(request.partition);
-        if (request.timestamp >= 0 && replica != nullptr && replica->settings().is_tiered)
+        const bool is_search = request.timestamp >= 0 || request.timestamp == largest_timestamp;
+        if (is_search && replica != nullptr && replica->settings().is_tiered)
             return remote_reads_.list_offset(request, std::move(done));
         list_local_offset(request, std::move(done));
     }

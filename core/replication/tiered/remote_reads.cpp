@@ -205,14 +205,36 @@ void RemoteReads::keep_late(std::uint64_t ticket, RemoteResult result) {
 
 // A request for the latest offset has the same errors, and returns how far the client may read.
 void RemoteReads::list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done) {
-    OffsetRequest for_end = request;
-    for_end.timestamp = -1;
+    OffsetRequest first = request;
+    if (request.timestamp >= 0) first.timestamp = -1;
     list_local_(
-        for_end,
-        gate_.wrap([this, request, done = std::move(done)](const ListOffsetReply& end) mutable {
-            if (end.error != WireError::none) return done(end);
-            search(request, end.offset, std::move(done));
+        first,
+        gate_.wrap([this, request, done = std::move(done)](const ListOffsetReply& local) mutable {
+            if (local.error != WireError::none) return done(local);
+            if (request.timestamp < 0) return search_largest(request, local, std::move(done));
+            search(request, local.offset, std::move(done));
         }));
+}
+
+// The metadata has the largest timestamp of each segment, and a search by time finds its record
+// (KAFKA-17552). The local result stands if that record is below the log start.
+void RemoteReads::search_largest(OffsetRequest request,
+                                 const ListOffsetReply& local,
+                                 Answer<ListOffsetReply> done) {
+    const Replica* const replica = find_(request.partition);
+    if (replica == nullptr || !replica->has_remote_part()) return done(local);
+    const storage::PartitionLog& log = replica->log();
+    const ChainPtr chain = metadata_.log_of(replica->id()).chain(replica->lineage(), rule_);
+    if (chain->covered_from(log.log_start()) < log.local_start())
+        return done({.error = WireError::kafka_storage_error});
+    for (const RemoteSpan& span : chain->spans) {
+        if (span.upto > log.log_start() && span.from < log.local_start())
+            request.timestamp = std::max(request.timestamp, span.segment.max_timestamp);
+    }
+    if (request.timestamp < std::max<std::int64_t>(local.timestamp, 0)) return done(local);
+    list_offset(request, [local, done = std::move(done)](const ListOffsetReply& reply) mutable {
+        done(reply.error == WireError::none && reply.offset == no_offset ? local : reply);
+    });
 }
 
 void RemoteReads::search(const OffsetRequest& request,

@@ -46,7 +46,7 @@ public:
               Instant deadline,
               runtime::IoDone<RemoteResult> done);
 
-    // For a timestamp >= 0. Searches the store, then the local log.
+    // For a timestamp >= 0, or for the largest one. Searches the store and the local log.
     void list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done);
 
     // Chooses the segment after which a follower continues, and reads its epochs and producers.
@@ -82,6 +82,9 @@ private:
     bool try_scan(std::uint64_t ticket, const PartitionId& id, const RemoteQuery& query);
     void finish(std::uint64_t ticket, Expected<RemoteResult, IoError> result);
     void search(const OffsetRequest& request, Offset readable_end, Answer<ListOffsetReply> done);
+    void search_largest(OffsetRequest request,
+                        const ListOffsetReply& local,
+                        Answer<ListOffsetReply> done);
     void read_epochs(const PartitionId& id,
                      const LeaderTiers& leader,
                      runtime::IoDone<storage::History> done);

@@ -283,7 +283,11 @@ void PartitionLog::State::apply_retention(WallTime now,
     // The next call deletes the segments.
     if (cleaner_.is_swapping())
         return answer<RetentionResult>(std::move(done), RetentionResult{{}, log_start_});
-    const std::vector<SegmentSummary> all = summaries();
+    std::vector<SegmentSummary> all = summaries();
+    // A timestamp in the future keeps a segment in the store, but not on the disk (KAFKA-20609).
+    for (std::size_t i = 0; config_.is_tiered && i < all.size(); ++i) {
+        if (all[i].largest_timestamp > now) all[i].largest_timestamp = segments_[i].modified_at;
+    }
     RetentionInput input{.now = now, .log_start = log_start_, .high_watermark = high_watermark};
     RetentionVerdict verdict = judge_retention(config_.retention, all, input);
     // Also in a tiered log, because only sealed segments are copied.

@@ -19,8 +19,8 @@ NOTHING_LOCAL = {"local.retention.ms": 1}
 
 
 def run(session):
-    parts = {part.__name__: part for part in (offsets, transactions, retention, disabling, deletion,
-                                              rejections, outage, restart)}
+    parts = {part.__name__: part for part in (offsets, largest, future, transactions, retention,
+                                              disabling, deletion, rejections, outage, restart)}
     if not session.options.kafka:
         parts.update(protection=protection, compacting_default=compacting_default)
     names = session.options.only or list(parts)
@@ -80,6 +80,32 @@ def offsets(node, store):
     found = topic.fetch(4)
     seen = (found.error, found.high_watermark, found.log_start, [last for last, _ in found.batches])
     check(seen == (0, 9, 0, [4, 5]), f"a Fetch at 4 must end with its segment: {seen}")
+    topic.check_records()
+
+
+def largest(node, _store):
+    """The record with the largest timestamp is only in the store (KAFKA-17552)."""
+    if node.is_kafka:
+        return
+    topic = stored_topic(node, "largest", 4)
+    topic.check_offsets({MAX_TIMESTAMP: 3})
+    topic.configure({"local.retention.ms": -2})
+    topic.first_timestamp -= 60_000
+    topic.write(1)
+    topic.check_offsets({MAX_TIMESTAMP: 3})
+    topic.first_timestamp += 60_000
+    topic.write(1)
+    topic.check_offsets({MAX_TIMESTAMP: 5})
+
+
+def future(node, _store):
+    """Timestamps in the future do not keep segments on the disk (KAFKA-20609)."""
+    if node.is_kafka:
+        return
+    topic = Topic(node.broker, "future", {**TIERED, **NOTHING_LOCAL})
+    topic.first_timestamp = int(time.time() + 3000) * 1000
+    topic.write(2)
+    topic.wait_for(EARLIEST_LOCAL, 2)
     topic.check_records()
 
 
