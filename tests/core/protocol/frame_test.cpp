@@ -89,7 +89,7 @@ TEST(ApiTest, DescribesInitialMessagesOfAllApis) {
 
 TEST(ErrorsTest, HaveTheNamesOfKafka) {
     const std::vector<std::string> known = golden_lines("wire/errors.txt");
-    ASSERT_EQ(known.size(), 135U);
+    ASSERT_EQ(known.size(), 138U);
     for (const std::string& line : known) {
         std::istringstream words(line);
         int code = 0;

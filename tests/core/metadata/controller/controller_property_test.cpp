@@ -234,10 +234,11 @@ TEST(ControllerPropertyTest, RandomRequestsFindEveryMistake) {
         {"M14", {.producer_ids = ProducerIdRule::answered_only}},
         {"K16", {.isr = IsrRule::any_replica}},
     };
-    for (const auto& [invariant, rules] : mistakes) {
+    for (const auto& mistake : mistakes) {
+        const std::string& invariant = mistake.first;
         int found = 0;
-        const bool ran = rc::check(invariant, [&, &rules = rules, &invariant = invariant] {
-            RandomCluster cluster(rules);
+        const bool ran = rc::check(invariant, [&] {
+            RandomCluster cluster(mistake.second);
             for (int step = 0; step < 150 && !cluster.lab().finding(); ++step)
                 cluster.step();
             if (cluster.lab().finding().value_or("").starts_with(invariant)) ++found;

@@ -177,8 +177,8 @@ TEST(DurabilityPropertyTest, EachMistakeInElectionsLosesARecord) {
     };
     for (const auto& [what, rules] : mistakes) {
         int found = 0;
-        const bool ran = rc::check(what, [&, &rules = rules] {
-            CommittingCluster cluster(rules);
+        const bool ran = rc::check(what, [&, &planted = rules] {
+            CommittingCluster cluster(planted);
             for (int step = 0; step < 120; ++step) {
                 cluster.step();
                 if (cluster.doomed() != no_node) ++found;
