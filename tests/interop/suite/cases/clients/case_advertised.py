@@ -1,6 +1,7 @@
 """The broker responds to a request with default values in every API version that it advertises."""
 import importlib.machinery
 import importlib.util
+import json
 import struct
 
 from suite import place, wire
@@ -30,7 +31,7 @@ SECONDS = 10
 
 
 def run(session):
-    schema = load_codec(place.facts() / "tools" / "kafka-wire-decode").Schema()
+    schema = load_schema(session.scratch)
     with session.broker() as broker:
         advertised = wire.api_versions(broker.address)
         problems = []
@@ -46,6 +47,15 @@ def run(session):
     say(f"  {asked} versions of {len(advertised)} APIs asked")
     check(not problems, f"{len(problems)} of {asked} advertised versions do not work:\n  "
                         + "\n  ".join(problems))
+
+
+def load_schema(scratch):
+    """A codec for the messages of Kafka 4.3, with the changes of 4.4."""
+    facts = place.facts()
+    messages = {one["name"]: one for name in ("messages.json", "changes-4.4.json")
+                for one in json.loads((facts / "reference" / name).read_text())}
+    (scratch / "messages.json").write_text(json.dumps(list(messages.values())))
+    return load_codec(facts / "tools" / "kafka-wire-decode").Schema(str(scratch / "messages.json"))
 
 
 def load_codec(path):

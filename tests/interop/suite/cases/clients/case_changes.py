@@ -1,16 +1,16 @@
 """What Kafka 4.4 has added, compared with the answers of Apache Kafka 4.4.0.
 
 To record them again, start one fresh node of Kafka with CONFIG and node.id=1, and run
-`GLASSLOG_UPDATE=1 interop.py changes --bootstrap HOST:PORT`. The codec is that of the judge."""
+`GLASSLOG_UPDATE=1 interop.py changes --bootstrap HOST:PORT`."""
 import difflib
 import json
 import os
 import struct
-import sys
 import time
 import zlib
 
-from suite import place
+from suite import place, wire
+from suite.cases.clients.case_advertised import load_schema
 from suite.outcome import check, say
 from suite.session import eventually
 
@@ -49,23 +49,14 @@ class Peer:
     """Sends each request on a new connection, and collects the lines to compare."""
 
     def __init__(self, address, scratch):
-        facts = place.facts()
-        sys.path.insert(0, str(facts / "tools"))
-        from behaviour import connection
-        messages = {one["name"]: one for name in ("messages.json", "changes-4.4.json")
-                    for one in json.loads((facts / "reference" / name).read_text())}
-        (scratch / "messages.json").write_text(json.dumps(list(messages.values())))
-        self.schema = connection.kw.Schema(str(scratch / "messages.json"))
-        host, port = address.rsplit(":", 1)
-        self.connect = lambda: connection.Conn((host, int(port)), 30)
+        self.address, self.schema = address, load_schema(scratch)
         self.lines = []
 
     def ask(self, api, version, **body):
-        key, link = self.schema.key_of(api), self.connect()
-        link.frame(self.schema.encode_request(key, version, body, 1, "changes"))
-        raw = link.recv()
-        link.close()
-        check(isinstance(raw, bytes), f"{api} v{version}: {raw}")
+        key = self.schema.key_of(api)
+        message = self.schema.encode_request(key, version, body, corr=1)
+        raw = wire.ask(self.address, struct.pack(">i", len(message)) + message, 30)
+        check(raw is not None, f"the connection was closed on {api} v{version}")
         return self.schema.decode_response(raw, key, version)["body"]
 
     def note(self, what, *facts):
@@ -222,8 +213,8 @@ def static_members(peer):
     peer.beat("it is back in another process", "static", "c", 0, InstanceId="i", ProcessId="q")
     peer.describe("after that", "static")
     peer.beat("it leaves", "static", "c", -1, InstanceId="i")
-    for group in ("static", "static"):
-        peer.note("DeleteGroups 3", peer.ask("DeleteGroups", 3, GroupsNames=[group])["Results"][0]["ErrorCode"])
+    for _ in range(2):
+        peer.note("DeleteGroups 3", peer.ask("DeleteGroups", 3, GroupsNames=["static"])["Results"][0]["ErrorCode"])
 
 
 def descriptions(peer):
