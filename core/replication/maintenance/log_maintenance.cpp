@@ -237,7 +237,13 @@ void LogMaintenance::plan_visit(const Replica& replica, WallTime now) {
         !state->producers.producers().empty() || !stored.producers().producers().empty();
     const WallTime oldest =
         std::min(oldest_append(state->producers, now), oldest_append(stored.producers(), now));
+    // Such a segment of a tiered log expires by the time of its file, which the summary lacks.
+    const bool has_future_segment =
+        stored.config().is_tiered && std::ranges::any_of(segments, [now](const auto& segment) {
+            return segment.largest_timestamp > now;
+        });
     const auto is_due = [&](WallTime time) {
+        if (has_future_segment) return true;
         // Verifications expire by the steady clock.
         if (!state->verifications.empty()) return true;
         if (has_producers &&

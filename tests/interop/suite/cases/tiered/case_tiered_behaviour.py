@@ -22,7 +22,8 @@ def run(session):
     parts = {part.__name__: part for part in (offsets, largest, future, transactions, retention,
                                               disabling, deletion, rejections, outage, restart)}
     if not session.options.kafka:
-        parts.update(protection=protection, compacting_default=compacting_default)
+        parts.update(protection=protection, idle_future=idle_future,
+                     compacting_default=compacting_default)
     names = session.options.only or list(parts)
     check(set(names) <= set(parts), f"unknown part in --only; choose from {', '.join(parts)}")
     store, is_kafka = session.scratch / "store", session.options.kafka
@@ -76,7 +77,7 @@ def offsets(node, store):
     topic.wait_for(EARLIEST_LOCAL, 9)
     topic.check_offsets({LATEST: 9, EARLIEST: 0, LATEST_TIERED: 8, 0: 0, topic.timestamp(4): 4,
                          topic.timestamp(5) + 1: 6, topic.timestamp(8) + 1: -1})
-    topic.check_offsets({MAX_TIMESTAMP: -1, PENDING_UPLOAD: -1})  # these ignore the store
+    topic.check_offsets({PENDING_UPLOAD: -1})  # `largest` checks MAX_TIMESTAMP
     found = topic.fetch(4)
     seen = (found.error, found.high_watermark, found.log_start, [last for last, _ in found.batches])
     check(seen == (0, 9, 0, [4, 5]), f"a Fetch at 4 must end with its segment: {seen}")
@@ -258,3 +259,11 @@ def compacting_default(node, _store):
     topic.wait_for(EARLIEST_LOCAL, 6)
     topic.check_records()
     set_default("delete")
+
+
+def idle_future(node, _store):
+    """Only on Glasslog: a record from the future leaves the disk, although no other follows."""
+    topic = Topic(node.broker, "idle", {**TIERED, "local.retention.ms": 1000})
+    topic.first_timestamp += 5_400_000
+    topic.write(1)
+    topic.wait_for(EARLIEST_LOCAL, 1)
