@@ -32,11 +32,15 @@ Family family_of(std::int16_t api_key, bool is_of_client) {
         return Family::produce;
     if (is_one_of({protocol::FetchRequest::key, protocol::ListOffsetsRequest::key}))
         return is_of_client ? Family::consume : Family::replicate;
+    if (api == protocol::ShareFetchRequest::key) return Family::consume;
     if (is_one_of({protocol::JoinGroupRequest::key,
                    protocol::SyncGroupRequest::key,
                    protocol::HeartbeatRequest::key,
                    protocol::LeaveGroupRequest::key,
                    protocol::ConsumerGroupHeartbeatRequest::key,
+                   protocol::ShareGroupHeartbeatRequest::key,
+                   protocol::ShareAcknowledgeRequest::key,
+                   protocol::StreamsGroupHeartbeatRequest::key,
                    protocol::OffsetCommitRequest::key,
                    protocol::OffsetFetchRequest::key}))
         return Family::group;
