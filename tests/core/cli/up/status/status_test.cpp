@@ -14,7 +14,7 @@ using client::QuorumView;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr NodeFacts answering{.pid = 100, .has_answered = true, .is_answering = true};
+const NodeFacts answering{.pid = 100, .has_answered = true, .is_answering = true};
 
 ClusterPlan three_nodes() {
     return *new_plan({.directory = "/c"});
