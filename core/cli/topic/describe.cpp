@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <charconv>
 #include <set>
 #include <utility>
@@ -18,6 +19,10 @@ namespace {
 
 using client::ClientError;
 using client::TopicView;
+
+// Special timestamps of ListOffsets. Sources: KIP-405, KIP-1005.
+constexpr std::int64_t local_start_timestamp = -4;
+constexpr std::int64_t last_copied_timestamp = -5;
 
 struct TopicFacts {
     TopicView topic;
@@ -32,6 +37,12 @@ std::int64_t min_isr_of(const std::vector<client::ConfigEntry>& configs) {
         std::from_chars(config.value->data(), config.value->data() + config.value->size(), value);
     }
     return value;
+}
+
+bool is_tiered_topic(const TopicFacts& facts) {
+    return std::ranges::any_of(facts.configs, [](const client::ConfigEntry& config) {
+        return config.name == "remote.storage.enable" && config.value == "true";
+    });
 }
 
 bool is_wanted(const PartitionFacts& facts, const DescribeFlags& flags) {
@@ -63,6 +74,15 @@ public:
         }
         add_partitions(all);
         add_logs(all);
+        for (TopicFacts& facts : all) {
+            if (flags_.has_filter() || !is_tiered_topic(facts)) continue;
+            if (const auto added = add_tiers(facts.partitions); !added) {
+                fmt::print(stderr,
+                           "glasslog topic describe: the tiers of {} are unknown: {}\n",
+                           facts.topic.name,
+                           added.error().text());
+            }
+        }
         return all;
     }
 
@@ -119,6 +139,30 @@ private:
         }
     }
 
+    // Only of partitions with a leader.
+    Expected<void, ClientError> add_tiers(std::vector<PartitionFacts>& partitions) {
+        std::vector<client::TopicPartition> led;
+        for (const PartitionFacts& one : partitions) {
+            if (!is_offline(one)) led.push_back(one.partition);
+        }
+        const auto list = [&](std::int64_t timestamp) {
+            return session_.wait<std::vector<client::ListedOffset>>(
+                [&](auto done) { admin_.list_offsets(led, timestamp, std::move(done)); });
+        };
+        // In this order, a growing log cannot show a gap between the tiers.
+        const auto local = TRY(list(local_start_timestamp));
+        const auto start = TRY(list(client::earliest_timestamp));
+        const auto copied = TRY(list(last_copied_timestamp));
+        const auto end = TRY(list(client::latest_timestamp));
+        std::size_t i = 0;
+        for (PartitionFacts& one : partitions) {
+            if (is_offline(one)) continue;
+            one.tiers = {start[i].offset, local[i].offset, copied[i].offset, end[i].offset};
+            ++i;
+        }
+        return {};
+    }
+
     // Only of brokers that are running.
     void want_logs(const PartitionFacts& one,
                    std::map<NodeId, std::vector<client::TopicPartition>>& wanted) {
@@ -159,6 +203,8 @@ void print_topic(const TopicFacts& facts) {
             fmt::print("  {}={}\n", config.name, config.value.value_or(""));
     }
     for (const std::string& line : partition_table(facts.partitions, PartitionLabel::index))
+        fmt::print("  {}\n", line);
+    for (const std::string& line : tier_table(facts.partitions))
         fmt::print("  {}\n", line);
 }
 
@@ -214,6 +260,7 @@ void add_describe_flags(CLI::App& verb, DescribeFlags& flags) {
     verb.footer(
         "isr: in-sync replicas. elr: replicas outside the ISR that have all committed records.\n"
         "lag: followers that are behind the leader, and by how many records.\n"
+        "A tiered topic has a second table, with the offsets in the store and on the disk.\n"
         "Examples:\n"
         "  glasslog topic describe orders\n"
         "  glasslog topic describe orders --json\n"

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace glasslog::cli {
 namespace {
@@ -72,6 +73,29 @@ Json ids_json(const std::vector<NodeId>& nodes) {
     return list;
 }
 
+// "3-5" for the half-open range [3, 6), and "-" for an empty one.
+std::string offset_range_text(std::pair<Offset, Offset> range) {
+    if (range.second <= range.first) return "-";
+    return fmt::format("{}-{}", range.first, range.second.value() - 1);
+}
+
+std::vector<std::string> aligned_lines(const std::vector<TableRow>& rows) {
+    std::array<std::size_t, column_count> widths{};
+    for (const TableRow& row : rows) {
+        for (std::size_t i = 0; i < column_count; ++i)
+            widths[i] = std::max(widths[i], row[i].size());
+    }
+    std::vector<std::string> lines;
+    for (const TableRow& row : rows) {
+        std::string line;
+        for (std::size_t i = 0; i < column_count; ++i)
+            line += fmt::format("{:<{}}  ", row[i], widths[i]);
+        line.erase(line.find_last_not_of(' ') + 1);
+        lines.push_back(std::move(line));
+    }
+    return lines;
+}
+
 }  // namespace
 
 bool is_under_replicated(const PartitionFacts& facts) {
@@ -98,20 +122,21 @@ std::vector<std::string> partition_table(const std::vector<PartitionFacts>& part
         {"partition", "leader", "epoch", "replicas", "isr", "elr", "lag", ""}};
     for (const PartitionFacts& facts : partitions)
         rows.push_back(row_of(facts, label));
-    std::array<std::size_t, column_count> widths{};
-    for (const TableRow& row : rows) {
-        for (std::size_t i = 0; i < column_count; ++i)
-            widths[i] = std::max(widths[i], row[i].size());
+    return aligned_lines(rows);
+}
+
+std::vector<std::string> tier_table(const std::vector<PartitionFacts>& partitions) {
+    std::vector<TableRow> rows{{"partition", "in the store", "on the leader's disk"}};
+    for (const PartitionFacts& facts : partitions) {
+        if (!facts.tiers) continue;
+        const TierOffsets& tiers = *facts.tiers;
+        // Only copied records leave the disk, even if the leader does not list the copies yet.
+        const Offset copied_end = std::max(tiers.last_copied + 1, tiers.local_start);
+        rows.push_back({fmt::format("{}", facts.partition.partition),
+                        offset_range_text({tiers.log_start, copied_end}),
+                        offset_range_text({tiers.local_start, tiers.high_watermark})});
     }
-    std::vector<std::string> lines;
-    for (const TableRow& row : rows) {
-        std::string line;
-        for (std::size_t i = 0; i < column_count; ++i)
-            line += fmt::format("{:<{}}  ", row[i], widths[i]);
-        line.erase(line.find_last_not_of(' ') + 1);
-        lines.push_back(std::move(line));
-    }
-    return lines;
+    return rows.size() == 1 ? std::vector<std::string>() : aligned_lines(rows);
 }
 
 Json json_of(const PartitionFacts& facts) {
@@ -134,6 +159,12 @@ Json json_of(const PartitionFacts& facts) {
     json["size_bytes"] = Json::object();
     for (const auto& [id, size] : facts.sizes)
         json["size_bytes"][fmt::format("{}", id)] = size;
+    if (facts.tiers) {
+        json["log_start"] = facts.tiers->log_start.value();
+        json["local_start"] = facts.tiers->local_start.value();
+        json["last_copied"] = facts.tiers->last_copied.value();
+        json["high_watermark"] = facts.tiers->high_watermark.value();
+    }
     return json;
 }
 

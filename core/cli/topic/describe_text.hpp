@@ -14,6 +14,14 @@
 
 namespace glasslog::cli {
 
+// What the leader of a tiered partition reports in ListOffsets.
+struct TierOffsets {
+    Offset log_start = no_offset;
+    Offset local_start = no_offset;
+    Offset last_copied = no_offset;  // no_offset: no copy, or its metadata is not read yet
+    Offset high_watermark = no_offset;
+};
+
 struct PartitionFacts {
     client::TopicPartition partition;
     client::PartitionView view;
@@ -23,6 +31,7 @@ struct PartitionFacts {
     std::map<NodeId, std::optional<std::int64_t>> lags;
     std::map<NodeId, std::int64_t> sizes;  // bytes
     std::int64_t min_isr = 1;              // min.insync.replicas
+    std::optional<TierOffsets> tiers;      // of a tiered topic, if the leader responds
 };
 
 // Replicas that are still being added do not count.
@@ -37,6 +46,9 @@ enum class PartitionLabel : std::uint8_t { index, name };
 // A table with a header.
 std::vector<std::string> partition_table(const std::vector<PartitionFacts>& partitions,
                                          PartitionLabel label);
+
+// A table of the offsets on each tier, for the partitions with `tiers`; empty without any.
+std::vector<std::string> tier_table(const std::vector<PartitionFacts>& partitions);
 
 Json json_of(const PartitionFacts& facts);
 

@@ -64,6 +64,23 @@ TEST(DescribeTextTest, DoesNotMissReplicasThatAreStillBeingAdded) {
                 testing::EndsWith("adding 3"));
 }
 
+TEST(DescribeTextTest, ShowsTheOffsetsOnEachTier) {
+    const auto tiered = [](const TierOffsets& tiers) {
+        PartitionFacts facts = healthy();
+        facts.tiers = tiers;
+        return facts;
+    };
+
+    EXPECT_THAT(tier_table({healthy()}), testing::IsEmpty());
+    EXPECT_THAT(tier_table({tiered({Offset(0), Offset(3), Offset(5), Offset(9)}),
+                            tiered({Offset(0), Offset(0), no_offset, Offset(2)}),
+                            tiered({Offset(4), Offset(9), no_offset, Offset(9)})}),
+                ElementsAre("partition  in the store  on the leader's disk",
+                            "0          0-5           3-8",
+                            "0          -             0-1",
+                            "0          4-8           -"));
+}
+
 TEST(DescribeTextTest, WritesUnknownLagsAsNull) {
     PartitionFacts facts = behind();
     facts.lags[three] = std::nullopt;
