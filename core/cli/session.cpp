@@ -22,7 +22,8 @@ std::string group_advice(protocol::WireError code) {
         {WireError::coordinator_not_available,
          "start the missing brokers; see: glasslog topic describe __consumer_offsets"},
         {WireError::inconsistent_group_protocol,
-         "use the --assignor of the other members; see it with: glasslog group describe NAME"},
+         "use the --assignor of the other members, or --share for a share group; see both with: "
+         "glasslog group describe NAME"},
         {WireError::invalid_session_timeout,
          "use a --session-timeout between group.min.session.timeout.ms and "
          "group.max.session.timeout.ms of the brokers"},
@@ -115,6 +116,10 @@ std::string advice(const std::string& verb,
         return "the controllers have no leader: is a majority of them running? see: glasslog "
                "quorum describe";
     }
+    if (error.code == WireError::group_id_not_found &&
+        error.detail.find("is not a share group") != std::string::npos)
+        return "a group of another kind has this name; choose another name, or delete it with: "
+               "glasslog group delete NAME";
     const std::string hint = transaction_advice(error);
     return hint.empty() ? group_advice(error.code) : hint;
 }

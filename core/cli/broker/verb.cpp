@@ -189,6 +189,27 @@ struct NodeSetup {
     os::StoreThreadOptions store_threads;
 };
 
+// For a broker without a store: warns if the cluster has a tiered topic when the broker starts.
+metadata::MetadataFeed missing_store_warning(runtime::Trace& sink) {
+    return [&sink, is_first = true](const metadata::ImagePtr& image) mutable {
+        if (!std::exchange(is_first, false)) return;
+        std::string tiered;
+        image->configs.for_each([&](const auto& resource, const auto& values) {
+            const auto found = values->find("remote.storage.enable");
+            if (found != values->end() && found->second == "true") tiered = resource.name;
+        });
+        if (tiered.empty()) return;
+        trace::log(
+            sink,
+            trace::LogLevel::warning,
+            "tiered",
+            fmt::format("topic {} is tiered, but this broker has no store, so it cannot copy "
+                        "segments or read old records; restart it with "
+                        "remote.log.storage.system.enable=true",
+                        tiered));
+    };
+}
+
 // `parent` is the process that a temporary broker runs for.
 ExitCode serve(broker::Config config,
                const NodeSetup& setup,
@@ -235,6 +256,8 @@ ExitCode serve(broker::Config config,
             broker.subscribe(dynamic_setting_watch(*traces.front()));
             broker.subscribe(certificate_watch(security.tls, config.node_id, *traces.front()));
             broker.subscribe(security_warnings(config, security, *traces.front()));
+            if (!setup.store && config.roles.is_broker)
+                broker.subscribe(missing_store_warning(*traces.front()));
         };
         ClusterCheck cluster_check(runtimes[0].with(transports.front().to_controllers()),
                                    config,
@@ -328,6 +351,10 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
         if (!store) return complain("broker", store.error());
         setup.store = *store;
         setup.store_threads = settings->threads;
+        print_line(*config,
+                   trace::LogLevel::info,
+                   "the store of tiered storage is " +
+                       (settings->s3 ? settings->s3->base_url : settings->directory));
     }
     return serve(*config, setup, **output, parent);
 }

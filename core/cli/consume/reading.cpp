@@ -254,6 +254,7 @@ private:
             if (idle_ms >= notice_delay.milliseconds()) {
                 explain_first_join();
                 explain_start();
+                report_storage_error();
             }
             if (idle_ms >= 2 * flags_.client.timeout_ms) warn_if_not_joined();
         }
@@ -326,6 +327,18 @@ private:
         fmt::print(stderr, "glasslog {}: {}\n  restart the nodes that are down\n", verb_, *outage);
     }
 
+    // The consumer retries this error without a limit.
+    void report_storage_error() {
+        const std::optional<client::ClientError>& error = consumer().last_refusal();
+        if (!error || error->code != protocol::WireError::kafka_storage_error) return;
+        if (std::exchange(has_reported_storage_, true)) return;
+        fmt::print(stderr,
+                   "glasslog {}: {}\n  its leader could not read its disk, or the store of a "
+                   "tiered topic; the log of that broker has the cause\n",
+                   verb_,
+                   error->text());
+    }
+
     void report_resets() {
         const std::uint64_t count = consumer().counters().reset_count;
         if (std::exchange(reset_count_, count) >= count) return;
@@ -382,6 +395,7 @@ private:
 
     ExitCode give_up() {
         report_outage(Duration());
+        report_storage_error();
         warn_if_not_joined();
         if (is_outside_group()) return ExitCode::failed;
         if (!flags_.messages_max.has_value() && flags_.stops_at_end) return report_unread();
@@ -415,6 +429,7 @@ private:
     std::uint64_t count_ = 0;
     std::uint64_t reset_count_ = 0;  // that were reported
     bool has_reported_outage_ = false;
+    bool has_reported_storage_ = false;
     bool has_explained_join_ = false;
     bool has_explained_start_ = false;
     bool has_warned_ = false;

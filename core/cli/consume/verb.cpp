@@ -64,12 +64,14 @@ schema::Result<void> put_text(const client::ConsumedRecord& record,
 }
 
 schema::Result<void> put_json(const client::ConsumedRecord& record,
+                              std::optional<std::int16_t> delivery_count,
                               RecordDecoder& decoder,
                               std::string& out) {
     Json json;
     json["topic"] = record.partition.topic;
     json["partition"] = record.partition.partition.value();
     json["offset"] = record.offset.value();
+    if (delivery_count) json["delivery_count"] = *delivery_count;
     json["timestamp"] = record.timestamp.milliseconds();
     json["timestamp_type"] = record.timestamp_type == protocol::TimestampType::create_time
                                  ? "CreateTime"
@@ -90,13 +92,17 @@ schema::Result<void> put_json(const client::ConsumedRecord& record,
 }
 
 // Prints nothing if the registry fails, because a group then reads these records again.
+// delivery_counts: one for each record, or empty without a share group.
 bool print_consumed(const std::vector<client::ConsumedRecord>& records,
+                    const std::vector<std::int16_t>& delivery_counts,
                     const ConsumeFlags& flags,
                     RecordDecoder& decoder) {
     std::string out;
-    for (const client::ConsumedRecord& record : records) {
-        const auto put =
-            flags.is_json ? put_json(record, decoder, out) : put_text(record, flags, decoder, out);
+    for (std::size_t i = 0; i < records.size(); ++i) {
+        std::optional<std::int16_t> count;
+        if (!delivery_counts.empty()) count = delivery_counts[i];
+        const auto put = flags.is_json ? put_json(records[i], count, decoder, out)
+                                       : put_text(records[i], flags, decoder, out);
         if (put) continue;
         print_schema_error("consume", "reading has stopped", put.error());
         return false;
@@ -120,9 +126,12 @@ ExitCode run(ConsumeFlags flags) {
     }
     RecordDecoder decoder(registry);
     const RecordSink print = [&](const auto& records, Duration) {
-        return print_consumed(records, flags, decoder);
+        return print_consumed(records, {}, flags, decoder);
     };
-    return decoder.finish(is_shared ? work_on_records(flags.read, flags.share, print)
+    const SharedSink print_shared = [&](const auto& records, const auto& delivery_counts) {
+        return print_consumed(records, delivery_counts, flags, decoder);
+    };
+    return decoder.finish(is_shared ? work_on_records(flags.read, flags.share, print_shared)
                                     : read_records("consume", flags.read, print));
 }
 

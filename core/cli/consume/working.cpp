@@ -52,7 +52,7 @@ public:
               session.runtime(), session.config(), {*share.group, {flags.topic}, share_poll_wait}) {
     }
 
-    ExitCode run(const RecordSink& sink) {
+    ExitCode run(const SharedSink& sink) {
         session_.node().on_terminate([this] { is_interrupted_ = true; });
         const ExitCode code = loop(sink);
         ignore(session_.wait<void>(
@@ -69,7 +69,7 @@ public:
 private:
     Instant now() const { return session_.runtime().clock.now(); }
 
-    ExitCode loop(const RecordSink& sink) {
+    ExitCode loop(const SharedSink& sink) {
         std::uint64_t left = flags_.messages_max.value_or(UINT64_MAX);
         Instant progress_at = now();
         while (!is_interrupted_ && left > 0) {
@@ -96,13 +96,16 @@ private:
         return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
     }
 
-    bool deliver(const client::ShareConsumer::Records& shared, const RecordSink& sink) {
+    bool deliver(const client::ShareConsumer::Records& shared, const SharedSink& sink) {
         if (shared.empty()) return true;
         has_explained_ = true;
         std::vector<client::ConsumedRecord> records;
-        for (const client::SharedRecord& one : shared)
+        std::vector<std::int16_t> delivery_counts;
+        for (const client::SharedRecord& one : shared) {
             records.push_back(one.record);
-        if (!sink(records, Duration())) return false;
+            delivery_counts.push_back(one.delivery_count);
+        }
+        if (!sink(records, delivery_counts)) return false;
         for (const client::SharedRecord& one : shared) {
             ++unconfirmed_count_;
             consumer_.acknowledge(one,
@@ -132,7 +135,8 @@ private:
             fmt::print(
                 stderr,
                 "glasslog consume: waiting for records; a new share group skips the existing ones\n"
-                "  to get them: glasslog group reset {} --to-earliest --execute\n",
+                "  to get them, stop all members and run: glasslog group reset {} --to-earliest "
+                "--execute\n",
                 *share_.group);
         }
     }
@@ -161,7 +165,7 @@ void add_share_flags(CLI::App& verb, ShareFlags& flags) {
         ->check(CLI::IsMember({"accept", "release", "reject"}));
 }
 
-ExitCode work_on_records(const ReadFlags& flags, const ShareFlags& share, const RecordSink& sink) {
+ExitCode work_on_records(const ReadFlags& flags, const ShareFlags& share, const SharedSink& sink) {
     auto cluster = cluster_config(flags.client);
     if (!cluster) return complain("consume", cluster.error());
     if (const auto checked = check_share_flags(flags, share); !checked)

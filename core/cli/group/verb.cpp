@@ -179,10 +179,12 @@ GroupCommand::Outcome GroupCommand::describe() {
 Expected<void, ClientError> GroupCommand::check_before_reset() {
     const auto group = description();
     if (!group && group.error().code == WireError::group_id_not_found && !flags_.topics.empty()) {
-        fmt::print(stderr,
-                   "glasslog group reset: warning: group {} does not exist; --execute creates it\n"
-                   "  see all groups with: glasslog group list\n",
-                   flags_.group);
+        fmt::print(
+            stderr,
+            "glasslog group reset: warning: group {} does not exist; --execute creates it as a {}\n"
+            "  see all groups with: glasslog group list\n",
+            flags_.group,
+            flags_.is_share ? "share group" : "consumer group, unless you add --share");
         return {};
     }
     if (!group) return Unexpected{group.error()};
