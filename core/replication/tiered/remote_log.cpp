@@ -1,5 +1,7 @@
 #include "core/replication/tiered/remote_log.hpp"
 
+#include "core/log/elapsed.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -77,6 +79,24 @@ std::vector<storage::SegmentSummary> Chain::with_local(
     }
     all.insert(all.end(), local.begin(), local.end());
     return all;
+}
+
+bool is_copy_due(const CopyLag& lag,
+                 const storage::RetentionPolicy& local,
+                 std::span<const storage::SegmentSummary> segments,
+                 WallTime now) {
+    const auto limit = [](std::int64_t set, std::int64_t retention) {
+        return set < 0 ? retention : std::min(set, retention);
+    };
+    const std::int64_t ms = limit(lag.ms, local.time ? local.time->milliseconds() : INT64_MAX);
+    const std::int64_t bytes =
+        limit(lag.bytes, static_cast<std::int64_t>(local.size_bytes.value_or(INT64_MAX)));
+    std::uint64_t newer_bytes = 0;
+    for (const storage::SegmentSummary& newer : segments.subspan(1))
+        newer_bytes += newer.size_bytes;
+    const WallTime newest = segments.front().largest_timestamp;
+    return newest > now || log::elapsed_ms(newest, now) >= ms ||
+           std::cmp_greater_equal(newer_bytes, bytes);
 }
 
 void RemoteLog::replay(RemoteRecord record) {

@@ -52,6 +52,19 @@ struct Chain {
         std::span<const storage::SegmentSummary> local) const;
 };
 
+// remote.copy.lag.ms and remote.copy.lag.bytes. 0: no lag. -1: as long as local retention allows.
+struct CopyLag {
+    std::int64_t ms = 0;
+    std::int64_t bytes = -1;
+};
+
+// True if the first of these local segments is old enough, or followed by enough bytes, to be
+// copied. No lag is longer than the local retention. A timestamp in the future causes none.
+bool is_copy_due(const CopyLag& lag,
+                 const storage::RetentionPolicy& local,
+                 std::span<const storage::SegmentSummary> segments,
+                 WallTime now);
+
 // Reads keep it while the metadata changes.
 using ChainPtr = std::shared_ptr<const Chain>;
 

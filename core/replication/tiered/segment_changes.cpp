@@ -26,6 +26,13 @@ std::vector<RemoteSegment::Epoch> epochs_within(const log::EpochCache& epochs,
     return entries;
 }
 
+CopyLag copy_lag_of(const ReplicaSet& replicas, const std::string& topic) {
+    const ReplicaOptions& options = replicas.options();
+    const metadata::ConfigLayers layers{*replicas.image(), options.file, options.node};
+    return {metadata::topic_number(layers, topic, "remote.copy.lag.ms"),
+            metadata::topic_number(layers, topic, "remote.copy.lag.bytes")};
+}
+
 template <typename Kind>
 void trace_segment(runtime::Trace& sink, const RemoteSegment& segment) {
     const RemoteSegmentId::Partition& where = segment.id.partition;
@@ -47,6 +54,9 @@ bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
     const Offset limit =
         std::min({replica.state()->last_stable_offset(), log.recovery_point(), local.back().base});
     if (next == local.end() || next->end > limit) return false;
+    const CopyLag lag = copy_lag_of(replicas_, replica.name().topic);
+    if (!is_copy_due(lag, log.config().retention, {next, local.end()}, runtime_.clock.wall()))
+        return false;
     const PartitionId id = replica.id();
     const Instant now = runtime_.clock.now();
     if (throttle_.free_at(now) > now) {

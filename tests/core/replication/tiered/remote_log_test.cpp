@@ -140,6 +140,24 @@ TEST_F(RemoteLogTest, CoversOnlyUpToAHole) {
     EXPECT_EQ(chain->covered_from(Offset(20)), Offset(30));
 }
 
+TEST(CopyLagTest, EndsAfterItsTimeOrItsBytesOrTheLocalRetention) {
+    const auto is_due = [](CopyLag lag, storage::RetentionPolicy local = {}, int now_ms = 1'500) {
+        const std::vector<storage::SegmentSummary> segments{
+            {Offset(0), Offset(5), 70, WallTime::from_milliseconds(1'000)},
+            {Offset(5), Offset(9), 30}};
+        return is_copy_due(lag, local, segments, WallTime::from_milliseconds(now_ms));
+    };
+
+    EXPECT_TRUE(is_due({}));
+    EXPECT_TRUE(is_due({500, -1}));
+    EXPECT_FALSE(is_due({501, 31}));
+    EXPECT_TRUE(is_due({501, 30}));
+    EXPECT_FALSE(is_due({-1, -1}));
+    EXPECT_TRUE(is_due({-1, -1}, {.time = Duration::milliseconds(500)}));
+    EXPECT_TRUE(is_due({501, 31}, {.size_bytes = 30}));
+    EXPECT_TRUE(is_due({501, 31}, {}, 999));
+}
+
 // KAFKA-20732, KAFKA-17062, KAFKA-15479.
 TEST_F(RemoteLogTest, CountsEachRecordOnceForRetention) {
     copy(9, {{0, 0}, {1, 5}});
