@@ -9,7 +9,8 @@ endif()
 
 # The page may have 3 MB. Code that takes little of a lesson's time is optimized for size.
 foreach(library zookeeper zookeeper_client zookeeper_server zookeeper_kafka ensemble_checks scenario_ensemble scenario jepsen
-        metadata metadata_driver coordinator coordinator_driver transaction share share_driver broker broker_access client)
+        metadata metadata_driver coordinator coordinator_driver transaction share share_driver broker broker_access client
+        replication_driver)
     target_compile_options(glasslog_${library} PRIVATE -Oz)
 endforeach()
 
