@@ -144,6 +144,18 @@ TEST_F(LessonTest, ATieredLogShowsWhatIsOnlyInTheStore) {
     EXPECT_THAT(words("logs"), HasSubstr("only in the store"));
 }
 
+TEST_F(LessonTest, TheMenuTakesTheStoreDown) {
+    open_lesson("the-bill");
+    show_stop(1);
+
+    window_->action("dead-store")->trigger();
+    settle();
+    show(at_ms(6'000));
+
+    EXPECT_THAT(words("logs"), HasSubstr("segments in the store: 1,"));
+    EXPECT_THAT(words("logs"), HasSubstr("✕ dead-store"));
+}
+
 TEST_F(LessonTest, NothingGivesTheAnswerAway) {
     open_lesson("leader-crash");
     EXPECT_THAT(words("lesson"), Not(HasSubstr(session().run().head().about.en.substr(0, 15))));

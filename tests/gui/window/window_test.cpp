@@ -149,7 +149,8 @@ TEST_F(WindowTest, EveryCommandHasAnEffectByItsKeyOrItsMenuEntry) {
 
     for (const Menu& menu : command_menus()) {
         for (const Command& command : menu.sections | std::views::join) {
-            if (command.name == "quit") continue;
+            // The store needs another lesson: see lessons_test.cpp.
+            if (command.name == "quit" || command.name == "dead-store") continue;
             if (command.keys.empty()) check(command, "");
             for (const std::string& key : split(command.keys, ' '))
                 check(command, key);

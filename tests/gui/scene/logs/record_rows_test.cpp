@@ -87,7 +87,7 @@ TEST_P(RecordRowsTest, TheStoreHasARowWithItsSegmentsAndFaults) {
     EXPECT_THAT(scene.words(),
                 ::testing::HasSubstr(
                     "store\n2–3\n4–5\nsegments in the store: 2, with 400 bytes\n✕ dead-store\n"));
-    EXPECT_THAT(lines_with(scene, batches_[3]), ::testing::HasSubstr("dotted"));
+    EXPECT_THAT(lines_with(scene, batches_[3]), ::testing::HasSubstr("dashed"));
     EXPECT_THAT(lines_with(scene, batches_[4]), ::testing::HasSubstr("filled"));
     expect_readable();
 }
