@@ -44,6 +44,7 @@ def run(session):
             victim = kill_in_upload(cluster, server, lambda: writer.write(half_count))
             writer.write(half_count)
             writer.finish()
+            backlog_bytes = max(map(local_bytes, cluster.brokers()))
             is_emptied = number % 4 == 2
             if is_emptied:
                 shutil.rmtree(victim.data)
@@ -53,7 +54,8 @@ def run(session):
                 cluster.wait_until_in_sync(topic)
             sizes = wait_for_local_sizes(cluster, disk_bytes_max)
             say(f"  round {number + 1}: node {victim.id}{', disk emptied' * is_emptied}, "
-                f"{time.monotonic() - began:.1f} s; MB on the disks: {sizes}")
+                f"{time.monotonic() - began:.1f} s; MB on the disks: {sizes}, "
+                f"after the last write up to {backlog_bytes / 1e6:.0f}")
             elect_preferred_leaders(cluster)
         check_records(cluster, writer.count)
         check(server.counts["faults"] and server.counts["GET"], "the store was not tested")
