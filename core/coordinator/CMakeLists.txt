@@ -32,15 +32,16 @@ glasslog_library(glasslog_coordinator_driver
     DEPENDS glasslog_base glasslog_runtime glasslog_protocol glasslog_trace glasslog_rpc glasslog_shard glasslog_replication_driver
         glasslog_coordinator glasslog_transaction)
 glasslog_library(glasslog_share
-    SOURCES share/log_read.cpp share/progress.cpp share/share_partition.cpp share/state_coordinator.cpp
-    HEADERS share/log_read.hpp share/offset_ranges.hpp share/progress.hpp share/share_partition.hpp
-        share/state_coordinator.hpp
+    SOURCES share/dead_letters.cpp share/log_read.cpp share/progress.cpp share/share_partition.cpp
+        share/state_coordinator.cpp
+    HEADERS share/dead_letters.hpp share/log_read.hpp share/offset_ranges.hpp share/progress.hpp
+        share/share_partition.hpp share/state_coordinator.hpp
     DEPENDS glasslog_base glasslog_protocol glasslog_log glasslog_metadata glasslog_coordinator)
 glasslog_library(glasslog_share_driver
-    SOURCES share_driver/share_leader.cpp share_driver/share_leaders.cpp share_driver/state_channel.cpp
-        share_driver/state_service.cpp
-    HEADERS share_driver/share_leader.hpp share_driver/share_leaders.hpp share_driver/state_channel.hpp
-        share_driver/state_service.hpp
+    SOURCES share_driver/letter_writer.cpp share_driver/share_leader.cpp share_driver/share_leaders.cpp
+        share_driver/state_channel.cpp share_driver/state_service.cpp
+    HEADERS share_driver/letter_writer.hpp share_driver/share_leader.hpp share_driver/share_leaders.hpp
+        share_driver/state_channel.hpp share_driver/state_service.hpp
     DEPENDS glasslog_share glasslog_coordinator_driver)
 
 # g++ 12 at -O2 reports an uninitialised value in an empty std::optional that is moved: a tombstone.

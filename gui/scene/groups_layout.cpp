@@ -211,11 +211,11 @@ void draw_queued(
     } else if (record.state == "acknowledged") {
         look.color = Color::consumed;
         state = view.tr("accepted");
-    } else if (record.state == "archived") {
+    } else if (record.state == "archived" || record.state == "archiving") {
         color = Color::trouble;
         look = Look::framed(color, 1.6, Color::trouble_pale, 4);
         look.dash = Dash::dashed;
-        state = view.tr("archived");
+        state = record.state == "archived" ? view.tr("archived") : view.tr("archiving");
     }
     scene.rectangle(box, look);
     const Box line(box.left() + 2, box.top() + 2, box.width - 4, 18);

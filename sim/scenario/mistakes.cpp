@@ -141,6 +141,8 @@ constexpr std::array mistakes{
     Mistake{"share-foreign-ack", share_with<coordinator::ShareMistake::foreign_ack>},
     Mistake{"share-start-over-locks", share_with<coordinator::ShareMistake::start_over_locks>},
     Mistake{"share-no-delivery-limit", share_with<coordinator::ShareMistake::no_delivery_limit>},
+    Mistake{"share-letter-early", share_with<coordinator::ShareMistake::letter_early>},
+    Mistake{"share-letter-unsent", share_with<coordinator::ShareMistake::letter_unsent>},
     Mistake{"streams-task-unrevoked", streams_with<coordinator::StreamsMistake::task_unrevoked>},
     Mistake{"streams-process-ignored", streams_with<coordinator::StreamsMistake::process_ignored>},
     Mistake{"streams-sessions-not-resumed",

@@ -12,6 +12,7 @@
 #include "sim/scenario/journal/history_check.hpp"
 #include "sim/scenario/marks/marks.hpp"
 #include "sim/scenario/security/access_checks.hpp"
+#include "sim/scenario/share/queue_checks.hpp"
 #include "sim/scenario/share/worker_program.hpp"
 #include "sim/scenario/step_runner.hpp"
 #include "sim/scenario/storage/storage_checks.hpp"
@@ -263,7 +264,7 @@ void Run::Parts::wait_for_queues() {
                                             converge_limit));
         break;
     }
-    conditions.share_history().conclude();
+    conclude_queues(scenario, conditions, cluster.world());
 }
 
 void Run::Parts::attach_extensions() {

@@ -26,8 +26,8 @@ def tests():
                                      case_mixed, case_quorum, case_replica_tools, case_replication)
     from suite.cases.groups import (case_group_chaos, case_group_directory, case_group_size,
                                     case_group_tools, case_groups)
-    from suite.cases.queues import (case_share_chaos, case_share_session, case_share_speed,
-                                    case_share_tools, case_streams_group)
+    from suite.cases.queues import (case_dead_letters, case_share_chaos, case_share_session,
+                                    case_share_speed, case_share_tools, case_streams_group)
     from suite.cases.storage import (case_compaction, case_directory, case_disk, case_dump,
                                      case_kill9, case_log_dirs, case_restarts, case_storage)
     from suite.cases.tiered import (case_tiered_behaviour, case_tiered_chaos, case_tiered_s3,
@@ -73,6 +73,7 @@ def tests():
         "group-chaos": case_group_chaos.run,
         "group-size": case_group_size.run,
         "share-session": case_share_session.run,
+        "dead-letters": case_dead_letters.run,
         "share-tools": case_share_tools.run,
         "share-chaos": case_share_chaos.run,
         "share-speed": case_share_speed.run,

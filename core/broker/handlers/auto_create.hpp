@@ -14,6 +14,9 @@ class Reactor;
 // __share_group_state share.coordinator.state.topic.*, all others the defaults of the cluster.
 void auto_create_topic(Reactor& reactor, const std::string& name);
 
+// The same for the topic of a dead-letter queue.
+void create_dead_letter_topic(Reactor& reactor, const std::string& name);
+
 // Creates __share_group_state, or logs why it cannot.
 void prepare_share_state_topic(Reactor& reactor);
 

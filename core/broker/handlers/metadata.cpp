@@ -466,6 +466,26 @@ Requester own_requester(const Config& config) {
     return config.security.authorizer ? Requester{std::string(node_principal)} : Requester();
 }
 
+void create_in_background(Reactor& reactor, protocol::CreateTopicsRequest::Topic topic) {
+    if (reactor.ask_count() >= asks_while_creating_max) return;
+    protocol::CreateTopicsRequest request;
+    request.topics.push_back(std::move(topic));
+    const bool is_asked = reactor.ask<bool>(
+        ReactorId(0),
+        [request = std::move(request)](Reactor& there, AnswerDone<bool> reply) mutable {
+            there.control().forward(std::move(request),
+                                    protocol::Version(protocol::CreateTopicsRequest::versions.last),
+                                    own_requester(there.config()),
+                                    [&there, reply = std::move(reply)](
+                                        const protocol::CreateTopicsResponse& response) mutable {
+                                        warn_of_few_replicas(there, response);
+                                        reply(true);
+                                    });
+        },
+        [](bool) {});
+    ignore(is_asked, "the client retries");
+}
+
 }  // namespace
 
 std::int64_t remote_metadata_setting(const Reactor& reactor,
@@ -492,23 +512,13 @@ std::int64_t offsets_replication_factor(const Reactor& reactor) {
 }
 
 void auto_create_topic(Reactor& reactor, const std::string& name) {
-    if (reactor.ask_count() >= asks_while_creating_max) return;
-    protocol::CreateTopicsRequest request;
-    request.topics.push_back(topic_to_create(reactor, name));
-    const bool is_asked = reactor.ask<bool>(
-        ReactorId(0),
-        [request = std::move(request)](Reactor& there, AnswerDone<bool> reply) mutable {
-            there.control().forward(std::move(request),
-                                    protocol::Version(protocol::CreateTopicsRequest::versions.last),
-                                    own_requester(there.config()),
-                                    [&there, reply = std::move(reply)](
-                                        const protocol::CreateTopicsResponse& response) mutable {
-                                        warn_of_few_replicas(there, response);
-                                        reply(true);
-                                    });
-        },
-        [](bool) {});
-    ignore(is_asked, "the client retries");
+    create_in_background(reactor, topic_to_create(reactor, name));
+}
+
+void create_dead_letter_topic(Reactor& reactor, const std::string& name) {
+    protocol::CreateTopicsRequest::Topic topic = topic_to_create(reactor, name);
+    topic.configs.push_back({"errors.deadletterqueue.group.enable", "true"});
+    create_in_background(reactor, std::move(topic));
 }
 
 Routes metadata_routes() {

@@ -381,7 +381,7 @@ bool has_known_disks(const QuorumView& view) {
            });
 }
 
-ExitCode upgrade_metadata(const QuorumFlags& flags) {
+ExitCode upgrade_release(const QuorumFlags& flags) {
     using Done = Expected<void, client::ClientError>;
     const metadata::Release* const release = metadata::find_release(flags.release);
     if (release == nullptr) {
@@ -391,20 +391,18 @@ ExitCode upgrade_metadata(const QuorumFlags& flags) {
                                    fmt::format("one up to {}", metadata::releases().back().name),
                                    {}});
     }
+    const metadata::FeatureLevels levels = *metadata::initial_levels(*release, {});
     const auto work = [&](Session& session, QuorumAdmin& admin, Asked& asked) -> Done {
         TRY(ask_view(session, admin));
         asked.is_change = !flags.is_rehearsal;
         TRY(session.wait<void>([&](auto done) {
-            admin.upgrade(std::string(metadata::metadata_version),
-                          release->level,
-                          flags.is_rehearsal,
-                          std::move(done));
+            admin.upgrade({levels.begin(), levels.end()}, flags.is_rehearsal, std::move(done));
         }));
         Json json;
         json["event"] = flags.is_rehearsal ? "would-upgrade" : "upgraded";
         json["metadata_version"] = release->level;
-        const std::string words = fmt::format("metadata.version {} {}",
-                                              flags.is_rehearsal ? "can be upgraded to" : "is now",
+        const std::string words = fmt::format("the cluster {} the feature levels of {}",
+                                              flags.is_rehearsal ? "can get" : "now has",
                                               release->name);
         fmt::print("{}\n", flags.is_json ? to_line(json) : words);
         return {};
@@ -414,7 +412,7 @@ ExitCode upgrade_metadata(const QuorumFlags& flags) {
 
 ExitCode upgrade(const QuorumFlags& flags) {
     using Done = Expected<void, client::ClientError>;
-    if (!flags.release.empty()) return upgrade_metadata(flags);
+    if (!flags.release.empty()) return upgrade_release(flags);
     const auto work = [&](Session& session, QuorumAdmin& admin, Asked& asked) -> Done {
         const QuorumView view = TRY(ask_view(session, admin));
         const bool is_done = has_known_disks(view);
@@ -523,7 +521,7 @@ void add_upgrade(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Ac
         "Upgrade a quorum with static voters, so that voters can be added and removed");
     verb->add_option("--release-version RELEASE",
                      flags->release,
-                     "Upgrade metadata.version instead, to that of a Kafka release such as 4.4");
+                     "Upgrade the other features instead, to a Kafka release such as 4.4");
     verb->add_flag("--dry-run",
                    flags->is_rehearsal,
                    "Check whether the upgrade is possible, without making it");

@@ -393,16 +393,16 @@ void QuorumAdmin::unregister_controller(NodeId id, ClientDone<void> done) {
 }
 
 void QuorumAdmin::upgrade(bool is_only_checked, ClientDone<void> done) {
-    upgrade("kraft.version", 1, is_only_checked, std::move(done));
+    upgrade({{"kraft.version", 1}}, is_only_checked, std::move(done));
 }
 
-void QuorumAdmin::upgrade(std::string feature,
-                          std::int16_t level,
+void QuorumAdmin::upgrade(const std::map<std::string, std::int16_t>& levels,
                           bool is_only_checked,
                           ClientDone<void> done) {
     protocol::UpdateFeaturesRequest request;
     request.timeout_ms = calls_->timeout_ms();
-    request.feature_updates.push_back({.feature = std::move(feature), .max_version_level = level});
+    for (const auto& [feature, level] : levels)
+        request.feature_updates.push_back({.feature = feature, .max_version_level = level});
     request.validate_only = is_only_checked;
     calls_->run<protocol::UpdateFeaturesResponse>(
         std::move(request),

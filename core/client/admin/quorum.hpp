@@ -88,9 +88,8 @@ public:
     // is_only_checked: only validates the request.
     void upgrade(bool is_only_checked, ClientDone<void> done);
 
-    // The same for any feature.
-    void upgrade(std::string feature,
-                 std::int16_t level,
+    // The same for any features, all or none.
+    void upgrade(const std::map<std::string, std::int16_t>& levels,
                  bool is_only_checked,
                  ClientDone<void> done);
 

@@ -20,6 +20,8 @@ enum class ShareMistake : std::uint8_t {
     foreign_ack,       // lets a member acknowledge the records of another
     start_over_locks,  // moves the start offset past records that are still acquired
     no_delivery_limit,
+    letter_early,   // writes a dead letter before the state `archiving` is stored
+    letter_unsent,  // archives a record although its dead letter has failed
 };
 
 // The mistakes of the coordinator of a streams group.

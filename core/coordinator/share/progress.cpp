@@ -3,6 +3,14 @@
 #include "core/base/check.hpp"
 
 namespace glasslog::coordinator::share {
+namespace {
+
+// Of two deliveries that are available or archiving.
+bool is_later(const Delivery& one, const Delivery& other) {
+    return std::pair(one.state, one.count) > std::pair(other.state, other.count);
+}
+
+}  // namespace
 
 std::string ShareKey::text() const {
     return fmt::format("{}:{}:{}", group, topic.text(), index);
@@ -16,10 +24,18 @@ std::string_view name(RecordState state) {
             return "acquired";
         case RecordState::acknowledged:
             return "acknowledged";
+        case RecordState::archiving:
+            return "archiving";
         case RecordState::archived:
             return "archived";
     }
     UNREACHABLE();
+}
+
+RecordState stored_state(std::int8_t number) {
+    const auto state = static_cast<RecordState>(number);
+    return state <= RecordState::acquired ? RecordState::available
+                                          : std::min(state, RecordState::archived);
 }
 
 void Progress::merge(OffsetRange range, const Delivery& delivery) {
@@ -28,7 +44,7 @@ void Progress::merge(OffsetRange range, const Delivery& delivery) {
     const auto before = deliveries.within(range);
     deliveries.set(range, delivery);
     for (const auto& [part, old] : before) {
-        if (old.is_finished() || (!delivery.is_finished() && old.count > delivery.count))
+        if (old.is_finished() || (!delivery.is_finished() && is_later(old, delivery)))
             deliveries.set(part, old);
     }
 }

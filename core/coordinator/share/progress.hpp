@@ -24,22 +24,29 @@ struct ShareKey {
 };
 
 //   available <──> acquired ──> acknowledged
-//                      └──────> archived
+//                      ├──────> archived
+//                      └──────> archiving ──> archived, when its dead letter is written
 // The numbers are those in __share_group_state, which never has `acquired`.
 enum class RecordState : std::int8_t {
     available = 0,
     acquired = 1,
     acknowledged = 2,
+    archiving = 3,
     archived = 4
 };
 
 std::string_view name(RecordState state);
 
+// The state for a number in a message. Locks are not stored; unknown states are final.
+RecordState stored_state(std::int8_t number);
+
 struct Delivery {
     RecordState state = RecordState::available;
     std::int16_t count = 0;
 
-    bool is_finished() const { return state >= RecordState::acknowledged; }
+    bool is_finished() const {
+        return state == RecordState::acknowledged || state == RecordState::archived;
+    }
 
     friend bool operator==(const Delivery&, const Delivery&) = default;
 };
@@ -48,7 +55,7 @@ struct Progress {
     Offset start = no_offset;           // no_offset until a leader has chosen it
     OffsetRanges<Delivery> deliveries;  // from `start` on; the others were never delivered
 
-    // Keeps a finished state, or else the higher count.
+    // Keeps a finished state, or else `archiving`, or else the higher count.
     void merge(OffsetRange range, const Delivery& delivery);
     void merge(const Progress& other);
     void raise_start(Offset to);
@@ -66,12 +73,8 @@ Progress progress_in(const Message& message) {
     Progress progress;
     if constexpr (requires { message.start_offset; }) progress.raise_start(message.start_offset);
     if constexpr (requires { message.state_batches; }) {
-        for (const auto& [first, last, state, count] : message.state_batches) {
-            const bool is_finished = state >= static_cast<std::int8_t>(RecordState::acknowledged);
-            const RecordState finished =
-                state == 2 ? RecordState::acknowledged : RecordState::archived;
-            progress.merge({first, last}, {is_finished ? finished : RecordState::available, count});
-        }
+        for (const auto& [first, last, state, count] : message.state_batches)
+            progress.merge({first, last}, {stored_state(state), count});
     }
     return progress;
 }

@@ -38,6 +38,10 @@ SharePartition::SharePartition(const Progress& stored, const LockLimits& limits)
         state_.records.set(piece.range, {piece.value});
         state_.end = last + 1;
         changes_.push_back({piece.range, {piece.value}});
+        // The cause is not stored.
+        const auto [state, count] = piece.value;
+        if (state == RecordState::archiving)
+            letters_.set(piece.range, {count, count < limits.delivery_count_max});
     }
     advance_start();
 }
@@ -123,6 +127,8 @@ WireError SharePartition::acknowledge(SessionId session,
                 change(piece.range, {piece.value.delivery, session, now + limits_.lock_duration});
             } else if (type == AcknowledgeType::release) {
                 release(piece);
+            } else if (type == AcknowledgeType::reject) {
+                give_up(piece, true);
             } else {
                 const bool accepts = type == AcknowledgeType::accept;
                 change(piece.range,
@@ -158,7 +164,30 @@ void SharePartition::release(const Change& locked) {
     const std::int16_t count = locked.value.delivery.count;
     const bool is_spent =
         count >= limits_.delivery_count_max && limits_.mistake != ShareMistake::no_delivery_limit;
-    change(locked.range, {{is_spent ? RecordState::archived : RecordState::available, count}});
+    is_spent ? give_up(locked, false) : change(locked.range, {{RecordState::available, count}});
+}
+
+void SharePartition::give_up(const Change& locked, bool is_rejected) {
+    const std::int16_t count = locked.value.delivery.count;
+    if (!limits_.has_dead_letters) return change(locked.range, {{RecordState::archived, count}});
+    const bool is_early = limits_.mistake == ShareMistake::letter_early;
+    letters_.set(locked.range, {count, is_rejected, is_early ? 0 : write_count_ + 1});
+    change(locked.range, {{RecordState::archiving, count}});
+}
+
+std::vector<DeadLetters> SharePartition::due_letters() const {
+    std::vector<DeadLetters> due;
+    for (const auto& [last, piece] : letters_.pieces()) {
+        if (piece.value.write <= confirmed_count_)
+            due.push_back({piece.range, piece.value.delivery_count, piece.value.is_rejected});
+    }
+    return due;
+}
+
+void SharePartition::finish_letters(const OffsetRange& range) {
+    for (const auto& [part, letter] : letters_.within(range))
+        change(part, {{RecordState::archived, letter.delivery_count}});
+    letters_.erase(range);
 }
 
 void SharePartition::change(const OffsetRange& range, const InFlight& to) {
@@ -184,6 +213,7 @@ void SharePartition::advance_start() {
 
 std::optional<Progress> SharePartition::take_unwritten() {
     if (!has_unwritten()) return std::nullopt;
+    ++write_count_;
     is_start_unwritten_ = false;
     unwritten_.raise_start(state_.start);
     return std::exchange(unwritten_, {});
@@ -230,6 +260,9 @@ std::optional<std::string_view> check_step(const SharePartition::State& before,
     for (const auto& [last, was] : before.records.pieces()) {
         for (const auto& [range, is] : after.records.within(was.range)) {
             if (was.value.delivery.is_finished() && is != was.value) return "finished-stays";
+            if (was.value.delivery.state == RecordState::archiving &&
+                is.delivery.state < RecordState::archiving)
+                return "archiving-ends-archived";
             if (is.delivery.count < was.value.delivery.count) return "count-monotonic";
         }
     }

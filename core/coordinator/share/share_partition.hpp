@@ -7,7 +7,8 @@
 //   finished │ available, acquired or finished │ never delivered
 //            └ start                           └ end
 //
-// Sources: KIP-932, KIP-1206 (strict limit), KIP-1222 (renew); docs/share-groups.md.
+// Sources: KIP-932, KIP-1206 (strict limit), KIP-1222 (renew), KIP-1191 (dead letters);
+// docs/share-groups.md.
 
 #include "core/base/time.hpp"
 #include "core/coordinator/group/rules.hpp"
@@ -28,6 +29,7 @@ struct LockLimits {
     std::int64_t delivery_count_max = 5;
     std::int64_t lock_count_max = 2000;  // end - start, apart from offsets without records
     ShareMistake mistake = ShareMistake::none;
+    bool has_dead_letters = false;
 };
 
 // owner, lock_end: only of acquired records.
@@ -70,6 +72,15 @@ struct Acknowledgement {
     AcknowledgeType type = AcknowledgeType::accept;
 };
 
+// Records that are archiving. If they are not rejected, they have reached the delivery limit.
+struct DeadLetters {
+    OffsetRange range;
+    std::int16_t delivery_count = 0;
+    bool is_rejected = false;
+
+    friend bool operator==(const DeadLetters&, const DeadLetters&) = default;
+};
+
 class SharePartition {
 public:
     using Change = OffsetRanges<InFlight>::Piece;
@@ -106,7 +117,17 @@ public:
     // What has changed since the last call, for the share coordinator. nullopt if nothing has.
     std::optional<Progress> take_unwritten();
 
-    // The same for the trace.
+    // What take_unwritten() has returned is committed.
+    void confirm_writes() { confirmed_count_ = write_count_; }
+
+    // The records that are stored as `archiving`, in order. No later leader can deliver them, so
+    // their dead letters may be written.
+    std::vector<DeadLetters> due_letters() const;
+
+    // Archives those of them that are in `range`.
+    void finish_letters(const OffsetRange& range);
+
+    // Like take_unwritten(), for the trace.
     std::vector<Change> take_changes() { return std::exchange(changes_, {}); }
 
     // Where the next read begins. nullopt while the limit of locks is reached.
@@ -125,6 +146,14 @@ public:
     const State& state() const { return state_; }
 
 private:
+    struct Letter {
+        std::int16_t delivery_count = 0;
+        bool is_rejected = false;
+        std::uint64_t write = 0;  // the one that stores its state, counted from 1
+
+        friend bool operator==(const Letter&, const Letter&) = default;
+    };
+
     bool acquire_batch(const Offer& offer,
                        const OffsetRange& batch,
                        Instant now,
@@ -134,6 +163,7 @@ private:
                                                   const OffsetRange& batch) const;
     void archive_available(const OffsetRange& range);
     void release(const Change& locked);
+    void give_up(const Change& locked, bool is_rejected);
     void change(const OffsetRange& range, const InFlight& to);
     void advance_start();
 
@@ -142,6 +172,9 @@ private:
     Progress unwritten_;
     bool is_start_unwritten_ = false;
     std::vector<Change> changes_;
+    OffsetRanges<Letter> letters_;  // of the records that are archiving
+    std::uint64_t write_count_ = 0;
+    std::uint64_t confirmed_count_ = 0;
 };
 
 // For the observer of a simulated broker.

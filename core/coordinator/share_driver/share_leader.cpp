@@ -12,6 +12,8 @@ namespace {
 using protocol::IsolationLevel;
 using protocol::WireError;
 
+constexpr Duration letter_backoff = Duration::milliseconds(250);
+
 // What a member can do about an error of the share coordinator. After NOT_LEADER_OR_FOLLOWER it
 // reads the metadata and tries again.
 WireError error_for_members(WireError error) {
@@ -33,7 +35,8 @@ ShareSettings ShareSettings::of(const metadata::Image& image,
     return {{own.time("share.record.lock.duration.ms", usual.lock_duration),
              own.number("share.delivery.count.limit", usual.delivery_count_max),
              own.number("share.partition.max.record.locks", usual.lock_count_max),
-             options.rules.share},
+             options.rules.share,
+             !dead_letter_topic(image, group).empty()},
             is_committed ? IsolationLevel::read_committed : IsolationLevel::read_uncommitted,
             metadata::is_true(own.text("share.renew.acknowledge.enable", "true"))};
 }
@@ -212,7 +215,10 @@ void ShareLeader::acknowledge(SessionId session,
 
 void ShareLeader::end_session(SessionId session) {
     if (sessions_.erase(session) == 0) return;
-    if (partition_) partition_->end_session(session);
+    if (partition_) {
+        partition_->set_limits(settings().limits);
+        partition_->end_session(session);
+    }
     settle();
 }
 
@@ -226,11 +232,13 @@ void ShareLeader::settle() {
     }
     report({});
     write();
+    write_letters();
     const Instant due = partition_->wake_at();
     if (due >= timer_at_) return;
     timer_at_ = due;
     timer_ = surroundings_.runtime.executor.at(due, gate_.wrap([this] {
         timer_at_ = Instant::never();
+        partition_->set_limits(settings().limits);
         partition_->expire_locks(surroundings_.runtime.clock.now());
         settle();
     }));
@@ -246,10 +254,34 @@ void ShareLeader::write() {
     surroundings_.channel.send(std::move(request), gate_.wrap([this](const StateResult& result) {
         is_writing_ = false;
         if (result.error != WireError::none) return fail(error_for_members(result.error));
+        if (partition_) partition_->confirm_writes();
         for (Acknowledged& done : std::exchange(writing_, {}))
             reply(std::move(done), WireError::none);
         settle();
     }));
+}
+
+void ShareLeader::write_letters() {
+    if (is_writing_letters_) return;
+    std::vector<DeadLetters> due = partition_->due_letters();
+    if (due.empty()) return;
+    is_writing_letters_ = true;
+    auto written = [this, first = due.front().range](std::vector<OffsetRange> finished) {
+        if (!partition_) return;
+        if (finished.empty() && surroundings_.options.rules.share == ShareMistake::letter_unsent)
+            finished.push_back(first);
+        for (const OffsetRange& range : finished)
+            partition_->finish_letters(range);
+        const auto resume = [this] {
+            is_writing_letters_ = false;
+            settle();
+        };
+        if (!finished.empty()) return resume();
+        const runtime::Runtime& runtime = surroundings_.runtime;
+        letter_timer_ =
+            runtime.executor.at(runtime.clock.now() + letter_backoff, gate_.wrap(resume));
+    };
+    surroundings_.letters.write(key_, epoch_, std::move(due), gate_.wrap(written));
 }
 
 void ShareLeader::report(SessionId actor) {
@@ -283,6 +315,7 @@ void ShareLeader::fail(WireError error) {
     for (Reader& reader : std::exchange(readers_, {}))
         reply(std::move(reader), {error});
     is_reading_ = false;
+    is_writing_letters_ = false;
     for (auto* waiting : {&writing_, &unwritten_}) {
         for (Acknowledged& done : std::exchange(*waiting, {}))
             reply(std::move(done), error);
@@ -291,7 +324,7 @@ void ShareLeader::fail(WireError error) {
 }
 
 bool ShareLeader::is_unused() const {
-    return sessions_.empty() && readers_.empty() && !is_writing_;
+    return sessions_.empty() && readers_.empty() && !is_writing_ && !is_writing_letters_;
 }
 
 // The callbacks belong to the caller, and may outlive this leader.

@@ -6,15 +6,12 @@
 
 #include "core/coordinator/group/options.hpp"
 #include "core/coordinator/share/share_partition.hpp"
+#include "core/coordinator/share_driver/letter_writer.hpp"
 #include "core/coordinator/share_driver/state_channel.hpp"
 #include "core/replication/requests.hpp"
 
 #include <deque>
 #include <set>
-
-namespace glasslog::replication {
-class ReplicaManager;
-}
 
 namespace glasslog::coordinator::share {
 
@@ -53,6 +50,7 @@ public:
         runtime::Runtime runtime;
         replication::ReplicaManager& replicas;
         StateChannel& channel;
+        LetterWriter& letters;
         const Options& options;
         metadata::ImagePtr image;
         UniqueFunction<void(const ShareKey&)> on_change = {};
@@ -101,6 +99,7 @@ private:
     Fetched offer(const Demand& demand, OffsetRange asked, const replication::ReadResult& result);
     void settle();
     void write();
+    void write_letters();
     void report(SessionId actor);
     void reply(Acknowledged done, protocol::WireError error);
     void reply(Reader reader, Fetched fetched);
@@ -123,6 +122,8 @@ private:
     std::vector<Acknowledged> unwritten_;  // wait for the next write
     std::vector<Acknowledged> writing_;    // wait for the current one
     bool is_writing_ = false;
+    bool is_writing_letters_ = false;  // also during the pause after a failure
+    runtime::Timer letter_timer_;
     Instant timer_at_ = Instant::never();
     runtime::Timer timer_;
     runtime::Gate gate_;

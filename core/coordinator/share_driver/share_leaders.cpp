@@ -17,10 +17,12 @@ constexpr Duration log_wait_max = Duration::seconds(600);
 ShareLeaders::ShareLeaders(const runtime::Runtime& runtime,
                            replication::ReplicaManager& replicas,
                            StateChannel& channel,
+                           LetterWriter& letters,
                            const Options& options)
     : surroundings_{runtime,
                     replicas,
                     channel,
+                    letters,
                     options,
                     std::make_shared<const metadata::Image>(),
                     [this](const ShareKey& key) { note_change(key); }} {}

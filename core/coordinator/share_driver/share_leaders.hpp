@@ -14,6 +14,7 @@ public:
     ShareLeaders(const runtime::Runtime& runtime,
                  replication::ReplicaManager& replicas,
                  StateChannel& channel,
+                 LetterWriter& letters,
                  const Options& options);
     ~ShareLeaders();
 

@@ -2,6 +2,7 @@
 
 #include "core/metadata/configs/dynamic_keys.hpp"
 #include "core/metadata/configs/values.hpp"
+#include "core/metadata/image/features.hpp"
 
 #include <fmt/format.h>
 
@@ -244,6 +245,23 @@ std::optional<std::string> topic_config_complaint(const ConfigValues& values) {
     return std::nullopt;
 }
 
+namespace {
+
+// Kafka 4.4 accepts the setting without the feature, and then writes no dead letters.
+std::optional<std::string> dead_letter_complaint(const Image& image, const ConfigValues& values) {
+    constexpr std::string_view key = "errors.deadletterqueue.topic.name";
+    const std::string* const topic = find_value(values, key);
+    if (topic == nullptr || topic->empty()) return std::nullopt;
+    if (topic->starts_with("__")) return fmt::format("{} must not start with __", key);
+    if (finalized_level(image, share_version) >= 2) return std::nullopt;
+    return fmt::format(
+        "{} needs share.version=2; upgrade the cluster with: glasslog quorum upgrade "
+        "--release-version 4.4",
+        key);
+}
+
+}  // namespace
+
 std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
                                                   const ConfigValues& values) {
     for (const auto& [name, value] : values) {
@@ -259,9 +277,7 @@ std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
         if (group_value(layers, values, session) <= group_value(layers, values, heartbeat))
             return fmt::format("{} must be greater than {}", session, heartbeat);
     }
-    const std::string* dead_letters = find_value(values, "errors.deadletterqueue.topic.name");
-    if (dead_letters != nullptr && !dead_letters->empty())
-        return "errors.deadletterqueue.topic.name: dead-letter queues are not supported";
+    if (auto sentence = dead_letter_complaint(layers.image, values)) return sentence;
     const std::string* start = find_value(values, "share.auto.offset.reset");
     if (start == nullptr || *start == "earliest" || *start == "latest" ||
         parse_reset_duration(*start)) {
@@ -466,15 +482,11 @@ std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
         settings);
 }
 
-namespace {
-
 std::string broker_text(const ConfigLayers& layers, std::string_view key) {
     const ConfigDefinition* definition = find_broker_config(key);
     CHECK(definition != nullptr, "unknown broker setting {}", key);
     return describe_broker_key(*definition, BrokerLayers(layers)).value.value_or("");
 }
-
-}  // namespace
 
 std::int64_t broker_number(const ConfigLayers& layers, std::string_view key) {
     return parse_integer(broker_text(layers, key)).value_or(0);

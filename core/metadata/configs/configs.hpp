@@ -163,7 +163,8 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
 std::int64_t topic_number(const ConfigLayers& layers, std::string_view topic, std::string_view key);
 bool topic_flag(const ConfigLayers& layers, std::string_view topic, std::string_view key);
 
-// The effective value of an int or boolean setting of this broker; 0 or false if it has none.
+// The effective value of a setting of this broker; empty, 0 or false if it has none.
+std::string broker_text(const ConfigLayers& layers, std::string_view key);
 std::int64_t broker_number(const ConfigLayers& layers, std::string_view key);
 bool broker_flag(const ConfigLayers& layers, std::string_view key);
 

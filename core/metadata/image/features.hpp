@@ -17,7 +17,7 @@ inline constexpr std::string_view metadata_version = "metadata.version";
 inline constexpr std::string_view elr_version = "eligible.leader.replicas.version";
 // 1: groups can use the consumer protocol (KIP-848).
 inline constexpr std::string_view group_version = "group.version";
-// 1: share groups (KIP-932).
+// 1: share groups (KIP-932). 2: their dead-letter queues (KIP-1191).
 inline constexpr std::string_view share_version = "share.version";
 // 1: streams groups (KIP-1071).
 inline constexpr std::string_view streams_version = "streams.version";
@@ -40,13 +40,14 @@ inline constexpr std::array supported_feature_table{
     SupportedFeature{group_version, {0, 1}},
     SupportedFeature{kraft_version, {0, 1}},
     SupportedFeature{metadata_version, {7, 33}},  // 3.3-IV3 … 4.4-IV2
-    SupportedFeature{share_version, {0, 1}},
+    SupportedFeature{share_version, {0, 2}},
     SupportedFeature{streams_version, {0, 1}},
     SupportedFeature{transaction_version, {0, 2}},
 };
 
 // The level that a new cluster gets, unless it was formatted with another one.
 constexpr std::int16_t default_level(const SupportedFeature& feature) {
+    if (feature.name == share_version) return 1;
     return feature.name == metadata_version ? default_metadata_version : feature.levels.last;
 }
 

@@ -34,10 +34,12 @@ struct Feature {
 constexpr std::array feature_table{
     Feature{"eligible.leader.replicas.version", 1, 1, 26},
     Feature{"group.version", 1, 1, 22},
-    Feature{"share.version", 1, 1, 28},
+    Feature{"share.version", 2, 1, 28},
     Feature{"streams.version", 1, 1, 29},
     Feature{"transaction.version", 2, 2, 24},
 };
+
+constexpr std::int16_t share_version_2_since = 31;
 
 // Returns "4.3" for "4.3.1" and "4.3-IV0".
 std::string_view short_name(std::string_view name) {
@@ -109,6 +111,7 @@ Expected<FeatureLevels, InputError> initial_levels(std::optional<Release> releas
     for (const Feature& feature : feature_table) {
         if (feature.since <= version) levels[std::string(feature.name)] = feature.level;
     }
+    if (version >= share_version_2_since) levels[std::string(share_version)] = 2;
     for (const auto& [name, level] : wanted) {
         if (name == metadata_version) continue;
         const auto feature = std::ranges::find(feature_table, name, &Feature::name);

@@ -1,7 +1,7 @@
 #pragma once
 
 // The feature levels of new clusters, by Kafka release. Facts: `kafka-storage version-mapping` of
-// Apache Kafka 4.4.0, without share.version 2. Source: KIP-584, KIP-1022.
+// Apache Kafka 4.4.0. Source: KIP-584, KIP-1022.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

@@ -150,9 +150,9 @@ struct ShareLoaded {
     }
 };
 
-// The records [first, last] have a new state: "available", "acquired", "acknowledged" or
-// "archived". member: that has acquired or acknowledged them; may be empty. lock_ms: of acquired
-// records. start: the start offset after the step.
+// The records [first, last] have a new state: "available", "acquired", "acknowledged",
+// "archiving" or "archived". member: that has acquired or acknowledged them; may be empty. lock_ms:
+// of acquired records. start: the start offset after the step.
 struct ShareChanged {
     static constexpr KindFacts kind{208, "share_changed", Level::state};
 

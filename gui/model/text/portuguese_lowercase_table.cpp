@@ -39,6 +39,7 @@ std::span<const std::pair<const char*, const char*>> portuguese_texts_from_a() {
         Text{"all synced", "tudo em disco"},
         Text{"an acknowledged topic was lost", "um tópico confirmado foi perdido"},
         Text{"archived", "arquivado"},
+        Text{"archiving", "arquivando"},
         Text{"arrival unknown", "chegada desconhecida"},
         Text{"arrow = vote · dashed = pre-vote", "seta = voto · tracejada = pré-voto"},
         Text{"asks for pre-votes", "pede pré-votos"},

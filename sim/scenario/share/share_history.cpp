@@ -29,7 +29,8 @@ const std::vector<std::string>& queue_promises() {
                                                 "accepted-stays",
                                                 "delivery-limit",
                                                 "no-record-passed",
-                                                "queue-drains"};
+                                                "queue-drains",
+                                                "dead-letters-exact"};
     return names;
 }
 
@@ -79,6 +80,11 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     leader.locks.erase(range);
     if (change.state == "acknowledged" || change.state == "archived")
         queue.finished.set(range, change.state == "acknowledged");
+    if (change.state == "archiving") leader.archiving.set(range, true);
+    if (change.state == "archived") {
+        for (const auto& piece : leader.archiving.within(range))
+            queue.given_up.set(piece.range, true);
+    }
     if (change.state != "acquired") return;
     leader.locks.set(range, change.member);
     if (!locks.empty()) return;  // renewed
@@ -108,6 +114,7 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     if (work.what == "unconfirmed") ++group.counts["unconfirmed"];
     if (work.what == "accepted" || work.what == "rejected")
         queue.confirmed.set({work.offset, work.offset}, queue.leaders.at(queue.latest).epoch);
+    if (work.what == "accepted") queue.accepted.insert(work.offset);
     if (work.what != "processed") return;
     ++processed_count_;
     if (!queue.processed.insert(work.offset).second) {
@@ -141,6 +148,29 @@ void ShareHistory::conclude() const {
     for (const auto& [id, group] : groups_) {
         for (const auto& [name, queue] : group.queues)
             check_passed(name, queue);
+    }
+}
+
+void ShareHistory::check_letters(Letters letters) const {
+    for (const auto& [id, group] : groups_) {
+        for (const auto& [name, queue] : group.queues)
+            check_letters(name, queue, letters[id + " " + name]);
+    }
+}
+
+void ShareHistory::check_letters(const std::string& name,
+                                 const Queue& queue,
+                                 const std::set<Offset>& letters) const {
+    const auto report = [&](Offset offset, std::string_view what) {
+        broken_("dead-letters-exact", fmt::format("{}: record {} {}", name, offset, what));
+    };
+    for (const auto& [last, piece] : queue.given_up.pieces()) {
+        for (Offset at = piece.range.first; at <= last; at = at + 1) {
+            if (!letters.contains(at)) report(at, "was archived without its dead letter");
+        }
+    }
+    for (const Offset offset : letters) {
+        if (queue.accepted.contains(offset)) report(offset, "has a dead letter, but was accepted");
     }
 }
 

@@ -5,11 +5,12 @@
 //
 //   one-lock-holder       a leader locks a record for one member, and only that one acknowledges it
 //   accepted-stays        a record is not delivered after its acceptance or rejection was
-//   confirmed,
-//                         except by a former leader that has not noticed its successor
+//                         confirmed, except by a former leader that has missed its successor
 //   delivery-limit        no record has a higher delivery count than the limit
 //   no-record-passed      the start offset passes only finished records
 //   queue-drains          after the faults, a group with a member finishes all records
+//   dead-letters-exact    each record that went from archiving to archived has a dead letter, and
+//                         no record with one is accepted
 //
 // The promises "worked-once" and "worked-in-order" also depend on the workers.
 
@@ -49,6 +50,12 @@ public:
     // Checks "no-record-passed". Called once, at the end.
     void conclude() const;
 
+    // The offsets that dead letters name, by "GROUP TOPIC-PARTITION".
+    using Letters = std::map<std::string, std::set<Offset>>;
+
+    // Checks "dead-letters-exact". Called once, at the end.
+    void check_letters(Letters letters) const;
+
     std::int64_t processed_count() const { return processed_count_; }
 
     bool is_empty() const { return groups_.empty(); }
@@ -61,6 +68,7 @@ private:
     struct Leader {
         LeaderEpoch epoch;
         Ranges<std::string> locks;  // with their members
+        Ranges<bool> archiving = {};
     };
 
     struct Queue {
@@ -71,6 +79,8 @@ private:
         Ranges<bool> finished;          // true: acknowledged; false: archived
         Ranges<LeaderEpoch> confirmed;  // with the highest epoch at that time
         std::set<Offset> processed;
+        std::set<Offset> accepted;  // and confirmed
+        Ranges<bool> given_up;      // archived after archiving
     };
 
     struct Group {
@@ -81,6 +91,9 @@ private:
     void see_change(NodeId node, const trace::kinds::ShareChanged& change);
     void see_work(const trace::kinds::WorkReported& work);
     void check_passed(const std::string& name, const Queue& queue) const;
+    void check_letters(const std::string& name,
+                       const Queue& queue,
+                       const std::set<Offset>& letters) const;
 
     std::map<std::string, Group> groups_;
     std::int64_t delivery_count_max_ = 0;

@@ -21,6 +21,7 @@ struct WorkerLoad {
     std::int64_t fail_every = 0;         // each such delivery fails; 0: none
     std::int64_t reject_every = 0;       // each such delivery is rejected; 0: none
     std::optional<Duration> renew_every;
+    std::string dead_letters;  // their topic; empty: none
     Duration request_timeout = Duration::seconds(30);
     bool starts_later = false;  // by a `restart` step
 };

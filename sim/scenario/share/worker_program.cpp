@@ -23,6 +23,7 @@ Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line) {
                                                        "fail-every",
                                                        "reject-every",
                                                        "renew-every",
+                                                       "dead-letters",
                                                        "request-timeout",
                                                        "later"}));
         if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
@@ -32,6 +33,7 @@ Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line) {
         if (word == "fail-every") load.fail_every = TRY(line.take_count(1));
         if (word == "reject-every") load.reject_every = TRY(line.take_count(1));
         if (word == "renew-every") load.renew_every = TRY(line.take_timeout());
+        if (word == "dead-letters") load.dead_letters = TRY(line.take_word("the name of a topic"));
         if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
         if (word == "later") load.starts_later = true;
     }
@@ -48,6 +50,7 @@ std::string print_worker_load(const WorkerLoad& load) {
     if (load.fail_every > 0) out += fmt::format(" fail-every {}", load.fail_every);
     if (load.reject_every > 0) out += fmt::format(" reject-every {}", load.reject_every);
     if (load.renew_every) out += " renew-every " + duration_text(*load.renew_every);
+    if (!load.dead_letters.empty()) out += " dead-letters " + load.dead_letters;
     out += " request-timeout " + duration_text(load.request_timeout);
     return load.starts_later ? out + " later" : out;
 }
@@ -74,11 +77,17 @@ WorkerProgram::WorkerProgram(const runtime::Runtime& runtime,
       admin_(runtime, cluster),
       consumer_(runtime, cluster, {load_.group, {load.topic}}) {}
 
-// The start of a share group is a setting of the group, not of its members.
+// The start and the dead letters of a share group are settings of the group, not of its members.
 void WorkerProgram::start() {
-    if (load_.from == "latest") return poll();
+    std::map<std::string, std::optional<std::string>> settings;
+    if (load_.from != "latest") settings["share.auto.offset.reset"] = load_.from;
+    if (!load_.dead_letters.empty()) {
+        settings["errors.deadletterqueue.topic.name"] = load_.dead_letters;
+        settings["errors.deadletterqueue.copy.record.enable"] = "true";
+    }
+    if (settings.empty()) return poll();
     admin_.alter_configs({load_.group, protocol::ConfigResourceType::group},
-                         {{"share.auto.offset.reset", load_.from}},
+                         settings,
                          gate_.wrap([this](const auto& set) {
                              if (set) return poll();
                              timer_ = runtime_.executor.at(runtime_.clock.now() + worker_backoff,

@@ -6,7 +6,8 @@ glasslog_test(coordinator_test LABEL fast
 set_target_properties(coordinator_test PROPERTIES UNITY_BUILD_BATCH_SIZE 10)
 
 glasslog_test(share_test LABEL fast
-    SOURCES share/log_read_test.cpp share/share_partition_test.cpp share/state_coordinator_test.cpp
+    SOURCES share/dead_letters_test.cpp share/log_read_test.cpp share/share_partition_test.cpp
+        share/state_coordinator_test.cpp
     DEPENDS glasslog_share rapidcheck)
 
 glasslog_test(log_loader_test LABEL fast

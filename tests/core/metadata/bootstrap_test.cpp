@@ -143,6 +143,7 @@ TEST(ReleasesTest, BeginWithTheLevelsOfKafka) {
 TEST(ReleasesTest, ANewClusterGetsAVersionThatKafka43Supports) {
     EXPECT_EQ(initial_levels(std::nullopt, {})->at("metadata.version"), 30);
     EXPECT_EQ(initial_levels(*find_release("4.4"), {})->at("metadata.version"), 33);
+    EXPECT_EQ(initial_levels(*find_release("4.4-IV0"), {})->at("share.version"), 2);
 }
 
 TEST(ReleasesTest, RejectUnknownNames) {

@@ -26,7 +26,7 @@ inline protocol::BrokerRegistrationRequest registration_of(NodeId id,
                         {"group.version", 0, 1},
                         {"kraft.version", 0, 1},
                         {"metadata.version", 7, 30},
-                        {"share.version", 0, 1},
+                        {"share.version", 0, 2},
                         {"streams.version", 0, 1},
                         {"transaction.version", 0, 2}};
     request.log_dirs = std::move(directories);

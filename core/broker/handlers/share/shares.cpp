@@ -14,11 +14,19 @@ Shares::Shares(Reactor& reactor)
       channel_(reactor.runtime(),
                reactor.config().replication_listener,
                [&reactor] { prepare_share_state_topic(reactor); }),
-      leaders_(reactor.runtime(), reactor.replicas(), channel_, reactor.config().groups) {}
+      letters_(reactor.runtime(),
+               reactor.replicas(),
+               {reactor.config().node_id,
+                reactor.config().properties,
+                reactor.config().replication_listener,
+                [&reactor](const std::string& name) { create_dead_letter_topic(reactor, name); }}),
+      leaders_(reactor.runtime(), reactor.replicas(), channel_, letters_, reactor.config().groups) {
+}
 
 void Shares::apply(const metadata::ImagePtr& image) {
     coordinators_.apply(image);
     channel_.apply(image);
+    letters_.apply(image);
     leaders_.apply(image);
 }
 

@@ -56,6 +56,7 @@ private:
     Reactor& reactor_;
     coordinator::share::StateService coordinators_;
     coordinator::share::StateChannel channel_;
+    coordinator::share::LetterWriter letters_;
     coordinator::share::ShareLeaders leaders_;
     std::map<ShareSession::Key, ShareSession> sessions_;
 };

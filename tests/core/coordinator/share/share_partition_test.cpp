@@ -148,11 +148,46 @@ TEST_F(SharePartitionTest, KeepsLocksBelowTheStartOfTheLog) {
     EXPECT_EQ(partition.state().start, Offset(12));
 }
 
+TEST_F(SharePartitionTest, HoldsTheStartUntilTheDeadLettersAreWritten) {
+    partition.set_limits({.delivery_count_max = 1, .has_dead_letters = true});
+    acquire(ana);
+    acknowledge(ana, range(0, 1), AcknowledgeType::reject);
+    acknowledge(ana, range(2, 2), AcknowledgeType::gap);
+    acknowledge(ana, range(3, 3), AcknowledgeType::release);
+    partition.take_unwritten();
+    acknowledge(ana, range(4, 4), AcknowledgeType::reject);
+    EXPECT_THAT(partition.due_letters(), IsEmpty());
+
+    partition.confirm_writes();
+    EXPECT_THAT(partition.due_letters(),
+                ElementsAre(DeadLetters{range(0, 1), 1, true}, DeadLetters{range(3, 3), 1, false}));
+    EXPECT_EQ(partition.state().start, Offset(0));
+    EXPECT_THAT(acquire(bia), IsEmpty());
+
+    partition.finish_letters(range(0, 1));
+    EXPECT_EQ(partition.state().start, Offset(3));
+}
+
+TEST_F(SharePartitionTest, TheNextLeaderWritesTheDeadLettersOfTheFormerOne) {
+    Progress stored{Offset(0)};
+    stored.merge(range(0, 0), {stored_state(3), 1});
+    stored.merge(range(1, 1), {stored_state(3), 5});
+    stored.merge(range(0, 1), {RecordState::available, 6});
+
+    partition = SharePartition(stored, {});
+
+    EXPECT_THAT(partition.due_letters(),
+                ElementsAre(DeadLetters{range(0, 0), 1, true}, DeadLetters{range(1, 1), 5, false}));
+    EXPECT_THAT(acquire(ana, 1), ElementsAre(got(2, 7)));
+}
+
 // Includes KAFKA-19954: finished records came again after a reload.
 TEST_F(SharePartitionTest, WritesInAnyOrderRestoreExactlyTheFinishedRecords) {
     EXPECT_TRUE(rc::check([this] {
-        partition =
-            SharePartition(Progress{Offset(0)}, {.delivery_count_max = 3, .lock_count_max = 10});
+        partition = SharePartition(Progress{Offset(0)},
+                                   {.delivery_count_max = 3,
+                                    .lock_count_max = 10,
+                                    .has_dead_letters = *rc::gen::arbitrary<bool>()});
         std::vector<Progress> writes;
         for (int steps = *rc::gen::inRange(0, 100); steps > 0; --steps) {
             const SharePartition::State before = partition.state();
@@ -164,6 +199,7 @@ TEST_F(SharePartitionTest, WritesInAnyOrderRestoreExactlyTheFinishedRecords) {
                             range(first, first + *rc::gen::inRange(0, 2)),
                             AcknowledgeType(action));
             if (action == 5) partition.end_session(session);
+            if (action == 6) partition.finish_letters(range(0, first));
             if (action > 5) acquire(session, first + 1, action > 7);
             RC_ASSERT(!check_invariants(partition.state()));
             RC_ASSERT(!check_step(before, partition.state()));
@@ -178,6 +214,8 @@ TEST_F(SharePartitionTest, WritesInAnyOrderRestoreExactlyTheFinishedRecords) {
         const SharePartition loaded(stored, {});
         RC_ASSERT(loaded.state().start == partition.state().start);
         RC_ASSERT(loaded.finished_count() == partition.finished_count());
+        partition.confirm_writes();
+        RC_ASSERT(loaded.due_letters().empty() == partition.due_letters().empty());
     }));
 }
 
