@@ -62,6 +62,8 @@ std::uint64_t seed_count() {
 const std::string& expected_failure(const std::string& file) {
     static const std::map<std::string, std::string> reasons{
         {"regressions/deleted-marker-twin.scenario", "last-stable(orders-0) == high-watermark"},
+        {"regressions/share/early-letter-twin.scenario", "has a dead letter, but was accepted"},
+        {"regressions/share/late-letters-twin.scenario", "archived without its dead letter"},
         {"regressions/share/first-start-twin.scenario", "no-record-passed violated"},
         {"regressions/share/unwritten-acceptance-twin.scenario", "accepted-stays"},
         {"regressions/tiered/aborted-in-store-twin.scenario", "no-aborted-read"},
