@@ -114,7 +114,11 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     if (work.what == "unconfirmed") ++group.counts["unconfirmed"];
     if (work.what == "accepted" || work.what == "rejected")
         queue.confirmed.set({work.offset, work.offset}, queue.leaders.at(queue.latest).epoch);
-    if (work.what == "accepted") queue.accepted.insert(work.offset);
+    if (work.what == "accepted") {
+        // A late acceptance of a record below the start offset is confirmed, and has no effect.
+        const auto finished = queue.finished.within({work.offset, work.offset});
+        if (offset_count(finished, std::identity()) > 0) queue.accepted.insert(work.offset);
+    }
     if (work.what != "processed") return;
     ++processed_count_;
     if (!queue.processed.insert(work.offset).second) {
