@@ -99,22 +99,30 @@ void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
 }
 
 // The session of a former member can keep this leader while an operator changes or deletes the
-// offsets of the group.
+// offsets of the group; so can dead letters. Only a leader without other sessions waits for the
+// result, so that fetching goes on while the coordinator fails over.
 void ShareLeader::check_stored() {
-    if (!partition_ || std::exchange(is_checking_, true)) return;
+    if (!partition_) return;
+    if (sessions_.size() == 1) awaits_check_ = true;
+    if (std::exchange(is_checking_, true)) return;
     surroundings_.channel.send(
         {StateRequest::Kind::summary, key_},
         gate_.wrap([this](const StateResult& stored) {
             is_checking_ = false;
             if (stored.error == WireError::none && stored.state_epoch != state_epoch_)
                 fail(WireError::not_leader_or_follower);
+            if (std::exchange(awaits_check_, false)) surroundings_.on_change(key_);
         }));
+}
+
+std::optional<Offset> ShareLeader::next_offset() const {
+    return partition_ && !awaits_check_ ? partition_->next_offset() : std::nullopt;
 }
 
 void ShareLeader::read() {
     while (!is_reading_ && !readers_.empty()) {
         const Demand& demand = readers_.front().demand;
-        const std::optional<Offset> from = partition_ ? partition_->next_offset() : std::nullopt;
+        const std::optional<Offset> from = next_offset();
         if (!from || *from >= readable_end() || !sessions_.contains(demand.session)) {
             reply(std::move(readers_.front()), {error_});
             readers_.pop_front();
@@ -178,12 +186,12 @@ Offset ShareLeader::readable_end() const {
 
 bool ShareLeader::is_ready() const {
     if (error_ != WireError::none) return true;
-    const std::optional<Offset> from = partition_ ? partition_->next_offset() : std::nullopt;
+    const std::optional<Offset> from = next_offset();
     return from && *from < readable_end() && stalled_at_ != readable_end();
 }
 
 bool ShareLeader::awaits_records() const {
-    return partition_ && partition_->next_offset().has_value();
+    return next_offset().has_value();
 }
 
 // ----------------------------------------------------------------------------------------- writing

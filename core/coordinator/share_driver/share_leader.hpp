@@ -103,6 +103,7 @@ private:
     void report(SessionId actor);
     void reply(Acknowledged done, protocol::WireError error);
     void reply(Reader reader, Fetched fetched);
+    std::optional<Offset> next_offset() const;
     Offset readable_end() const;
     ShareSettings settings() const;
 
@@ -116,6 +117,7 @@ private:
     std::map<SessionId, std::string> sessions_;  // with their member ids
     std::deque<Reader> readers_;                 // one for each request that is being handled
     bool is_checking_ = false;
+    bool awaits_check_ = false;  // nothing is delivered meanwhile
     bool is_reading_ = false;
     std::int64_t record_bytes_ = 1024;     // the average in the last read
     Offset stalled_at_ = no_offset;        // a read below this end of the log has returned nothing
