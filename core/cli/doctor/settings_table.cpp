@@ -453,24 +453,27 @@ constexpr SettingSection setting_sections[] = {
 };
 
 // Besides the defaults of topics.
-constexpr std::string_view dynamic_broker_keys[] = {"max.connections",
-                                                    "max.connections.per.ip",
-                                                    "max.connections.per.ip.overrides",
-                                                    "max.connection.creation.rate",
-                                                    "log.cleaner.threads",
-                                                    "log.cleaner.backoff.ms",
-                                                    "log.cleaner.dedupe.buffer.size",
-                                                    "log.cleaner.io.buffer.load.factor",
-                                                    "log.cleaner.io.buffer.size",
-                                                    "log.cleaner.io.max.bytes.per.second",
-                                                    "remote.fetch.max.wait.ms",
-                                                    "remote.list.offsets.request.timeout.ms",
-                                                    "remote.log.index.file.cache.total.size.bytes",
-                                                    "remote.log.manager.copy.max.bytes.per.second",
-                                                    "remote.log.manager.fetch.max.bytes.per.second",
-                                                    "follower.fetch.last.tiered.offset.enable",
-                                                    "leader.replication.throttled.rate",
-                                                    "follower.replication.throttled.rate"};
+constexpr std::string_view dynamic_broker_keys[] = {
+    "max.connections",
+    "max.connections.per.ip",
+    "max.connections.per.ip.overrides",
+    "max.connection.creation.rate",
+    "errors.deadletterqueue.auto.create.topics.enable",
+    "errors.deadletterqueue.topic.name.prefix",
+    "log.cleaner.threads",
+    "log.cleaner.backoff.ms",
+    "log.cleaner.dedupe.buffer.size",
+    "log.cleaner.io.buffer.load.factor",
+    "log.cleaner.io.buffer.size",
+    "log.cleaner.io.max.bytes.per.second",
+    "remote.fetch.max.wait.ms",
+    "remote.list.offsets.request.timeout.ms",
+    "remote.log.index.file.cache.total.size.bytes",
+    "remote.log.manager.copy.max.bytes.per.second",
+    "remote.log.manager.fetch.max.bytes.per.second",
+    "follower.fetch.last.tiered.offset.enable",
+    "leader.replication.throttled.rate",
+    "follower.replication.throttled.rate"};
 
 bool is_default_of_topics(std::string_view key) {
     return std::ranges::any_of(topic_setting_rows, [key](const DescribedSetting& setting) {

@@ -90,6 +90,18 @@ bool append_letter(protocol::BatchBuilder& batch,
     return true;
 }
 
+std::optional<std::string> creation_complaint(const metadata::ConfigLayers& layers,
+                                              std::string_view topic) {
+    if (!metadata::broker_flag(layers, "errors.deadletterqueue.auto.create.topics.enable"))
+        return "it does not exist; create it with errors.deadletterqueue.group.enable=true";
+    std::optional<std::string> complaint;
+    layers.image.topics.for_each([&](const std::string& name, const metadata::TopicPtr&) {
+        if (metadata::names_collide(name, topic))
+            complaint = fmt::format("its name collides with that of topic {}", name);
+    });
+    return complaint;
+}
+
 }  // namespace
 
 std::string_view dead_letter_topic(const metadata::Image& image, const std::string& group) {
@@ -109,11 +121,7 @@ std::optional<std::string> dead_letter_topic_complaint(const metadata::ConfigLay
     if (!topic.starts_with(prefix))
         return fmt::format("its name must start with {} (errors.deadletterqueue.topic.name.prefix)",
                            prefix);
-    if (layers.image.find_topic(topic) == nullptr) {
-        if (metadata::broker_flag(layers, "errors.deadletterqueue.auto.create.topics.enable"))
-            return std::nullopt;
-        return "it does not exist; create it with errors.deadletterqueue.group.enable=true";
-    }
+    if (layers.image.find_topic(topic) == nullptr) return creation_complaint(layers, topic);
     if (metadata::topic_flag(layers, topic, "errors.deadletterqueue.group.enable"))
         return std::nullopt;
     return "it needs errors.deadletterqueue.group.enable=true";
@@ -127,13 +135,15 @@ LetterBatch letter_batch(const LetterHead& head,
     std::vector<OffsetRange> covered;
     for (const auto& [range, count, is_rejected] : due) {
         Offset next = range.first;
-        while (next <= range.last && (batch.record_count() == 0 || !finder.ends_before(next)) &&
+        while (next <= range.last && batch.record_count() < head.letter_count_max &&
+               (batch.record_count() == 0 || !finder.ends_before(next)) &&
                append_letter(batch, head, {{next, next}, count, is_rejected}, finder.find(next)))
             next = next + 1;
         if (next > range.first) covered.push_back({range.first, next - 1});
         if (next <= range.last) break;
     }
-    return {batch.build(), std::move(covered)};
+    const std::int64_t count = batch.record_count();
+    return {batch.build(), std::move(covered), count};
 }
 
 }  // namespace glasslog::coordinator::share

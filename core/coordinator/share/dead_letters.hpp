@@ -23,11 +23,13 @@ struct LetterHead {
     PartitionIndex index;
     WallTime now;
     std::size_t batch_bytes_max = 0;
+    std::int64_t letter_count_max = INT64_MAX;  // at least 1
 };
 
 struct LetterBatch {
     Bytes bytes;
     std::vector<OffsetRange> covered;  // the first of the due records; at least one
+    std::int64_t letter_count = 0;
 };
 
 // due: not empty. originals: read at its first offset; the batch ends where they end. A letter gets

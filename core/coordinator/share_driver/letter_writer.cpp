@@ -21,11 +21,15 @@ WireError error_of(const protocol::ProduceResponse& response) {
     return topics.front().partition_responses.front().error_code;
 }
 
-// The errors that depend on the letters, or on the settings and ACLs of the topic.
-bool rejects_letters(WireError error) {
+// The errors that a single letter, or the size of the batch, can cause.
+bool rejects_content(WireError error) {
     return error == WireError::message_too_large || error == WireError::record_list_too_large ||
-           error == WireError::invalid_record || error == WireError::invalid_timestamp ||
-           error == WireError::topic_authorization_failed;
+           error == WireError::invalid_record;
+}
+
+// The errors that depend on the settings and ACLs of the topic.
+bool rejects_all(WireError error) {
+    return error == WireError::invalid_timestamp || error == WireError::topic_authorization_failed;
 }
 
 std::vector<OffsetRange> ranges_of(const std::vector<DeadLetters>& due) {
@@ -67,14 +71,17 @@ void LetterWriter::write(const ShareKey& key,
     if (const auto why =
             dead_letter_topic_complaint({*image_, setup_.file, setup_.node}, job.topic))
         return drop(std::move(job), *why);
-    if (image_->find_topic(job.topic) == nullptr) {
+    const metadata::Topic* const target = image_->find_topic(job.topic);
+    if (target != nullptr && target->id == key.topic)
+        return drop(std::move(job), "the records are from this topic");
+    if (target == nullptr) {
         setup_.create_topic(job.topic);
         return postpone(std::move(job), "the topic is being created");
     }
     const GroupSettings settings(*image_, key.group);
     if (metadata::is_true(settings.text("errors.deadletterqueue.copy.record.enable", "false")))
         return read_originals(std::move(job), epoch);
-    produce(std::move(job), {});
+    produce(std::move(job));
 }
 
 void LetterWriter::read_originals(Job job, LeaderEpoch epoch) {
@@ -90,19 +97,19 @@ void LetterWriter::read_originals(Job job, LeaderEpoch epoch) {
             const std::string why = fmt::format("record {} cannot be read yet", from);
             return postpone(std::move(job), why);
         }
-        const LogRead originals = split_read(result.records, {}, {from, result.high_watermark - 1});
-        if (originals.batches.empty()) {
+        job.originals = split_read(result.records, {}, {from, result.high_watermark - 1});
+        if (job.originals.batches.empty()) {
             // The first originals are deleted or damaged. Later ones need another read.
             const replication::State* const log = replicas_.find({job.key.topic, job.key.index});
             keep_upto(job.due, log == nullptr ? from : std::max(from, log->log_start - 1));
         }
-        produce(std::move(job), originals);
+        produce(std::move(job));
     };
     replicas_.fetch({.partitions = {{source, from, epoch, no_leader_epoch, original_read_bytes}}},
                     gate_.wrap(std::move(on_read)));
 }
 
-void LetterWriter::produce(Job job, const LogRead& originals) {
+void LetterWriter::produce(Job job) {
     const metadata::Topic* const source = image_->find_topic(job.key.topic);
     const metadata::Topic* const target = image_->find_topic(job.topic);
     if (source == nullptr || target == nullptr || target->partitions.empty())
@@ -114,30 +121,41 @@ void LetterWriter::produce(Job job, const LogRead& originals) {
                       source->name,
                       job.key.index,
                       runtime_.clock.wall(),
-                      static_cast<std::size_t>(std::clamp<std::int64_t>(bytes_max, 0, 16 << 20))},
+                      static_cast<std::size_t>(std::clamp<std::int64_t>(bytes_max, 0, 16 << 20)),
+                      job.letter_count_max},
                      job.due,
-                     originals);
+                     job.originals);
     const PartitionIndex index(job.key.index.value() %
                                static_cast<std::int32_t>(target->partitions.size()));
     protocol::ProduceRequest request{
         .acks = -1,
         .timeout_ms = static_cast<std::int32_t>(letter_timeout.milliseconds()),
         .topic_data = {{target->name, target->id, {{index, Payload(batch.bytes)}}}}};
-    auto produced = [this, job = std::move(job), covered = std::move(batch.covered)](
-                        const auto& answer) mutable {
-        if (!answer) return postpone(std::move(job), answer.error().text());
-        const WireError error = error_of(answer->response);
-        if (error != WireError::none && !rejects_letters(error))
-            return postpone(std::move(job), protocol::name(error));
-        if (error != WireError::none)
-            warn(job, "records are archived without them", protocol::name(error));
-        finish(std::move(job.done), std::move(covered));
-    };
+    auto produced =
+        [this, job = std::move(job), batch = std::move(batch)](const auto& answer) mutable {
+            if (!answer) return postpone(std::move(job), answer.error().text());
+            on_produced(std::move(job), std::move(batch), error_of(answer->response));
+        };
     channel_.send(*image_,
                   target->find(index)->leader,
                   std::move(request),
                   {.timeout = letter_timeout},
                   gate_.wrap(std::move(produced)));
+}
+
+// A rejected batch is halved until the topic accepts it. So one letter cannot take others with it.
+void LetterWriter::on_produced(Job job, LetterBatch batch, WireError error) {
+    if (rejects_content(error) && (batch.letter_count > 1 || !job.originals.batches.empty())) {
+        if (batch.letter_count == 1) job.originals = {};
+        job.letter_count_max = (batch.letter_count + 1) / 2;
+        return produce(std::move(job));
+    }
+    if (rejects_content(error) || rejects_all(error)) {
+        warn(job, "records are archived without them", protocol::name(error));
+    } else if (error != WireError::none) {
+        return postpone(std::move(job), protocol::name(error));
+    }
+    finish(std::move(job.done), std::move(batch.covered));
 }
 
 void LetterWriter::postpone(Job job, std::string_view why) {

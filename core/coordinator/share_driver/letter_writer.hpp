@@ -1,7 +1,7 @@
 #pragma once
 
 // LetterWriter: writes the dead letters of the partitions that one reactor leads, like a producer
-// with acks=all. It does not retry, and a letter whose write has failed may still be in the topic.
+// with acks=all. Its caller retries. A letter whose write has failed may still be in the topic.
 
 #include "core/coordinator/share/dead_letters.hpp"
 #include "core/metadata/broker_channel.hpp"
@@ -44,10 +44,13 @@ private:
         std::string topic;  // for the letters
         std::vector<DeadLetters> due;
         Done done;
+        LogRead originals = {};
+        std::int64_t letter_count_max = INT64_MAX;
     };
 
     void read_originals(Job job, LeaderEpoch epoch);
-    void produce(Job job, const LogRead& originals);
+    void produce(Job job);
+    void on_produced(Job job, LetterBatch batch, protocol::WireError error);
     void postpone(Job job, std::string_view why);
     void drop(Job job, std::string_view why);
     void finish(Done done, std::vector<OffsetRange> finished);

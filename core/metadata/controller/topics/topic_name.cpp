@@ -36,6 +36,11 @@ std::optional<std::string> topic_name_complaint(std::string_view name) {
         name);
 }
 
+bool names_collide(std::string_view one, std::string_view other) {
+    return one.size() == other.size() && one != other &&
+           with_underscores(one) == with_underscores(other);
+}
+
 void CollidingNames::add(const std::string& name) {
     by_metric_name_.emplace(with_underscores(name), name);
 }

@@ -13,8 +13,10 @@ namespace glasslog::metadata {
 // message.
 std::optional<std::string> topic_name_complaint(std::string_view name);
 
-// An index of topic names. Names that differ only in '.' and '_' collide, because metrics replace
-// both by '_'.
+// Names that differ only in '.' and '_' collide, because metrics replace both by '_'.
+bool names_collide(std::string_view one, std::string_view other);
+
+// An index of topic names, to find those that collide.
 class CollidingNames {
 public:
     void add(const std::string& name);

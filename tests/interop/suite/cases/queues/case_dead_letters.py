@@ -14,6 +14,7 @@ COPY = "errors.deadletterqueue.copy.record.enable=true"
 ENABLE = "errors.deadletterqueue.group.enable=true"
 REJECTED = "Offset rejected by client."
 EXHAUSTED = "Offset delivery count exceeded the threshold."
+KEYLESS = "-"
 CONFIG = {**common.broker_config(), "group.share.assignment.interval.ms": 0,
           "group.share.heartbeat.interval.ms": 100, "group.share.min.heartbeat.interval.ms": 100}
 
@@ -27,7 +28,7 @@ def run(session):
         early = cli.call("config", "set", "--group", "early", f"{TOPIC_NAME}=dlq.early")
         check("quorum upgrade --release-version 4.4" in early.stderr, f"no advice: {early.stderr}")
         cli.run("quorum", "upgrade", "--release-version", "4.4")
-        return run_parts([*parts, created_topic], cli)
+        return run_parts([*parts, rejected_batches, own_letters, created_topic, reset_meanwhile], cli)
 
 
 def run_parts(parts, cli):
@@ -45,7 +46,8 @@ class Queue:
         cli.run("topic", "create", name, "--partitions", 4)
         producer = common.Producer({"bootstrap.servers": cli.servers, "compression.type": "zstd"})
         for value in values:
-            producer.produce(name, value, key=f"key-{value[0]}", partition=3, headers={"own": "1"})
+            producer.produce(name, value, key=None if value == KEYLESS else f"key-{value[0]}",
+                             partition=3, headers={"own": "1"})
         common.flush(producer)
         cli.run("config", "set", "--group", name, "share.auto.offset.reset=earliest",
                 "share.delivery.count.limit=2", f"{TOPIC_NAME}={target}", *settings)
@@ -122,8 +124,47 @@ def forbidden_topics(cli):
           "an internal topic was accepted")
 
 
+def rejected_batches(cli):
+    """Only the letter that the topic cannot accept is lost, not its batch."""
+    create_target(cli, "dlq.keys", ENABLE, "cleanup.policy=compact")
+    create_target(cli, "dlq.segments", ENABLE, "segment.bytes=1048576", "max.message.bytes=8000000")
+    large = ["a" * 400_000, "b" * 400_000, "c" * 400_000]
+    for name, values, copied in (("keys", ["a", "b", KEYLESS, "d"], ["a", "b", "d"]),
+                                 ("segments", large, large)):
+        queue = Queue(cli, name, values, f"dlq.{name}", COPY)
+        queue.finish(values, "reject")
+        found = [value.decode() for _, _, value, _ in queue.letters()]
+        check(found == copied, f"dlq.{name} has {len(found)} copies, not {len(copied)}")
+
+
+def own_letters(cli):
+    """A letter about a letter would be delivered and rejected without end."""
+    queue = Queue(cli, "dlq.own", "a", "dlq.own")
+    cli.run("config", "set", "--topic", "dlq.own", ENABLE)
+    queue.finish("a", "reject")
+    queue.check_letters([(3, b"key-a", b"a", [("own", "1")])])
+
+
+def reset_meanwhile(cli):
+    """A leader that waits for a letter must notice that the offsets have been reset."""
+    create_target(cli, "dlq.reset", ENABLE)
+    queue = Queue(cli, "reset", "abc", "dlq.reset")
+    cli.run("config", "set", "--all-clients", "producer_byte_rate=1")
+    queue.finish("a", "reject")
+    queue.finish("b", "reject")  # its letter is throttled
+    cli.run("group", "reset", "reset", "--topic", "reset", "--to-latest", "--execute")
+    found = cli.call("consume", "reset", "--share", "reset", "--timeout", 1500).stdout
+    check(not found, f"delivered after the reset: {found}")
+
+
 def created_topic(cli):
-    cli.run("config", "set", "--broker", 1, "errors.deadletterqueue.auto.create.topics.enable=true")
+    answer = cli.call("config", "set", "--broker", 1,
+                      "errors.deadletterqueue.auto.create.topics.enable=true")
+    check(not answer.returncode and "no effect" not in answer.stderr, answer.stderr)
     queue = Queue(cli, "created", "a", "dlq.created")
     queue.finish("a", "reject")
     queue.check_letters([(0, None, None, queue.headers(0, 1, REJECTED))])
+    create_target(cli, "dlq.col_lides")
+    queue = Queue(cli, "collides", "a", "dlq.col.lides")
+    queue.finish("a", "reject")
+    queue.check_letters([])
