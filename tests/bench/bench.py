@@ -38,11 +38,11 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(HERE.parent / "interop"))
+sys.path.insert(0, str(HERE.parent / "system"))
 
 import raw  # noqa: E402  (the path is set above)
 import servers  # noqa: E402
-from suite.outcome import Failure, Skip, say  # noqa: E402
+from harness.outcome import Failure, Skip, say  # noqa: E402
 
 PARTITIONS = 6
 START_SECONDS = 60

@@ -14,7 +14,7 @@ it is one of CPU time, memory or open files; elapsed time depends too much on th
 
 Retention is checked every second. For the idle second with many partitions, checkpoints, cleaner and
 leader balance also run every second, so that a short measurement contains all of them.
-GLASSLOG_INTEROP_SCRATCH names the folder for the data.
+GLASSLOG_SYSTEM_SCRATCH names the folder for the data.
 """
 import argparse
 import json
@@ -23,10 +23,10 @@ import sys
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "interop"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "system"))
 
 from costs import parts, tables  # noqa: E402  (the path is set above)
-from suite.outcome import Failure, Skip, check  # noqa: E402
+from harness.outcome import Failure, Skip, check  # noqa: E402
 
 PARTS = {"partitions": (parts.partitions, [10, 100, 1000, 10_000]),
          "replicas": (parts.replicas, [10, 100, 1000, 10_000]),

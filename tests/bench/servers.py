@@ -6,10 +6,10 @@ import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 
-from suite import place
-from suite.broker import OwnBroker
-from suite.cluster import Cluster
-from suite.outcome import Failure, Skip
+from harness import place
+from harness.broker import OwnBroker
+from harness.cluster import Cluster
+from harness.outcome import Failure, Skip
 
 STOCK_JVM = "-Xms1G -Xmx1G -XX:+UseG1GC"  # what Kafka's start script gives a broker
 

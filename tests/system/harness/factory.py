@@ -1,0 +1,68 @@
+"""What the fixtures `cluster` and `options` return. conftest.py shows their use."""
+import contextlib
+
+import pytest
+
+from harness.broker import Broker, RunningBroker
+from harness.cluster import Cluster
+
+
+class Options:
+    """The options of the command line as attributes; `full` asks for the long form of a test."""
+
+    def __init__(self, given):
+        self._given = given
+        self.full = given.tier == "soak" or given.long
+
+    def __getattr__(self, name):
+        return getattr(self._given, name)
+
+    def count(self, normal, full=None):
+        """A number of records or rounds: --count wins, then the long form, then the normal one."""
+        return self._given.count or (full if full and self.full else normal)
+
+
+class ClusterFactory:
+    """Starts nodes, and ends all of them in `close`, the last one first."""
+
+    def __init__(self, programs, options):
+        self.programs, self.options = programs, options
+        self.has_failed = False
+        self._stack = contextlib.ExitStack()
+
+    def __call__(self, nodes=None, config=None, *, start=True, kind=None, **more):
+        if self.options.bootstrap:
+            pytest.skip("it needs processes of its own, so it cannot run with --bootstrap")
+        if self.options.kafka and not more.get("is_kafka"):
+            pytest.skip("it cannot run on Apache Kafka")
+        binary = None if more.get("is_kafka") else self.programs["glasslog"]
+        if nodes is None:
+            made = (kind or Broker)(binary, config, **more)
+        else:
+            kinds = ["combined"] * nodes if isinstance(nodes, int) else nodes
+            made = (kind or Cluster)(binary, kinds, config, **more)
+        self.adopt(made)
+        return made.start() if start else made
+
+    def any_broker(self, config=None):
+        """The running broker of --bootstrap, or else a new one."""
+        if self.options.bootstrap:
+            return self.enter(RunningBroker(self.options.bootstrap))
+        return self(config=config)
+
+    def adopt(self, servers):
+        """Calls `servers.close(is_kept)` at the end of the test."""
+        self._stack.callback(lambda: servers.close(self.has_failed))
+        return servers
+
+    def enter(self, manager):
+        """Enters a context manager, and leaves it at the end of the test as `with` would."""
+        entered = manager.__enter__()
+        failure = (AssertionError, AssertionError("the test has failed"), None)
+        self._stack.callback(
+            lambda: manager.__exit__(*(failure if self.has_failed else (None, None, None))))
+        return entered
+
+    def close(self, has_failed):
+        self.has_failed = has_failed
+        self._stack.close()
