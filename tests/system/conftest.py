@@ -25,6 +25,7 @@ kill(), pause() and resume(); log() and logged(pattern); and run("topic", "list"
 `glasslog` with its address. A Cluster has `nodes`, node(id), bootstrap() and run(...).
 
     glasslog("doctor", input="", code=0)   runs the command and checks its exit code; .path
+    terminal("topic list", code=0)         the same in tmp_path, as a user sees it: harness.terminal
     programs["digest"]                     a path in DIR/bin, or a skip; programs.build is DIR
     options.full, .seed, .kafka, ...       the options below; options.count(normal, full)
 
@@ -44,6 +45,7 @@ pytest.register_assert_rewrite("harness")
 # These imports come after the registration, so that their assertions show values.
 from harness.factory import ClusterFactory, Options  # noqa: E402
 from harness.programs import Command, Programs  # noqa: E402
+from harness.terminal import Terminal  # noqa: E402
 from harness.tiers import Tiers  # noqa: E402
 
 HAS_FAILED = pytest.StashKey[bool]()
@@ -104,6 +106,14 @@ def programs(options):
 def glasslog(programs):
     """Runs the glasslog command."""
     return Command(programs["glasslog"])
+
+
+@pytest.fixture
+def terminal(programs, tmp_path):
+    """Runs lines of the glasslog command in `tmp_path`, also in the background."""
+    opened = Terminal(programs["glasslog"], tmp_path)
+    yield opened
+    opened.close()
 
 
 def _cluster(request, programs, options):

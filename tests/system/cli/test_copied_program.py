@@ -1,0 +1,47 @@
+"""A program that is copied alone into an empty folder still has its lessons and exhibits."""
+import shutil
+
+import pytest
+
+from harness.place import ROOT
+
+pytestmark = [pytest.mark.quick, pytest.mark.timeout(180)]
+
+
+@pytest.fixture
+def copied(terminal, programs, tmp_path):
+    """Copies a program into the empty folder of the terminal."""
+    yield lambda name: terminal.of(shutil.copy(programs[name], tmp_path))
+    # The programs are large, and pytest keeps the folders of its last runs.
+    for program in tmp_path.glob("glasslog*"):
+        program.unlink()
+
+
+def test_the_command_lists_and_runs_lessons(copied):
+    glasslog = copied("glasslog")
+
+    lessons = glasslog("sim lessons")
+    assert "leader-crash" in lessons
+    assert "restaurant" in lessons
+    glasslog("sim play restaurant")
+    glasslog("sim run leader-crash")
+
+
+def test_the_command_lists_and_runs_exhibits(copied):
+    glasslog = copied("glasslog")
+
+    assert "acks1-loss" in glasslog("sim exhibits list")
+    page = glasslog.stdout("sim exhibits list --markdown")
+    assert page == (ROOT / "docs/exhibits.md").read_text()
+    glasslog("sim exhibits run acks1-loss --trace run.trace")
+    assert "invariant_violated" in glasslog("sim trace show run.trace --kind invariant_violated")
+
+
+def test_the_window_shows_a_lesson(copied, tmp_path, monkeypatch):
+    monkeypatch.setenv("QT_QPA_PLATFORM", "offscreen")
+    # The window does not contain the simulator: it starts the command beside it.
+    copied("glasslog")
+
+    copied("glasslog-gui")("--lesson leader-crash --screenshot lesson.png")
+
+    assert (tmp_path / "lesson.png").read_bytes().startswith(b"\x89PNG")

@@ -1,0 +1,101 @@
+"""Compares the trace hash of every lesson, regression and seed between two environments, and
+between builds. If a run differs, the test names its first differing event, and keeps both traces.
+
+--count sets the number of seeds.
+"""
+import functools
+import os
+import subprocess
+import tempfile
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+
+from harness.place import ROOT
+
+pytestmark = pytest.mark.timeout(1800)
+
+ENVIRONMENTS = {
+    "plain": {"TZ": "UTC", "LANG": "C"},
+    # MALLOC_PERTURB_ changes what malloc leaves in memory.
+    "elsewhere": {"HOME": "/nowhere", "TZ": "Asia/Kathmandu", "LANG": "tr_TR.UTF-8",
+                  "MALLOC_PERTURB_": "165"},
+    "shifted": {"GLASSLOG_SEED_SHIFT": "1"}}
+BUILDS = ("release", "wasm", "test")
+# These are slow.
+SOAK_BUILDS = ("clang", "dev", "headless")
+
+
+class World(NamedTuple):
+    """A determinism_test, and the name of its environment."""
+    program: Path
+    environment: str
+
+    def run(self, *words, check=True):
+        """Each call has another working directory."""
+        with tempfile.TemporaryDirectory() as folder:
+            variables = {**os.environ, "HOME": folder, **ENVIRONMENTS[self.environment]}
+            return subprocess.run([self.program, *map(str, words)], cwd=folder, env=variables,
+                                  stdout=subprocess.PIPE, text=True, check=check).stdout
+
+
+@functools.cache
+def hashes(world, seeds):
+    """The lines NAME SEED HASH."""
+    found = world.run("--hashes", seeds).splitlines()
+    assert found
+    return found
+
+
+def difference(left, right, seeds, folder):
+    """Repeats the first run that differs, with traces, and describes it. None if all are equal."""
+    if hashes(left, seeds) == hashes(right, seeds):
+        return None
+    scenario, seed, *_ = min(set(hashes(left, seeds)) ^ set(hashes(right, seeds))).split()
+    traces = folder / "left.trace", folder / "right.trace"
+    for world, trace in zip((left, right), traces):
+        world.run("--trace", scenario, seed, trace)
+    return (f"{right.program} ({right.environment}) differs in {scenario}, seed {seed}:\n"
+            f"{left.run('--diff', *traces, check=False)}"
+            f"glasslog sim trace diff {traces[0]} {traces[1]}")
+
+
+@pytest.fixture
+def plain(programs):
+    return World(programs["determinism_test"].resolve(), "plain")
+
+
+@pytest.fixture
+def seeds(options):
+    return options.count(6, 20)
+
+
+def test_the_environment_changes_no_hash(plain, seeds, tmp_path):
+    if found := difference(plain, World(plain.program, "elsewhere"), seeds, tmp_path):
+        pytest.fail(found)
+
+
+@pytest.mark.parametrize("environment",
+                         ["plain", pytest.param("elsewhere", marks=pytest.mark.manual)])
+@pytest.mark.parametrize("name", BUILDS + SOAK_BUILDS)
+def test_another_build_has_the_same_hashes(plain, seeds, options, tmp_path, name, environment):
+    other = ROOT / "build" / name / "bin/determinism_test"
+    if name in SOAK_BUILDS and not options.full and environment == "plain":
+        pytest.skip(f"build/{name} is compared only with --tier soak")
+    if not os.access(other, os.X_OK):
+        pytest.skip(f"build/{name} has no determinism_test")
+    if other.resolve() == plain.program:
+        pytest.skip(f"build/{name} is the build under test")
+
+    if found := difference(plain, World(other, environment), seeds, tmp_path):
+        pytest.fail(found)
+
+
+@pytest.mark.quick
+def test_a_difference_is_named_by_its_first_event(plain, tmp_path):
+    found = difference(plain, World(plain.program, "shifted"), 1, tmp_path)
+
+    assert found, "other seeds have the same hashes"
+    for words in ("(shifted) differs in", "equal events, then:", "  left ", "  right "):
+        assert words in found

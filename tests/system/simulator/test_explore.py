@@ -1,0 +1,145 @@
+"""`glasslog sim explore`, `report` and `shrink`, as docs/simulator.md and docs/exploring.md
+describe them."""
+import os
+import re
+import shutil
+
+import pytest
+
+from harness.place import ROOT
+from harness.terminal import until
+
+pytestmark = pytest.mark.timeout(300)
+
+EXAMPLES = ROOT / "docs/examples/simulator"
+CALM = """cluster brokers 1
+topic t
+load p produce t
+sometimes recovery
+end at 4s
+chaos from 1s to 3s { pause 5/s ..10ms } on brokers
+"""
+FAILS_AN_ASSERTION = """mistake zk-unappliable-write
+cluster ensemble 3
+load    k1 client
+chaos   from 1s to 3s { pause 2/s ..50ms } on ensemble
+when    connected(k1) == 1
+after 2s zk k1 create /a bad-ttl
+"""
+
+
+@pytest.fixture
+def scenario(tmp_path):
+    """scenarios/my.scenario, in which some seeds lose a record."""
+    (tmp_path / "scenarios").mkdir()
+    return shutil.copy(EXAMPLES / "random-crashes.scenario", tmp_path / "scenarios/my.scenario")
+
+
+def append(path, line):
+    path.write_text(f"{path.read_text()}{line}\n")
+
+
+def explore_part(terminal, number):
+    return terminal(f"sim explore scenarios --seeds 12 --part {number}/2 --out part{number}",
+                    code=None)
+
+
+def test_the_example_of_the_whole_language_runs(terminal):
+    report = terminal("sim run", EXAMPLES / "whole-language.scenario")
+    assert "violated, as expected: lost-write: p1" in report
+
+
+@pytest.mark.usefixtures("scenario")
+def test_parts_merge_to_the_whole_also_after_an_interruption(terminal, tmp_path):
+    whole = terminal("sim explore scenarios --seeds 12 --json", code=1)
+    explore_part(terminal, 1)
+    explore_part(terminal, 2)
+    [results] = tmp_path.glob("part2/*.jsonl")
+    os.truncate(results, results.stat().st_size - 10)
+    assert "11 runs" in terminal("sim report part1 part2", code=1)
+
+    assert "part2 has 5 earlier runs" in explore_part(terminal, 2)
+
+    rows = [row for path in tmp_path.glob("part2/*.jsonl") for row in path.read_text().splitlines()]
+    assert sum("seed" in row for row in rows) == 7, "the resumed part must run only one seed"
+    assert terminal.stdout("sim report part1 part2 part1 --json", code=None) == whole
+
+
+@pytest.mark.usefixtures("scenario")
+def test_a_report_detects_missing_parts_and_diverged_runs(terminal, tmp_path):
+    explore_part(terminal, 1)
+    assert "only 1 of 2 parts are here" in terminal("sim report part1", code=1)
+
+    [results] = shutil.copytree(tmp_path / "part1", tmp_path / "all/part1").glob("*.jsonl")
+    (tmp_path / "all/other").mkdir()
+    changed = results.read_text().replace('"hash":"', '"hash":"0')
+    (tmp_path / "all/other/results.jsonl").write_text(changed)
+    assert "diverged: two results" in terminal("sim report all", code=3)
+
+
+@pytest.mark.usefixtures("scenario")
+def test_the_printed_command_shrinks_the_failure(terminal):
+    explore_part(terminal, 1)
+    explore_part(terminal, 2)
+    report = terminal("sim report part1 part2", code=1)
+    shrink = re.search("^  shrink it: glasslog (.*)", report, re.M).group(1)
+
+    assert "nothing more can be removed" in terminal(f"{shrink} --out small.scenario")
+    assert "acked-records-kept violated" in terminal("sim run small.scenario", code=1)
+
+
+def test_the_results_of_a_changed_scenario_are_not_reused(terminal, scenario):
+    explore_part(terminal, 1)
+    append(scenario, "change p1 acks=all")
+
+    report = terminal("sim explore scenarios --seeds 6 --out part1")
+
+    assert "part1 has 0 earlier runs, and 6 of other builds or scenarios" in report
+    assert "this run does not fail" in terminal("sim shrink", scenario, code=1)
+    terminal("sim explore part1", code=2)
+
+
+def test_what_is_requested_but_never_happens_is_reported(terminal, scenario):
+    append(scenario, "change p1 acks=all\nsometimes compaction")
+    report = terminal("sim explore scenarios --seeds 2", code=4)
+    assert "no seed reached 'sometimes compaction'" in report
+    terminal("sim run --seeds 1..2", scenario, code=4)
+
+    append(scenario, "chaos on event torn-tail chance 50% pause node")
+    assert "'random pause' had no effect" in terminal("sim explore scenarios --seeds 2", code=4)
+
+
+@pytest.mark.quick
+def test_a_mark_that_only_another_scenario_reaches_is_missed(terminal, tmp_path):
+    (tmp_path / "two").mkdir()
+    (tmp_path / "two/calm.scenario").write_text(CALM)
+    (tmp_path / "two/rough.scenario").write_text(f"{CALM}at 2s crash b1 for 1s\n")
+
+    assert "recovery in two/calm.scenario" in terminal("sim explore two --seeds 1", code=4)
+
+
+def test_a_failed_assertion_ends_only_its_worker_and_can_be_shrunk(terminal, tmp_path):
+    (tmp_path / "abort.scenario").write_text(FAILS_AN_ASSERTION)
+
+    report = terminal("sim explore abort.scenario --seeds 3", code=1)
+
+    assert "the assertion at transaction.cpp" in report
+    assert "in 3 runs" in report
+    assert "0 of " in terminal("sim shrink abort.scenario")
+
+
+def test_sigterm_ends_a_campaign_with_its_summary(terminal, scenario, tmp_path):
+    append(scenario, "change p1 acks=all\nsometimes compaction")
+    append(scenario, "chaos on event torn-tail chance 50% pause node")
+    campaign = terminal.start("sim explore scenarios --minutes 10 --out long")
+    until(lambda: any(path.stat().st_size for path in tmp_path.glob("long/*.jsonl")),
+          campaign.output)
+
+    assert "0 failures" in campaign.terminate(130)
+
+
+@pytest.mark.quick
+def test_invalid_arguments_are_rejected(terminal, scenario):
+    assert "this would overwrite" in terminal("sim run", scenario, "--trace", scenario, code=2)
+    terminal("sim explore scenarios --part 3/2", code=2)
+    terminal("sim report scenarios", code=2)

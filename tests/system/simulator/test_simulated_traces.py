@@ -1,0 +1,91 @@
+"""`glasslog sim trace why`, and what glasslog writes for other programs: the exports of a trace,
+scenarios as JSON, and the grammar for editors."""
+import collections
+import json
+import re
+
+import pytest
+
+from harness.place import ROOT
+
+pytestmark = pytest.mark.timeout(180)
+
+
+@pytest.fixture
+def crash(terminal):
+    """The trace of the lesson leader-crash."""
+    terminal("sim run leader-crash --trace crash.trace")
+    return "crash.trace"
+
+
+@pytest.fixture
+def events(terminal, crash):
+    return [json.loads(line) for line in terminal.stdout("sim trace export", crash).splitlines()]
+
+
+@pytest.mark.quick
+def test_why_explains_a_violation(terminal):
+    terminal("sim run --trace lesson.trace", ROOT / "scenarios/lessons/power-loss.scenario")
+    violations = terminal("sim trace show lesson.trace --kind invariant_violated")
+
+    story = terminal("sim trace why lesson.trace", re.search(r'" +#(\d+)', violations).group(1))
+
+    assert "b1 lost power" in story
+    assert "b1 had not synced" in story
+    assert terminal("sim trace why lesson.trace") == story
+    refusal = terminal("sim trace show lesson.trace --kind violation", code=2)
+    assert "did you mean invariant_violated?" in refusal
+
+
+def test_why_explains_a_value(terminal, crash):
+    def why(question, code=0):
+        return terminal("sim trace why", crash, question, code=code)
+
+    story = why("leader(orders-0)")
+    assert "became the leader of orders-0" in story
+    assert " crashed" in story
+    story = why("hw(orders-0) = 3")
+    assert "high_watermark_moved topic=orders partition=0 to=3" in story
+    assert "batch_appended" in story
+    assert "high-watermark(orders-0) was " in why("hw(orders-0) = 100000 at 60s", code=2)
+    assert "did you mean 'orders-0'?" in why("hw(order-0)", code=2)
+
+
+def test_perfetto_has_each_event_and_a_flow_for_each_delivery(terminal, crash, events):
+    entries = collections.defaultdict(list)
+    for entry in json.loads(terminal.stdout("sim trace export --perfetto", crash)):
+        entries[entry["ph"]].append(entry)
+
+    assert [entry["name"] for entry in entries["X"]] == [event["kind"] for event in events]
+    assert {entry["pid"] for entry in entries["X"]} == {entry["pid"] for entry in entries["M"]}
+    assert len(entries["f"]) == sum(event["kind"] == "message_delivered" for event in events) > 0
+    for start, finish in zip(entries["s"], entries["f"]):
+        assert start["id"] == finish["id"] and start["ts"] <= finish["ts"]
+
+
+def test_shiviz_has_valid_vector_clocks(terminal, crash, events):
+    expression, _, *lines = terminal.stdout("sim trace export --shiviz", crash).splitlines()
+    pattern = re.compile(expression.replace("(?<", "(?P<"))
+    clocks = collections.defaultdict(collections.Counter)
+
+    assert len(lines) == len(events)
+    for line in lines:
+        host, text, event = pattern.fullmatch(line).group("host", "clock", "event")
+        before, clock = clocks[host], collections.Counter(json.loads(text))
+        assert clock[host] == before[host] + 1 and clock >= before, line
+        assert all(count <= clocks[other][other]
+                   for other, count in clock.items() if other != host), line
+        assert (clock - before).keys() == {host} or "message_delivered" in event, line
+        clocks[host] = clock
+    assert len(clocks["b1"]) > 3
+
+
+def test_scenarios_survive_json_and_have_colours(terminal, tmp_path):
+    grammar = json.loads((ROOT / "docs/examples/simulator/scenario.tmLanguage.json").read_text())
+    keyword = re.compile(grammar["repository"]["statement"]["match"])
+
+    for path in sorted(ROOT.glob("scenarios/**/*.scenario")):
+        text = terminal.stdout("sim print", path)
+        (tmp_path / "scenario.json").write_text(terminal.stdout("sim print --json", path))
+        assert terminal.stdout("sim print scenario.json") == text, path
+        assert all(keyword.match(line) for line in text.splitlines() if line), path
