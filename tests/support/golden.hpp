@@ -7,7 +7,9 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <cstdint>
+#include <cstdio>
 #include <fstream>
 #include <iterator>
 #include <string>
@@ -15,11 +17,37 @@
 
 namespace glasslog::support {
 
-// path: relative to tests/golden. A missing file fails the test.
+// path: relative to tests/golden.
+inline std::string golden_path(const std::string& path) {
+    return GLASSLOG_SOURCE_DIR "/tests/golden/" + path;
+}
+
+// A missing file fails the test.
 inline Bytes golden(const std::string& path) {
-    std::ifstream in(std::string(GLASSLOG_SOURCE_DIR) + "/tests/golden/" + path, std::ios::binary);
+    std::ifstream in(golden_path(path), std::ios::binary);
     EXPECT_TRUE(in.good()) << path;
     return Bytes::from(std::vector<std::uint8_t>(std::istreambuf_iterator<char>(in), {}));
+}
+
+// One word for the shell, because the path of a clone may have spaces.
+inline std::string shell_word(const std::string& text) {
+    std::string word = "'";
+    for (const char c : text)
+        word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+    return word + "'";
+}
+
+// The content of a file that gzip has compressed. A missing file fails the test.
+inline std::string unzipped_golden(const std::string& path) {
+    std::FILE* const pipe = popen(("gzip -dc " + shell_word(golden_path(path))).c_str(), "r");
+    EXPECT_NE(pipe, nullptr) << path;
+    if (pipe == nullptr) return "";
+    std::string text;
+    std::array<char, 4096> block{};
+    while (const std::size_t size = std::fread(block.data(), 1, block.size(), pipe))
+        text.append(block.data(), size);
+    EXPECT_EQ(pclose(pipe), 0) << path;
+    return text;
 }
 
 // Calls check(damaged) with every proper prefix of `whole`.

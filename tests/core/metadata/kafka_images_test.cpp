@@ -1,5 +1,5 @@
 // Folds the metadata directories of an Apache Kafka 4.3.1 cluster into images: from the log, from a
-// snapshot and the log after it, on the active controller and on a follower. Needs GLASSLOG_FACTS.
+// snapshot and the log after it, on the active controller and on a follower.
 
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/image_records.hpp"
@@ -7,7 +7,7 @@
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "tests/core/metadata/image_text.hpp"
-#include "tests/support/facts_archive.hpp"
+#include "tests/support/golden_archive.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -26,7 +26,7 @@ namespace fs = std::filesystem;
 
 using nlohmann::json;
 using raft::SnapshotId;
-using support::FactsArchive;
+using support::GoldenArchive;
 
 const std::string log_folder = "__cluster_metadata-0/";
 
@@ -54,7 +54,7 @@ void fold_log(ImageFold& fold, const Bytes& log, Offset upto) {
     }
 }
 
-Image from_log(const FactsArchive& archive, Offset upto) {
+Image from_log(const GoldenArchive& archive, Offset upto) {
     ImageFold fold({});
     const auto path = archive.data() / log_folder / "00000000000000000000.log";
     fold_log(fold, support::read_file(path), upto);
@@ -62,14 +62,14 @@ Image from_log(const FactsArchive& archive, Offset upto) {
     return fold.image();
 }
 
-raft::Snapshot read_snapshot(const FactsArchive& archive, const SnapshotId& id) {
+raft::Snapshot read_snapshot(const GoldenArchive& archive, const SnapshotId& id) {
     const auto path = archive.data() / log_folder / raft::snapshot_file_name({id, {}});
     auto snapshot = raft::decode_snapshot(support::read_file(path), id.epoch);
     EXPECT_TRUE(snapshot) << path;
     return snapshot ? *std::move(snapshot) : raft::Snapshot{};
 }
 
-Image from_snapshot(const FactsArchive& archive, const SnapshotId& id) {
+Image from_snapshot(const GoldenArchive& archive, const SnapshotId& id) {
     const raft::Snapshot snapshot = read_snapshot(archive, id);
     auto image = image_of_snapshot(snapshot.records, {id.end, id.epoch, snapshot.kraft_version});
     EXPECT_TRUE(image);
@@ -77,9 +77,8 @@ Image from_snapshot(const FactsArchive& archive, const SnapshotId& id) {
 }
 
 TEST(KafkaImagesTest, AreEqualFromTheLogAndFromASnapshot) {
-    const FactsArchive active("metadata-active");
-    const FactsArchive follower("metadata-follower");
-    if (!active.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+    const GoldenArchive active("metadata-active");
+    const GoldenArchive follower("metadata-follower");
 
     for (const SnapshotId& id : {older, newer}) {
         const Image snapshot = from_snapshot(active, id);
@@ -92,8 +91,7 @@ TEST(KafkaImagesTest, AreEqualFromTheLogAndFromASnapshot) {
 }
 
 TEST(KafkaImagesTest, FollowTheLogAfterASnapshot) {
-    const FactsArchive active("metadata-active");
-    if (!active.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+    const GoldenArchive active("metadata-active");
     const Bytes log = support::read_file(active.data() / log_folder / "00000000000000000000.log");
     ImageFold fold(from_snapshot(active, older));
 
@@ -107,9 +105,8 @@ TEST(KafkaImagesTest, FollowTheLogAfterASnapshot) {
 }
 
 TEST(KafkaImagesTest, AreEqualOnAllControllers) {
-    const FactsArchive active("metadata-active");
-    const FactsArchive follower("metadata-follower");
-    if (!active.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+    const GoldenArchive active("metadata-active");
+    const GoldenArchive follower("metadata-follower");
 
     for (const std::int64_t upto : {13, 500, 1'800, 2'715, 3'500, 4'126, 4'692, 4'750}) {
         const Image one = from_log(active, Offset(upto));
@@ -136,8 +133,7 @@ std::string canonical(Record record) {
 }
 
 TEST(KafkaImagesTest, HaveTheRecordsOfKafkasSnapshot) {
-    const FactsArchive active("metadata-active");
-    if (!active.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+    const GoldenArchive active("metadata-active");
     std::vector<std::string> theirs;
     for (const Bytes& value : read_snapshot(active, newer).records) {
         const auto record = protocol::decode_metadata_record(value);
@@ -156,8 +152,7 @@ TEST(KafkaImagesTest, AreWrittenAsTheSnapshotsThatWereRead) {
     std::size_t count = 0;
     for (const char* name :
          {"formatted-standalone", "metadata-active", "metadata-follower", "one-node-clean"}) {
-        const FactsArchive archive(name);
-        if (!archive.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+        const GoldenArchive archive(name);
         for (const auto& entry : fs::recursive_directory_iterator(archive.data())) {
             const auto parsed = raft::parse_snapshot_file_name(entry.path().filename().string());
             const bool is_bootstrap = entry.path().filename() == "bootstrap.checkpoint";
@@ -182,7 +177,7 @@ TEST(KafkaImagesTest, AreWrittenAsTheSnapshotsThatWereRead) {
 // --- comparison with the output of Kafka's dump tool
 
 // "type" and "data" of the records that the tool printed for `file`, or for all files.
-std::vector<json> dumped_records(const FactsArchive& archive, const std::string& file) {
+std::vector<json> dumped_records(const GoldenArchive& archive, const std::string& file) {
     std::vector<json> records;
     std::ifstream in(archive.dump());
     bool is_inside = false;
@@ -314,8 +309,7 @@ std::vector<std::string> told_by_us(const Image& image) {
 }
 
 TEST(KafkaImagesTest, HaveWhatKafkasToolPrintsForTheSnapshot) {
-    const FactsArchive active("metadata-active");
-    if (!active.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+    const GoldenArchive active("metadata-active");
     std::vector<std::string> theirs;
     for (const json& record : dumped_records(active, raft::snapshot_file_name({newer, {}})))
         theirs.push_back(told_by_kafka(record));
@@ -328,8 +322,7 @@ TEST(KafkaImagesTest, HaveWhatKafkasToolPrintsForTheSnapshot) {
 
 // A node without a snapshot: the image has all topics that were created and not deleted.
 TEST(KafkaImagesTest, HaveTheTopicsThatKafkasToolPrintsForTheLog) {
-    const FactsArchive node("one-node-clean");
-    if (!node.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
+    const GoldenArchive node("one-node-clean");
     std::set<std::string> theirs;
     for (const json& record : dumped_records(node, "00000000000000000000.log")) {
         const std::string type = record.at("type");

@@ -7,7 +7,6 @@
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "tests/core/metadata/service_lab.hpp"
-#include "tests/support/facts.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

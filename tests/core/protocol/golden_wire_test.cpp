@@ -1,5 +1,5 @@
 // Messages captured from Apache Kafka 4.3.1 and its clients are decoded completely and encoded to
-// the same bytes. tests/golden/wire has a selection; with GLASSLOG_FACTS all captures are tested.
+// the same bytes. tests/golden/wire has all captures, and a selection in exchanges.txt.
 
 #include "core/base/check.hpp"
 #include "core/protocol/batch/batch_validation.hpp"
@@ -11,7 +11,6 @@
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/quorum/fetch_snapshot.hpp"
-#include "tests/support/facts.hpp"
 #include "tests/support/golden.hpp"
 
 #include <gtest/gtest.h>
@@ -67,9 +66,10 @@ std::vector<Captured> selection() {
     return all;
 }
 
-std::vector<Captured> everything(const std::string& facts) {
+std::vector<Captured> everything() {
     std::vector<Captured> all;
-    for (const auto& file : std::filesystem::directory_iterator(facts + "/golden/wire")) {
+    const std::string folder = support::golden_path("wire/captures");
+    for (const auto& file : std::filesystem::recursive_directory_iterator(folder)) {
         if (file.path().extension() != ".gz") continue;
         std::ifstream in(file.path(), std::ios::binary);
         const std::vector<std::uint8_t> packed(std::istreambuf_iterator<char>(in), {});
@@ -250,10 +250,7 @@ TEST(GoldenWireTest, ReencodesCapturedMessagesToTheSameBytes) {
 }
 
 TEST(GoldenWireTest, ReencodesAllCapturedMessagesToTheSameBytes) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
-
-    EXPECT_EQ(check_all(everything(*facts)).size(), 302U);
+    EXPECT_EQ(check_all(everything()).size(), 302U);
 }
 
 EnvelopeRequest envelope_of(const Captured& captured) {
@@ -274,11 +271,8 @@ Captured forwarded(const Captured& captured) {
 }
 
 TEST(GoldenWireTest, DecodesRequestsInsideCapturedEnvelopes) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
-
     std::set<ApiKey> seen;
-    for (const Captured& captured : everything(*facts)) {
+    for (const Captured& captured : everything()) {
         if (captured.key != EnvelopeRequest::key || !captured.response) continue;
         const Bytes principal = envelope_of(captured).request_principal.value();
         const auto who =

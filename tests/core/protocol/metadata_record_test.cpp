@@ -6,12 +6,11 @@
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/codec/schema.hpp"
 #include "core/protocol/messages/quorum/control_records.hpp"
-#include "tests/support/facts.hpp"
 #include "tests/support/golden.hpp"
+#include "tests/support/golden_archive.hpp"
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <map>
 
@@ -100,21 +99,13 @@ std::map<std::string, int> counted_by_kafka(const fs::path& dump) {
 }
 
 TEST(MetadataRecordTest, ReencodesRecordsOfAKafkaClusterToTheSameBytes) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
-
     for (const std::string name : {"metadata-active", "metadata-follower", "one-node-clean"}) {
-        const fs::path folder = fs::path(testing::TempDir()) / ("metadata-records-" + name);
-        fs::create_directories(folder);
-        const std::string files = *facts + "/golden/files/" + name;
-        const std::string dump = (folder / "dump.txt").string();
-        ASSERT_EQ(std::system(("tar xzf " + files + ".tar.gz -C " + folder.string()).c_str()), 0);
-        ASSERT_EQ(std::system(("zcat " + files + ".dump.txt.gz > " + dump).c_str()), 0);
+        const support::GoldenArchive archive(name);
 
-        EXPECT_EQ(check_folder(folder / "data/__cluster_metadata-0"), counted_by_kafka(dump))
+        EXPECT_EQ(check_folder(archive.data() / "__cluster_metadata-0"),
+                  counted_by_kafka(archive.dump()))
             << name;
-        EXPECT_FALSE(check_folder(folder / "data").empty()) << "bootstrap.checkpoint of " << name;
-        fs::remove_all(folder);
+        EXPECT_FALSE(check_folder(archive.data()).empty()) << "bootstrap.checkpoint of " << name;
     }
 }
 

@@ -1,12 +1,12 @@
 // Opens directories that Apache Kafka 4.3.1 wrote: batches, indexes, producer state and checkpoints
-// must equal the output of Kafka's dump tool. A small one is in tests/golden/storage. With
-// GLASSLOG_FACTS set, also those of a whole broker, after a clean stop and after a kill.
+// must equal the output of Kafka's dump tool. A small one is in tests/golden/storage.
+// tests/golden/files has those of a whole broker, after a clean stop and after a kill.
 
 #include "core/storage/dump.hpp"
 #include "core/storage/log_directory.hpp"
 #include "tests/core/storage/storage_lab.hpp"
-#include "tests/support/facts_archive.hpp"
 #include "tests/support/golden.hpp"
+#include "tests/support/golden_archive.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -111,20 +111,17 @@ TEST(KafkaDirectoryTest, RebuildsTheIndexesThatKafkaHad) {
 class BrokerDirectory {
 public:
     explicit BrokerDirectory(const std::string& name) : archive_(name) {
-        if (!is_there()) return;
         std::ifstream in(archive_.dump());
         dump = parse_dump(in);
         EXPECT_FALSE(dump.empty());
     }
-
-    bool is_there() const { return archive_.is_there(); }
 
     fs::path data() const { return archive_.data(); }
 
     std::map<std::string, Lines> dump;
 
 private:
-    support::FactsArchive archive_;
+    support::GoldenArchive archive_;
 };
 
 TEST(KafkaDirectoryTest, DumpsEveryFileAsKafkaDoes) {
@@ -135,7 +132,6 @@ TEST(KafkaDirectoryTest, DumpsEveryFileAsKafkaDoes) {
                              "formatted-standalone",
                              "mixed-group-consumer-offsets"}) {
         const BrokerDirectory broker(name);
-        if (!broker.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
         std::size_t compared = 0;
         for (const auto& [file, lines] : broker.dump) {
             if (!fs::exists(broker.data() / file)) continue;
@@ -198,7 +194,6 @@ Lines producers_of(const PartitionLog& log) {
 
 TEST(KafkaDirectoryTest, OpensABrokerThatWasStoppedCleanly) {
     const BrokerDirectory broker("one-node-clean");
-    if (!broker.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
     StorageLab lab;
     const OpenedBroker opened = open_broker(lab, broker);
     EXPECT_EQ(opened.opened.clean_shutdown, BrokerEpoch(14));
@@ -237,7 +232,6 @@ TEST(KafkaDirectoryTest, OpensABrokerThatWasStoppedCleanly) {
 // rebuild Kafka's index entries, except the last one, which only a close adds.
 TEST(KafkaDirectoryTest, RecoversABrokerThatWasKilled) {
     const BrokerDirectory broker("one-node-killed");
-    if (!broker.is_there()) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
     StorageLab lab;
     const OpenedBroker opened = open_broker(lab, broker);
     EXPECT_FALSE(opened.opened.clean_shutdown.has_value());

@@ -1,13 +1,12 @@
 #include "core/metadata/configs/configs.hpp"
 
-#include "tests/support/facts.hpp"
+#include "tests/support/golden.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <fstream>
 #include <memory>
 
 namespace glasslog::metadata {
@@ -135,12 +134,8 @@ TEST_F(ConfigsTest, HidesSensitiveValues) {
 }
 
 // Names, defaults, types and update modes, as a 4.3.1 broker described them.
-void compare_with_facts(const std::string& file, std::span<const ConfigDefinition> table) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
-    std::ifstream in(*facts + "/golden/configs/" + file);
-    ASSERT_TRUE(in.good()) << file;
-    const json kafka = json::parse(in);
+void compare_with_kafka(const std::string& file, std::span<const ConfigDefinition> table) {
+    const json kafka = json::parse(support::unzipped_golden("configs/" + file + ".gz"));
     for (const json& key : kafka) {
         const std::string name = key.at("name");
         if (name.starts_with("listener.name.")) continue;
@@ -159,11 +154,11 @@ void compare_with_facts(const std::string& file, std::span<const ConfigDefinitio
 }
 
 TEST_F(ConfigsTest, TopicKeysAreThoseOfKafka) {
-    compare_with_facts("topic.json", topic_config_table());
+    compare_with_kafka("topic.json", topic_config_table());
 }
 
 TEST_F(ConfigsTest, BrokerKeysAreThoseOfKafka) {
-    compare_with_facts("broker.json", broker_config_table());
+    compare_with_kafka("broker.json", broker_config_table());
 }
 
 TEST_F(ConfigsTest, RejectsSettingsThatTieredStorageCannotHonour) {

@@ -4,7 +4,7 @@
 
 #include "core/protocol/api.hpp"
 #include "core/protocol/message.hpp"
-#include "tests/support/facts.hpp"
+#include "tests/support/golden.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -30,33 +30,31 @@ TEST(SchemaTest, IsJsonWithEveryMessage) {
 }
 
 TEST(SchemaTest, AgreesWithKafkasDefinitions) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
     const std::string dump = testing::TempDir() + "glasslog-schema.json";
     std::ofstream(dump) << schema_json();
 
-    const std::string command = *facts + "/tools/wire-schema-diff " + dump;
+    const std::string command =
+        "python3 -B " +
+        support::shell_word(GLASSLOG_SOURCE_DIR "/tests/system/judges/schema_diff.py") + " " +
+        support::shell_word(dump);
 
     EXPECT_EQ(std::system(command.c_str()), 0);
 }
 
 // The definitions of Kafka 4.3, then those that Kafka 4.4 changes or adds.
-std::vector<nlohmann::json> kafka_definitions(const std::string& facts) {
+std::vector<nlohmann::json> kafka_definitions() {
     std::vector<nlohmann::json> all;
-    for (const char* file : {"/reference/messages.json", "/reference/changes-4.4.json"}) {
-        std::ifstream in(facts + file);
-        for (const auto& message : nlohmann::json::parse(in))
+    for (const char* file : {"definitions/messages.json.gz", "definitions/changes-4.4.json.gz"}) {
+        for (const auto& message : nlohmann::json::parse(support::unzipped_golden(file)))
             all.push_back(message);
     }
     return all;
 }
 
 TEST(SchemaTest, HasAllMessagesOfKafkaInAllVersions) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
     // The definitions lack this record of Kafka 4.4; metadata_record_test.cpp has its bytes.
     std::map<std::string, std::string> expected{{"UnregisterControllerRecord", "0"}};
-    for (const auto& message : kafka_definitions(*facts)) {
+    for (const auto& message : kafka_definitions()) {
         const auto versions = message["validVersions"].get<std::string>();
         if (versions != "none") expected[message["name"].get<std::string>()] = versions;
     }
@@ -69,10 +67,8 @@ TEST(SchemaTest, HasAllMessagesOfKafkaInAllVersions) {
 }
 
 TEST(SchemaTest, ApisHaveTheListenersOfKafka) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
     std::map<std::int16_t, ListenerKinds> known;
-    for (const auto& message : kafka_definitions(*facts)) {
+    for (const auto& message : kafka_definitions()) {
         if (message["type"] != "request") continue;
         ListenerKinds& kinds = known[message["apiKey"].get<std::int16_t>()];
         for (const auto& listener : message.value("listeners", nlohmann::json::array())) {

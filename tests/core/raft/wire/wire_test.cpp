@@ -4,19 +4,15 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/protocol/api.hpp"
-#include "core/protocol/batch/compression.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/frame.hpp"
 #include "core/raft/wire/describe_quorum.hpp"
-#include "tests/support/facts.hpp"
 #include "tests/support/golden.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include <fstream>
-#include <iterator>
 #include <map>
 #include <sstream>
 
@@ -53,7 +49,7 @@ std::optional<Exchange> exchange_of(ApiKey key,
     return Exchange{key, version, std::move(asked->body), std::move(answered->body)};
 }
 
-// The captured messages in the repository, and those of the facts folder if it exists.
+// The selection of captured messages, and the whole captures that have messages of the quorum.
 std::vector<Exchange> exchanges(ApiKey wanted) {
     std::vector<Exchange> all;
     std::istringstream in{std::string(as_text(support::golden("wire/exchanges.txt").view()))};
@@ -71,15 +67,9 @@ std::vector<Exchange> exchanges(ApiKey wanted) {
             all.push_back(std::move(*one));
         }
     }
-    const auto facts = support::facts_folder();
-    if (!facts) return all;
-    for (const char* name :
-         {"inter-broker-raft", "java-kafka-metadata-quorum-voters", "raw-sweep"}) {
-        std::ifstream file(*facts + "/golden/wire/" + name + ".jsonl.gz", std::ios::binary);
-        const std::vector<std::uint8_t> packed(std::istreambuf_iterator<char>(file), {});
-        const auto text =
-            protocol::decompress(protocol::Compression::gzip, packed, std::size_t{1} << 28);
-        std::istringstream lines{std::string(as_text(text.value().view()))};
+    for (const std::string name :
+         {"inter-broker-raft", "tools/java-kafka-metadata-quorum-voters", "raw-sweep"}) {
+        std::istringstream lines(support::unzipped_golden("wire/captures/" + name + ".jsonl.gz"));
         for (std::string line; std::getline(lines, line);) {
             const auto json = nlohmann::json::parse(line);
             const ApiKey key{json["api_key"].get<std::int16_t>()};
@@ -201,7 +191,6 @@ bool is_of_the_quorum(const protocol::FetchRequest& request) {
 }
 
 TEST(WireTest, RoundTripsEveryFetchOfTheMetadataLog) {
-    if (!support::facts_folder()) GTEST_SKIP() << "GLASSLOG_FACTS names no captures";
     std::size_t count = 0;
     for (const Exchange& one : exchanges(protocol::FetchRequest::key)) {
         const auto request = decoded<protocol::FetchRequest>(one.request, one.version);

@@ -1,28 +1,17 @@
 #include "core/zookeeper/wire/codec.hpp"
 
 #include "core/zookeeper/wire/path.hpp"
-#include "tests/support/facts.hpp"
 #include "tests/support/golden.hpp"
 
 #include <gtest/gtest.h>
 
 #include <charconv>
-#include <cstdio>
 #include <deque>
 #include <map>
 #include <sstream>
 
 namespace glasslog::zookeeper {
 namespace {
-
-std::string unzipped(const std::string& path) {
-    std::FILE* const pipe = popen(("zcat " + path).c_str(), "r");
-    std::string text;
-    for (int c = 0; (c = std::fgetc(pipe)) != EOF;)
-        text += static_cast<char>(c);
-    EXPECT_EQ(pclose(pipe), 0) << path;
-    return text;
-}
 
 // The text after `key` in a line of JSON, up to the next quote or comma.
 std::string value_after(std::string_view line, std::string_view key) {
@@ -72,10 +61,10 @@ private:
 };
 
 // How many frames of a recording are encoded to the same bytes, and how many are rejected.
-std::pair<int, int> round_trips(const std::string& path) {
+std::pair<int, int> round_trips(const std::string& name) {
     std::map<std::string, RecordedConnection> connections;
     std::pair<int, int> counts;
-    std::istringstream lines(unzipped(path));
+    std::istringstream lines(support::unzipped_golden("zookeeper/" + name + ".jsonl.gz"));
     for (std::string line; std::getline(lines, line);) {
         const Bytes frame = bytes_of_hex(value_after(line, R"("hex":")"));
         if (frame.empty()) continue;
@@ -90,22 +79,18 @@ std::pair<int, int> round_trips(const std::string& path) {
 }
 
 TEST(ZooKeeperCodecTest, EncodesTheRecordedFramesOfClientsToTheSameBytes) {
-    const std::string folder = GLASSLOG_SOURCE_DIR "/tests/golden/zookeeper/";
     for (const char* client : {"kazoo", "zkcli", "curator"}) {
-        const auto [equal, rejected] = round_trips(folder + client + ".jsonl.gz");
+        const auto [equal, rejected] = round_trips(client);
         EXPECT_GT(equal, 50);
         EXPECT_EQ(rejected, 0);
     }
     // An unknown opcode, and a first frame that is too short.
-    EXPECT_EQ(round_trips(folder + "edge-cases.jsonl.gz").second, 2);
+    EXPECT_EQ(round_trips("edge-cases").second, 2);
 }
 
 TEST(ZooKeeperCodecTest, EncodesTheRecordedFramesOfKafkaToTheSameBytes) {
-    const auto facts = support::facts_folder();
-    if (!facts) GTEST_SKIP() << "GLASSLOG_FACTS is not set";
     for (const char* name : {"kafka-cluster", "kafka-paused-controller"}) {
-        const auto [equal, rejected] =
-            round_trips(*facts + "/golden/zookeeper/" + name + ".jsonl.gz");
+        const auto [equal, rejected] = round_trips(name);
         EXPECT_GT(equal, 500);
         EXPECT_EQ(rejected, 0);
     }

@@ -1,10 +1,10 @@
 #pragma once
 
-// A log directory of Apache Kafka, unpacked from GLASSLOG_FACTS to a temporary folder, with the
+// A log directory of Apache Kafka, unpacked from tests/golden/files to a temporary folder, with the
 // output of Kafka's dump tool.
 
 #include "core/base/bytes.hpp"
-#include "tests/support/facts.hpp"
+#include "tests/support/golden.hpp"
 
 #include <gtest/gtest.h>
 
@@ -24,29 +24,28 @@ inline Bytes read_file(const std::filesystem::path& path) {
 }
 
 // Removed by the destructor.
-class FactsArchive {
+class GoldenArchive {
 public:
     // name: of a file in golden/files, without .tar.gz.
-    explicit FactsArchive(const std::string& name) {
-        const auto facts = facts_folder();
-        if (!facts) return;
+    explicit GoldenArchive(const std::string& name) {
         std::string folder = (std::filesystem::temp_directory_path() / "glasslog-XXXXXX").string();
-        if (mkdtemp(folder.data()) == nullptr) return;
+        if (mkdtemp(folder.data()) == nullptr) {
+            ADD_FAILURE() << "cannot create " << folder;
+            return;
+        }
         folder_ = folder;
-        const std::string files = *facts + "/golden/files/" + name;
-        run("tar xzf " + files + ".tar.gz -C " + folder);
-        run("zcat " + files + ".dump.txt.gz > " + dump().string());
+        const std::string archive = golden_path("files/" + name + ".tar.gz");
+        const std::string command = "tar xzf " + shell_word(archive) + " -C " + shell_word(folder);
+        EXPECT_EQ(std::system(command.c_str()), 0) << command;
+        std::ofstream(dump()) << unzipped_golden("files/" + name + ".dump.txt.gz");
     }
 
-    ~FactsArchive() {
-        if (is_there()) std::filesystem::remove_all(folder_);
+    ~GoldenArchive() {
+        if (!folder_.empty()) std::filesystem::remove_all(folder_);
     }
 
-    FactsArchive(const FactsArchive&) = delete;
-    FactsArchive& operator=(const FactsArchive&) = delete;
-
-    // False if GLASSLOG_FACTS is not set.
-    bool is_there() const { return !folder_.empty(); }
+    GoldenArchive(const GoldenArchive&) = delete;
+    GoldenArchive& operator=(const GoldenArchive&) = delete;
 
     std::filesystem::path data() const { return folder_ / "data"; }
 
@@ -54,10 +53,6 @@ public:
     std::filesystem::path dump() const { return folder_ / "dump.txt"; }
 
 private:
-    static void run(const std::string& command) {
-        EXPECT_EQ(std::system(command.c_str()), 0) << command;
-    }
-
     std::filesystem::path folder_;
 };
 
