@@ -14,7 +14,7 @@ shows the median of the rounds and their range. What is measured:
   system calls       per batch of 16 KiB: one at a time, and 20 in flight
   memory under load  MiB at the highest, over the whole run
 
-Glasslog runs with one reactor and with two. With GLASSLOG_FACTS=DIR the floor runs, too: a program
+Glasslog runs with one reactor and with two. On x86-64 the floor runs, too (floor.c): a program
 that only receives bytes, computes their CRC and writes them. The goals at the end are ratios.
 
 With --replicated: three processes, three replicas, acks all, values of 1 KiB. CPU seconds are those
@@ -27,6 +27,7 @@ import argparse
 import json
 import mmap
 import os
+import platform
 import re
 import shutil
 import signal
@@ -36,13 +37,14 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
+
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "system"))
 
 import raw  # noqa: E402  (the path is set above)
 import servers  # noqa: E402
-from harness.outcome import Failure, Skip, say  # noqa: E402
 
 PARTITIONS = 6
 START_SECONDS = 60
@@ -108,7 +110,7 @@ def warm(gib):
     with mmap.mmap(-1, size) as memory:
         for at in range(0, size, mmap.PAGESIZE):
             memory[at] = 1
-    say(f"touched {gib:.1f} GiB of free memory in {time.monotonic() - began:.1f} s")
+    print(f"touched {gib:.1f} GiB of free memory in {time.monotonic() - began:.1f} s")
 
 
 class Run:
@@ -165,7 +167,8 @@ class Run:
                               text=True, check=False, timeout=600)
         after = self.cpu_seconds()
         if done.returncode:
-            raise Failure(f"{self.server.label}: load {verb} {' '.join(words)}: {done.stderr}")
+            raise AssertionError(
+                f"{self.server.label}: load {verb} {' '.join(words)}: {done.stderr}")
         return json.loads(done.stdout), after[0] - before[0], after[1] - before[1]
 
     def large(self, modes=(("acks1", 1), ("all", -1))):
@@ -199,7 +202,7 @@ class Run:
 
     def system_calls(self):
         if not shutil.which("strace"):
-            say("  strace is not installed: system calls are not counted")
+            print("  strace is not installed: system calls are not counted")
             return
         topic = "bench-calls"
         raw.first_produce(self.server.address, topic, time.monotonic() + START_SECONDS)
@@ -237,7 +240,7 @@ def count_calls(pid, act):
                               stderr=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True)
     time.sleep(1.0)  # it attaches thread by thread and does not say when it has them all
     if tracer.poll() is not None:
-        say(f"  strace cannot attach: {tracer.stderr.read().strip()[:200]}")
+        print(f"  strace cannot attach: {tracer.stderr.read().strip()[:200]}")
         return None
     act()
     tracer.send_signal(signal.SIGINT)
@@ -248,8 +251,8 @@ def count_calls(pid, act):
 
 def table(results):
     labels = list(results)
-    say("")
-    say(f"{'':40}" + "".join(f" {label:>27}" for label in labels) + "  unit")
+    print("")
+    print(f"{'':40}" + "".join(f" {label:>27}" for label in labels) + "  unit")
     for name, (text, unit, digits) in METRICS.items():
         cells = []
         for label in labels:
@@ -261,17 +264,17 @@ def table(results):
             cells.append(f"{statistics.median(values):,.{digits}f} "
                          f"({low:,.{digits}f}-{high:,.{digits}f})")
         if set(cells) != {"-"}:
-            say(f"{text:40}" + "".join(f" {cell:>27}" for cell in cells) + f"  {unit}")
+            print(f"{text:40}" + "".join(f" {cell:>27}" for cell in cells) + f"  {unit}")
 
 
 def goals(results):
-    say("")
+    print("")
     for name, first, second, goal in GOALS:
         if first not in results or second not in results:
             continue
         ratio = statistics.median(a[name] / b[name] for a, b in zip(results[first], results[second]))
-        say(f"{METRICS[name][0]:28}{first + ' / ' + second:24}{ratio:7.3f}   goal {goal:.3f}   "
-            + ("met" if ratio <= goal else "missed"))
+        print(f"{METRICS[name][0]:28}{first + ' / ' + second:24}{ratio:7.3f}   goal {goal:.3f}   "
+              + ("met" if ratio <= goal else "missed"))
 
 
 def main():
@@ -285,18 +288,19 @@ def main():
     if options.kafka_peer:
         makers.append(lambda: kafka(home=options.kafka_peer))
     else:
-        say("KAFKA_PEER is not set: no Apache Kafka to compare with")
+        print("KAFKA_PEER is not set: no Apache Kafka to compare with")
     if os.getloadavg()[0] > 1:
-        say(f"the load average is {os.getloadavg()[0]:.1f}: others use this machine, do not trust "
+        print(
+            f"the load average is {os.getloadavg()[0]:.1f}: others use this machine, do not trust "
             "the figures")
     warm(options.warm_gib)
     results = {}
     for number in range(1, options.rounds + 1):
         for make in makers:
             server = make()
-            say(f"round {number}: {server.label}")
+            print(f"round {number}: {server.label}")
             results.setdefault(server.label, []).append(run(server, options).measure())
-        if os.environ.get("GLASSLOG_FACTS") and not options.replicated:
+        if platform.machine() == "x86_64" and not options.replicated:
             results.setdefault("floor", []).append({"produce_all_cpu_s_per_gb": servers.floor()})
     table(results)
     if not options.replicated:
@@ -310,9 +314,9 @@ def main():
 if __name__ == "__main__":
     try:
         sys.exit(main())
-    except Skip as reason:
-        say(f"skipped: {reason}")
+    except pytest.skip.Exception as reason:
+        print(f"skipped: {reason}")
         sys.exit(77)
-    except Failure as failure:
-        say(f"FAILED: {failure}")
+    except AssertionError as failure:
+        print(f"FAILED: {failure}")
         sys.exit(1)

@@ -6,10 +6,11 @@ import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 
+import pytest
+
 from harness import place
 from harness.broker import OwnBroker
 from harness.cluster import Cluster
-from harness.outcome import Failure, Skip
 
 STOCK_JVM = "-Xms1G -Xmx1G -XX:+UseG1GC"  # what Kafka's start script gives a broker
 
@@ -43,8 +44,8 @@ class Kafka(OwnBroker):
         self.home = Path(home)
         start = self.home / "bin" / "kafka-server-start.sh"
         if not start.exists():
-            raise Skip(f"{start} does not exist: KAFKA_PEER or --kafka-peer must name the folder "
-                       "of an Apache Kafka")
+            pytest.skip(f"{start} does not exist: KAFKA_PEER or --kafka-peer must name the folder "
+                        "of an Apache Kafka")
         super().__init__(start, "bench-kafka")
         self.properties = self.scratch / "server.properties"
 
@@ -63,7 +64,8 @@ class Kafka(OwnBroker):
         done = subprocess.run([storage, "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c",
                                self.properties], capture_output=True, text=True, check=False)
         if done.returncode:
-            raise Failure(f"{storage} format ended with {done.returncode}: {done.stderr[-500:]}")
+            raise AssertionError(
+                f"{storage} format ended with {done.returncode}: {done.stderr[-500:]}")
 
     def set(self, key, value):
         self.properties.write_text(f"{self.properties.read_text()}{key}={value}\n")
@@ -98,7 +100,7 @@ def floor():
     """CPU seconds per GB to receive bytes, compute their CRC and write them to the page cache."""
     folder = place.scratch("floor")
     try:
-        source = place.facts() / "tools" / "floor" / "store.c"
+        source = Path(__file__).with_name("floor.c")
         subprocess.run(["cc", "-O3", "-w", "-msse4.2", source, "-o", folder / "store"], check=True)
         text = subprocess.check_output([folder / "store", "buf", folder, "1"], text=True)
     finally:

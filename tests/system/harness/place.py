@@ -1,4 +1,4 @@
-"""Paths: the installed clients, the data captured from Kafka, scratch directories."""
+"""Paths: the installed clients and scratch directories."""
 import functools
 import os
 import shutil
@@ -7,8 +7,6 @@ import tempfile
 from pathlib import Path
 
 import pytest
-
-from harness.outcome import Skip
 
 HERE = Path(__file__).resolve().parent.parent
 ROOT = HERE.parent.parent
@@ -60,17 +58,6 @@ def kcat_command(*arguments):
     if not shutil.which("kcat"):
         install("kcat")
     return ["kcat", *arguments]
-
-
-def facts():
-    """The folder named by GLASSLOG_FACTS, with tools/ and golden/; Skip without it."""
-    named = os.environ.get("GLASSLOG_FACTS")
-    if not named:
-        raise Skip("GLASSLOG_FACTS is not set: name the folder with the tools/ and golden/ of "
-                   "the recorded facts about Apache Kafka")
-    if not (Path(named) / "tools" / "kafka-behaviour").exists():
-        raise Skip(f"GLASSLOG_FACTS={named} has no tools/kafka-behaviour")
-    return Path(named)
 
 
 def scratch(name):

@@ -1,4 +1,6 @@
-"""strangers.py SASL-PORT TLS-PORT COUNT SECONDS: keeps so many connections that never log in. Prints how many it has opened."""
+"""strangers.py SASL-PORT TLS-PORT COUNT SECONDS: keeps so many connections that never log in.
+Prints how many it has opened."""
+
 import asyncio
 import os
 import resource
@@ -34,7 +36,9 @@ async def tls_garbage(writer):
 
 async def wrong_password(writer):
     token = b"\0bob\0" + os.urandom(8).hex().encode()
-    writer.write(request(17, 1, b"\0\5PLAIN") + request(36, 0, struct.pack(">i", len(token)) + token))
+    writer.write(
+        request(17, 1, b"\0\5PLAIN") + request(36, 0, struct.pack(">i", len(token)) + token)
+    )
 
 
 async def stranger(number):
@@ -44,8 +48,11 @@ async def stranger(number):
     await asyncio.sleep(number / 1000)
     while True:
         try:
-            reader, writer = await asyncio.open_connection("127.0.0.1", TLS_PORT if act is tls_garbage else PLAIN_PORT,
-                                                           local_addr=(f"127.0.1.{1 + number % 7}", 0))
+            reader, writer = await asyncio.open_connection(
+                "127.0.0.1",
+                TLS_PORT if act is tls_garbage else PLAIN_PORT,
+                local_addr=(f"127.0.1.{1 + number % 7}", 0),
+            )
             opened += 1
             acting = asyncio.create_task(act(writer))
             try:
@@ -59,7 +66,9 @@ async def stranger(number):
 
 
 async def main():
-    await asyncio.wait([asyncio.create_task(stranger(number)) for number in range(COUNT)], timeout=SECONDS)
+    await asyncio.wait(
+        [asyncio.create_task(stranger(number)) for number in range(COUNT)], timeout=SECONDS
+    )
     print(opened, flush=True)
     os._exit(0)
 

@@ -1,16 +1,19 @@
 """The jobs: what each one runs, how its progress is observed, and which broker it depends on.
 
-The scripts are in peers/ of GLASSLOG_FACTS. Each has failures of its own, and checks its own totals.
+The scripts are in judges/. Each has failures of its own, and checks its own totals.
 """
+
 import contextlib
 import os
 import signal
 import subprocess
 import sys
+from pathlib import Path
 
 from harness import place, wire
-from harness.outcome import Skip, check
 from harness.ports import free_port
+
+KAFDROP = Path(os.environ.get("KAFDROP", "")).resolve()
 
 
 class Job:
@@ -28,23 +31,30 @@ class Job:
 
     @classmethod
     def path(cls):
-        path = place.facts() / "peers" / cls.script
-        if not path.exists():
-            raise Skip(f"{path} does not exist")
-        return path
+        return place.HERE / "judges" / cls.script
 
     def environment(self):
         """The scripts keep their downloads in WORK, so that only the first run fetches them."""
-        return {"BOOTSTRAP": self.cluster.bootstrap(), "PORT": str(self.port),
-                "WORK": str(place.installed() / self.path().parent.name)}
+        return {
+            "BOOTSTRAP": self.cluster.bootstrap(),
+            "PORT": str(self.port),
+            "KAFDROP": str(KAFDROP),
+            "WORK": str(place.installed() / self.path().parent.name),
+        }
 
     @contextlib.contextmanager
     def spawn(self, command, log):
         """A process whose children end with it."""
         with open(log, "wb") as output:
-            process = subprocess.Popen(command, env={**os.environ, **self.environment()},
-                                       stdin=subprocess.DEVNULL, stdout=output,
-                                       stderr=subprocess.STDOUT, start_new_session=True)
+            process = subprocess.Popen(
+                command,
+                env={**os.environ, **self.environment()},
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+                cwd=place.HERE,
+                start_new_session=True,
+            )
         try:
             yield process
         finally:
@@ -84,23 +94,30 @@ class Job:
 
     def leader(self, topic, index=0):
         partitions = self.cluster.topic(topic)
-        return partitions and (self.cluster.node(partitions[index][1]), f"the leader of {topic}-{index}")
+        return partitions and (
+            self.cluster.node(partitions[index][1]),
+            f"the leader of {topic}-{index}",
+        )
 
 
 class Streams(Job):
     """The script kills one of its two workers after a quarter."""
+
     name, script, prefix = "streams", "engines/streams.sh", "sout-"
     total, kill_at, step = 40_000, 20_000, 4000
 
 
 class Flink(Job):
     """Ten times the default of the script, which would be over within a few checkpoints."""
+
     name, script, prefix = "flink", "engines/flink.sh", "flink-out-"
     total, kill_at, step = 200_000, 80_000, 20_000
 
 
 class Connect(Job):
-    """The script kills its worker at the first line of the copy, and allows two minutes for the rest."""
+    """The script kills its worker at the first line of the copy, and allows two minutes for the
+    rest."""
+
     name, script, prefix = "connect", "engines/connect.sh", "lines-"
     total, kill_at, step = 40_000, 10_000, 4000
 
@@ -109,12 +126,15 @@ class Connect(Job):
 
 
 class Registry(Job):
-    """The script creates its topic when the registry runs, and then registers schemas and produces."""
+    """The script creates its topic when the registry runs, and then registers schemas and
+    produces."""
+
     name, script, prefix = "registry", "engines/registry.sh", "orders-"
     total, kill_at, step = 200, 0, 200
 
     def environment(self):
-        # The script checks the order of the records, which only an idempotent producer keeps in a retry.
+        # The script checks the order of the records, which only an idempotent producer keeps in a
+        # retry.
         return {**super().environment(), "CLIENT": "enable.idempotence=true"}
 
     def start(self):
@@ -127,9 +147,9 @@ class Registry(Job):
 class Kafdrop(Job):
     """Progress is the number of finished checks.
 
-    The first nine require three brokers with all replicas in sync, also on Apache Kafka. The next ten
-    read, search and add records, and use transactions and a group.
-    """
+    The first nine require three brokers with all replicas in sync, also on Apache Kafka. The next
+    ten read, search and add records, and use transactions and a group."""
+
     name, script, prefix = "kafdrop", "kafdrop/check.py", "kafdrop-check-"
     total, kill_at, step = 26, 9, 10
 
@@ -138,14 +158,22 @@ class Kafdrop(Job):
         place.kcat_command()
         log = self.log.with_name("kafdrop-server.log")
         with self.spawn([self.path().with_name("start.sh")], log) as server:
+
             def listens():
-                check(server.poll() is None, lambda: f"Kafdrop has ended: {log.read_text()[-1500:]}")
+                assert server.poll() is None, f"Kafdrop has ended: {log.read_text()[-1500:]}"
                 with contextlib.suppress(OSError), wire.connect(f"127.0.0.1:{self.port}", 1):
                     return True
                 return False
+
             self.wait("Kafdrop", listens)
-            command = [sys.executable, self.path(), self.cluster.bootstrap(),
-                       f"http://127.0.0.1:{self.port}"]
+            command = [
+                sys.executable,
+                "-B",
+                "-m",
+                "judges.kafdrop.check",
+                self.cluster.bootstrap(),
+                f"http://127.0.0.1:{self.port}",
+            ]
             with self.spawn(command, self.log) as process:
                 yield process
 

@@ -1,11 +1,10 @@
 """The broker responds to a request with default values in every API version that it advertises."""
-import importlib.machinery
-import importlib.util
-import json
 import struct
 
-from harness import place, wire
-from harness.outcome import check, say
+import pytest
+
+from harness import wire
+from judges.codec import Schema
 
 PRODUCE = 0
 # Kafka advertises Produce from version 0 for old clients, but rejects 0 to 2.
@@ -27,43 +26,20 @@ def body(key, version):
     return {}
 
 
-SECONDS = 10
+SECONDS = 30
 
 
-def run(session):
-    schema = load_schema(session.scratch)
-    with session.broker() as broker:
-        advertised = wire.api_versions(broker.address)
-        problems = []
-        asked = 0
-        for key, (low, high) in sorted(advertised.items()):
-            check(key in schema.requests, f"the broker advertises the unknown API key {key}")
-            for version in range(max(low, FIRST_PRODUCE if key == PRODUCE else 0), high + 1):
-                asked += 1
-                problem = ask(schema, broker.address, key, version)
-                if problem:
-                    problems.append(f"{schema.api(key)} v{version}: {problem}")
-        broker.check_alive()
-    say(f"  {asked} versions of {len(advertised)} APIs asked")
-    check(not problems, f"{len(problems)} of {asked} advertised versions do not work:\n  "
-                        + "\n  ".join(problems))
-
-
-def load_schema(scratch):
-    """A codec for the messages of Kafka 4.3, with the changes of 4.4."""
-    facts = place.facts()
-    messages = {one["name"]: one for name in ("messages.json", "changes-4.4.json")
-                for one in json.loads((facts / "reference" / name).read_text())}
-    (scratch / "messages.json").write_text(json.dumps(list(messages.values())))
-    return load_codec(facts / "tools" / "kafka-wire-decode").Schema(str(scratch / "messages.json"))
-
-
-def load_codec(path):
-    """Imports a Python program without the suffix .py as a module."""
-    loader = importlib.machinery.SourceFileLoader("kafka_wire_decode", str(path))
-    module = importlib.util.module_from_spec(importlib.util.spec_from_loader(loader.name, loader))
-    loader.exec_module(module)
-    return module
+@pytest.mark.quick
+def test_every_advertised_version_gets_a_response(cluster):
+    schema, broker = Schema(has_changes=True), cluster.any_broker()
+    problems = []
+    for key, (low, high) in sorted(wire.api_versions(broker.address).items()):
+        assert key in schema.requests, f"the broker advertises the unknown API key {key}"
+        for version in range(max(low, FIRST_PRODUCE if key == PRODUCE else 0), high + 1):
+            if problem := ask(schema, broker.address, key, version):
+                problems.append(f"{schema.api(key)} v{version}: {problem}")
+    broker.check_alive()
+    assert not problems, "\n".join(problems)
 
 
 def ask(schema, address, key, version):

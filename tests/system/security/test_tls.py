@@ -1,0 +1,155 @@
+"""Nodes and clients with TLS, as docs/security.md describes them."""
+import socket
+import ssl
+import subprocess
+
+import pytest
+
+from harness.place import kcat_command
+from harness.secured import API_VERSIONS, CLUSTER_ID, OWN_STORES, RECORDS, SECONDS_MAX, STORES, free_ports, launch_traced, new_node, refusal, wait_until_listening, write
+
+pytestmark = pytest.mark.timeout(240)
+
+
+def is_served(port, certificate=None, version=None):
+    context = ssl.create_default_context(cafile=STORES / "ca.pem")
+    if certificate:
+        context.load_cert_chain(STORES / f"{certificate}.pem")
+    if version:
+        context.minimum_version = context.maximum_version = version
+    try:
+        with socket.create_connection(("127.0.0.1", port), SECONDS_MAX) as plain, \
+                context.wrap_socket(plain, server_hostname="localhost") as connection:
+            connection.sendall(API_VERSIONS)
+            return bool(connection.recv(1))
+    except OSError:
+        return False
+
+
+def client(folder, ports, more=""):
+    """The flags of a client with TLS."""
+    text = f"security.protocol=SSL\nssl.truststore.location={STORES}/ca.pem\n{more}"
+    return ["-b", ",".join(f"127.0.0.1:{port}" for port in ports), "--request-timeout", "30000",
+            "--command-config", write(folder / "client.properties", text)]
+
+
+def test_each_listener_has_its_own_stores_and_rules(cluster, glasslog, tmp_path):
+    plain, tls, mutual = free_ports(3)
+    node = new_node(cluster, 1, (
+        f"listeners=PLAINTEXT://127.0.0.1:{plain},SSL://127.0.0.1:{tls},MUTUAL://127.0.0.1:{mutual}\n"
+        "listener.security.protocol.map=MUTUAL:SSL\n"
+        f"{OWN_STORES}ssl.client.auth=requested\n"
+        "listener.name.mutual.ssl.client.auth=required\n"
+        "listener.name.mutual.ssl.enabled.protocols=TLSv1.3\n"
+        f"listener.name.mutual.ssl.keystore.location={STORES}/server.jks\n"
+        "listener.name.mutual.ssl.keystore.password=senha-\\u00e9\n"))
+    wait_until_listening(launch_traced(node, "--reactors", "2"))
+
+    served = {
+        name: (is_served(tls, name), is_served(mutual, name))
+        for name in (None, "alice", "expired", "stranger")
+    }
+    assert served == {
+        None: (True, False), "alice": (True, True), "expired": (False, False),
+        "stranger": (False, False)
+    }
+    assert [is_served(port, "alice", ssl.TLSVersion.TLSv1_2) for port in (tls, mutual)] == [
+        True, False]
+    node.logged("on listener MUTUAL: TLS handshake failed")
+    glasslog("topic", "list", "-b", f"127.0.0.1:{tls}", "--request-timeout", "500", code=1)
+
+    glasslog("topic", "create", "orders", *client(tmp_path, [tls]))
+    subprocess.run(
+        kcat_command("-P", "-t", "orders", "-b", f"127.0.0.1:{tls}", "-X", "security.protocol=SSL",
+                     "-X", f"ssl.ca.location={STORES}/ca.pem"), input=RECORDS, text=True,
+        timeout=SECONDS_MAX, check=True)
+    assert glasslog("consume", "orders", "--from-beginning", "--exit-at-end",
+                    *client(tmp_path, [tls])).stdout == RECORDS
+
+    shown = glasslog("config", "describe", "--broker", "1", "--all", *client(tmp_path,
+                                                                             [tls])).stdout
+    node.stop()
+    shown += node.log() + glasslog("sim", "trace", "export", node.scratch / "node.trace").stdout
+    assert "ssl.client.auth" in shown
+    assert "senha" not in shown
+    assert b"senha" not in (node.scratch / "node.trace").read_bytes()
+
+
+def test_a_cluster_without_plain_text_survives_a_crash(cluster, glasslog, tmp_path):
+    ports = free_ports(6)
+    ports, controllers = ports[:3], ports[3:]
+    voters = ",".join(f"{node}@127.0.0.1:{port}" for node, port in enumerate(controllers))
+    nodes = []
+    for number in range(3):
+        node = new_node(cluster, number, (
+            "process.roles=broker,controller\n"
+            f"controller.quorum.voters={voters}\n"
+            f"listeners=SSL://127.0.0.1:{ports[number]},CONTROLLER://127.0.0.1:{controllers[number]}\n"
+            "controller.listener.names=CONTROLLER\n"
+            "listener.security.protocol.map=CONTROLLER:SSL\n"
+            "transaction.state.log.num.partitions=1\n"
+            "ssl.client.auth=required\n"
+            f"{OWN_STORES}"))
+        nodes.append(node.format("-t", CLUSTER_ID).launch())
+    for node in nodes:
+        node.logged("listening on")
+    flags = client(tmp_path, ports, f"ssl.keystore.location={STORES}/alice.pem")
+
+    glasslog("topic", "create", "orders", "--partitions", "3", "--replication-factor", "3", *flags)
+    glasslog("produce", "orders", "--transactional-id", "import", *flags, input=RECORDS)
+    nodes[0].kill()
+
+    read = glasslog("consume", "orders", "--from-beginning", "--exit-at-end", *flags).stdout
+    assert sorted(read.splitlines()) == sorted(RECORDS.splitlines())
+    assert [is_served(controllers[1], name) for name in (None, "stranger", "alice")] == [
+        False, False, True]
+
+
+@pytest.mark.quick
+def test_a_client_rejects_a_broker_that_it_does_not_trust(cluster, glasslog, tmp_path):
+    [port] = free_ports(1)
+    node = new_node(cluster, 1, (
+        f"listeners=PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:{port}\n"
+        f"ssl.keystore.location={STORES}/stranger.pem\n"))
+    node.launch()
+    node.logged("listening on")
+
+    said = glasslog("topic", "list",
+                    *client(tmp_path, [port])[-2:], "-b", f"127.0.0.1:{port}", "--request-timeout",
+                    "2000", code=1).stderr
+
+    assert "certificate verify failed" in said
+    assert "docs/security.md" in said
+
+
+UNPROTECTED = [
+    ("", "listener SSL: TLS needs a key store"),
+    (OWN_STORES + "ssl.keystore.password=wrong", "server.p12"),
+    (OWN_STORES + "listener.name.ssl.ssl.client.auth=need", "ssl.client.auth is not valid"),
+    (OWN_STORES + "ssl.client.auth=required\nssl.truststore.location=", "without a trust store"),
+    (OWN_STORES + "ssl.truststore.location=", "nodes could not connect to listener SSL"),
+    (OWN_STORES + "advertised.listeners=SSL://elsewhere:1", "hostname mismatch"),
+    (OWN_STORES + "listener.name.sll.ssl.client.auth=required", "there is no listener SLL"),
+    (OWN_STORES + "listener.name.ssl.client.auth=required", "client.auth is not a setting"),
+    (OWN_STORES + "listener.name.ssl.plain.sasl.jaas.config=x", "SSL does not have SASL"),
+    (OWN_STORES + "listeners=OUTSIDE://:0\nssl.client.auth=required", "no listener has TLS"),
+    (OWN_STORES + "ssl.truststore.certificates=x", "both as a file and as text"),
+    (OWN_STORES + "ssl.endpoint.identification.algorithm=", "cannot be disabled"),
+]
+
+
+@pytest.mark.parametrize("text, reason", UNPROTECTED, ids=[row[-1] for row in UNPROTECTED])
+@pytest.mark.quick
+def test_a_node_does_not_start_without_a_protection_that_was_asked_for(
+        glasslog, tmp_path, text, reason):
+    assert reason in refusal(glasslog, tmp_path, f"listeners=SSL://127.0.0.1:0\n{text}\n")
+    assert not (tmp_path / "data").exists()
+
+
+@pytest.mark.quick
+def test_a_client_does_not_fall_back_to_plain_text(glasslog, tmp_path):
+    for text in ("security.protocol=TLS", "sasl.mechanism=PLAIN",
+                 f"ssl.truststore.location={STORES}/ca.pem"):
+        said = glasslog("topic", "list", "--command-config",
+                        write(tmp_path / "client.properties", text), code=2).stderr
+        assert "security.protocol" in said
