@@ -22,11 +22,12 @@ import resource
 import sys
 from pathlib import Path
 
+import pytest
+
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "system"))
 
 from costs import parts, tables  # noqa: E402  (the path is set above)
-from harness.outcome import Failure, Skip, check  # noqa: E402
 
 PARTS = {"partitions": (parts.partitions, [10, 100, 1000, 10_000]),
          "replicas": (parts.replicas, [10, 100, 1000, 10_000]),
@@ -71,7 +72,7 @@ def main():
         if part == "connections":
             # The broker uses at most half of its file descriptors for connections.
             counts = [min(count, files_max // 2 - 100) for count in counts]
-            check(len(set(counts)) > 1, f"a limit of {files_max} open files is too low; raise it")
+            assert len(set(counts)) > 1, f"a limit of {files_max} open files is too low; raise it"
         rows = tables.rows_of(part, {count: measure(options, count) for count in counts})
         print("\n".join(map(json.dumps, rows)) if options.json else tables.text_of(rows), flush=True)
         has_failed |= any(row["is_flagged"] and row["measure"] != "time" for row in rows)
@@ -81,5 +82,5 @@ def main():
 if __name__ == "__main__":
     try:
         sys.exit(main())
-    except (Failure, Skip) as problem:
+    except (AssertionError, pytest.skip.Exception) as problem:
         sys.exit(f"growth.py: {problem}")

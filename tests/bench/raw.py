@@ -2,8 +2,7 @@
 import struct
 import time
 
-from suite import wire
-from suite.outcome import Failure
+from harness import wire
 
 TRY_AGAIN = (3, 5, 6, 7, 14, 15, 41)  # unknown topic, no leader yet, loading, not controller
 
@@ -89,12 +88,12 @@ def _retry(address, message, error_of, deadline, also_good=()):
             if error == 0 or error in also_good:
                 return
             if error is not None and error not in TRY_AGAIN:
-                raise Failure(f"{address} answered with error {error}")
+                raise AssertionError(f"{address} answered with error {error}")
             problem = f"error {error}"
         except OSError as refused:
             problem = refused
         time.sleep(0.001)
-    raise Failure(f"{address} did not accept a record in time ({problem})")
+    raise AssertionError(f"{address} did not accept a record in time ({problem})")
 
 
 def produce_many(address, topic, records, count, depth):
@@ -106,6 +105,6 @@ def produce_many(address, topic, records, count, depth):
         for i in range(count):
             answer = wire.read_frame(stream)
             if answer is None or produce_error(answer, topic):
-                raise Failure(f"batch {i} was not accepted by {address}")
+                raise AssertionError(f"batch {i} was not accepted by {address}")
             if i + depth < count:
                 stream.sendall(message)

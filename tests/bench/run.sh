@@ -24,7 +24,8 @@ install_missing "${missing[@]}"
 if [ "$here/load.cpp" -nt "$dir/load" ]; then
     g++ -std=c++20 -O2 -Wall -Wextra -o "$dir/load" "$here/load.cpp" -lrdkafka -pthread
 fi
-python3 "$here/bench.py" --load-bin "$dir/load" "$@"
+"$here/../system/setup.sh" --python
+"${GLASSLOG_SYSTEM_DIR:-$here/../../build/system}/venv/bin/python" "$here/bench.py" --load-bin "$dir/load" "$@"
 for word in "$@"; do case $word in -h | --help | --replicated) exit 0 ;; esac; done
 
 # costs PROGRAM: the rows that a test of costs prints, if it passes.

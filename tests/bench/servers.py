@@ -4,22 +4,21 @@ import re
 import shutil
 import subprocess
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
 from harness import place
-from harness.broker import OwnBroker
+from harness.broker import Broker
 from harness.cluster import Cluster
 
 STOCK_JVM = "-Xms1G -Xmx1G -XX:+UseG1GC"  # what Kafka's start script gives a broker
 
 
-class Glasslog(OwnBroker):
+class Glasslog(Broker):
     label = "glasslog"
 
     def __init__(self, binary):
-        super().__init__(binary, "bench")
+        super().__init__(binary)
 
     def prepare(self):
         """Prepares the data directory before the first start; not measured."""
@@ -36,7 +35,7 @@ class TwoReactors(Glasslog):
         return [*super().command(), "--reactors", "2"]
 
 
-class Kafka(OwnBroker):
+class Kafka(Broker):
     """Apache Kafka from `home`: bin/kafka-server-start.sh and bin/kafka-storage.sh."""
     label = "kafka"
 
@@ -46,7 +45,7 @@ class Kafka(OwnBroker):
         if not start.exists():
             pytest.skip(f"{start} does not exist: KAFKA_PEER or --kafka-peer must name the folder "
                         "of an Apache Kafka")
-        super().__init__(start, "bench-kafka")
+        super().__init__(start)
         self.properties = self.scratch / "server.properties"
 
     def prepare(self):
@@ -82,8 +81,7 @@ class ThreeNodes(Cluster):
     or Apache Kafka from `home`."""
 
     def __init__(self, binary=None, home=None):
-        session = SimpleNamespace(name="bench", options=SimpleNamespace(broker_bin=binary))
-        super().__init__(session, ["combined"] * 3, is_kafka=bool(home))
+        super().__init__(binary, ["combined"] * 3, is_kafka=bool(home))
         self.label = "kafka" if home else "glasslog"
         self.home = home
         self.address = self.node(1).broker

@@ -14,6 +14,7 @@ logs and keeps their files.
     node = cluster()                       one node that formats itself: harness.broker.Broker
     cluster(config={...}, arguments=[...]) with settings, and flags of `glasslog broker`
     cluster(start=False)                   then .format(flags), .launch() or .start()
+    cluster.configured(config)             the same, only from its file, and killed at the end
     cluster.any_broker(config)             the same, or the running broker of --bootstrap
     nodes = cluster(3, config)             formatted combined nodes: harness.cluster.Cluster
     cluster(["controller", "broker"], is_kafka=options.kafka, network=..., is_static=True)
@@ -26,13 +27,16 @@ kill(), pause() and resume(); log() and logged(pattern); and run("topic", "list"
 
     glasslog("doctor", input="", code=0)   runs the command and checks its exit code; .path
     terminal("topic list", code=0)         the same in tmp_path, as a user sees it: harness.terminal
+    spawn("consume", "t")                  the same in the background: a Popen with pipes
     programs["digest"]                     a path in DIR/bin, or a skip; programs.build is DIR
     options.full, .seed, .kafka, ...       the options below; options.count(normal, full)
 
 harness.waiting.eventually waits for a condition, harness.admins.connect and
 harness.clients.connect open clients, and harness.topics creates topics.
 """
+import contextlib
 import os
+import subprocess
 import sys
 from pathlib import Path
 
@@ -47,6 +51,7 @@ from harness.factory import ClusterFactory, Options  # noqa: E402
 from harness.programs import Command, Programs  # noqa: E402
 from harness.terminal import Terminal  # noqa: E402
 from harness.tiers import Tiers  # noqa: E402
+from harness.tools import Tools  # noqa: E402
 
 HAS_FAILED = pytest.StashKey[bool]()
 
@@ -64,7 +69,7 @@ def pytest_addoption(parser):
         help="test Apache Kafka, where a test can; KAFKA_PEER=DIR names another version")
     add("--faults", metavar="KIND,...", help="any of kill, pause and cut; cut needs root")
     add("--only", metavar="NAME,...", type=lambda text: text.split(","),
-        help="these tests of a client's own suite")
+        help="these clients of groups, listeners of a hostile peer, or tests of a client's suite")
     add("--s3", metavar="URL/BUCKET",
         help="use this S3 server, with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
     add("--json", action="store_true", help="also print measurements as JSON")
@@ -114,6 +119,26 @@ def terminal(programs, tmp_path):
     opened = Terminal(programs["glasslog"], tmp_path)
     yield opened
     opened.close()
+
+
+@pytest.fixture
+def spawn(glasslog):
+    """Starts the glasslog command with pipes for its output, and kills it at the end."""
+    with contextlib.ExitStack() as stack:
+        def start(*arguments, **more):
+            pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+            process = stack.enter_context(
+                subprocess.Popen([glasslog.path, *map(str, arguments)], **{**pipes, **more}))
+            stack.callback(process.kill)
+            return process
+        yield start
+
+
+@pytest.fixture
+def tools():
+    """Apache Kafka's tools, in one Java process."""
+    with Tools() as java:
+        yield java
 
 
 def _cluster(request, programs, options):

@@ -4,9 +4,8 @@ import struct
 import time
 
 import raw
-from suite import wire
-from suite.outcome import check
-from suite.questions import Reader
+from harness import wire
+from harness.questions import Reader
 
 PRODUCE, FETCH, LIST_OFFSETS, METADATA = (0, 7), (1, 4), (2, 1), (3, 1)
 COMMIT, JOIN, HEARTBEAT, SYNC, LIST_GROUPS = (8, 3), (11, 3), (12, 1), (14, 1), (16, 1)
@@ -49,7 +48,7 @@ def one_record():
 
 
 class Client:
-    """One connection. A call raises Failure for an error, unless it returns the error."""
+    """One connection. A call raises AssertionError for an error, unless it returns the error."""
 
     def __init__(self, node):
         self.stream = wire.connect(node.broker, WAIT_MS / 1000)
@@ -78,19 +77,19 @@ class Client:
         topic += array([text(key) + text(value) for key, value in configs])
         response = self.ask(CREATE_TOPICS, array([topic]), struct.pack(">ib", WAIT_MS, 0))
         _, _, _, error = response.take("i"), response.take("i"), read_text(response), response.take("h")
-        check(error == 0, f"creating {name}: error {error}")
+        assert error == 0, f"creating {name}: error {error}"
 
     def configure_brokers(self, key, value):
         resource = b"\4" + text("") + array([text(key) + b"\0" + text(value)])
         _, _, error = self.ask(ALTER_CONFIGS, array([resource]), b"\0").take("iih")
-        check(error == 0, f"setting {key}: error {error}")
+        assert error == 0, f"setting {key}: error {error}"
 
     def produce(self, topics):
         """One record to each partition, with acks=all."""
         records = struct.pack(">i", len(one_record())) + one_record()
         response = self.ask(PRODUCE, struct.pack(">hhi", -1, -1, WAIT_MS), for_all(topics, records))
         errors = {row[1] for row in read_partitions(response, "ihqqq")}
-        check(errors == {0}, f"producing: errors {errors}")
+        assert errors == {0}, f"producing: errors {errors}"
 
     def begin_fetch(self, topics, offset):
         """A Fetch of one batch of each partition, which waits until there is one."""
@@ -104,7 +103,8 @@ class Client:
             name = read_text(response)
             for _ in range(response.take("i")):
                 index, error, _, _, _, size = response.take("ihqqii")
-                check(error == 0 and size > 0, f"fetching {name}-{index}: error {error}, {size} bytes")
+                assert error == 0 and size > 0, \
+                    f"fetching {name}-{index}: error {error}, {size} bytes"
                 response.at += size
 
     def fetch(self, topics):
@@ -138,12 +138,12 @@ class Client:
         response = self.ask(JOIN, text(group), struct.pack(">ii", SESSION_MS, WAIT_MS), text(""),
                             text("consumer"), array([assignor]))
         _, error, generation = response.take("ihi")
-        check(error == 0, f"joining {group}: error {error}")
+        assert error == 0, f"joining {group}: error {error}"
         _, _, name = read_text(response), read_text(response), read_text(response)
         member = text(group) + struct.pack(">i", generation) + text(name)
         assignment = text(name) + struct.pack(">i", len(subscription)) + subscription
         _, error = self.ask(SYNC, member, array([assignment])).take("ih")
-        check(error == 0, f"syncing {group}: error {error}")
+        assert error == 0, f"syncing {group}: error {error}"
         return member
 
     def heartbeat(self, member):
@@ -155,7 +155,7 @@ class Client:
                             for_all(topics, struct.pack(">q", 1) + text("")))
         response.take("i")
         errors = {error for _, error in read_partitions(response, "ih")}
-        check(errors == {0}, f"committing: errors {errors}")
+        assert errors == {0}, f"committing: errors {errors}"
 
     def count_groups(self):
         return self.ask(LIST_GROUPS).take("ihi")[2]

@@ -3,11 +3,9 @@ import contextlib
 import os
 import statistics
 import time
-from types import SimpleNamespace
 from typing import NamedTuple, Optional
 
-from suite.cluster import Cluster
-from suite.outcome import check
+from harness.cluster import Cluster
 
 # The slope of an action's work.
 CONSTANT, LINEAR = 0, 1
@@ -38,8 +36,8 @@ class MeteredCluster(Cluster):
     def __init__(self, options, node_count):
         config = {**CONFIG, "offsets.topic.replication.factor": node_count,
                   **({} if options.default_intervals else RETENTION_EVERY_SECOND)}
-        super().__init__(SimpleNamespace(name="growth", options=options), ["combined"] * node_count,
-                         config, is_kafka=options.kafka)
+        super().__init__(options.broker_bin, ["combined"] * node_count, config,
+                         is_kafka=options.kafka)
         self.options = options
         self.costs = {}
 
@@ -101,6 +99,6 @@ class MeteredCluster(Cluster):
                 if fact():
                     return
             waited = time.monotonic() - began
-            check(waited < TIMEOUT_S, f"{what}: not done after {TIMEOUT_S} s")
-            check(self.running(), f"{what}: no node runs")
+            assert waited < TIMEOUT_S, f"{what}: not done after {TIMEOUT_S} s"
+            assert self.running(), f"{what}: no node runs"
             time.sleep(0.002 + waited / 20)

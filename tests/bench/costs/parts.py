@@ -4,12 +4,15 @@ import itertools
 
 from costs.calls import EARLIEST, LATEST, Client
 from costs.meter import CONSTANT, LINEAR, MeteredCluster
-from suite.outcome import check
 
 PROBE = {"probe": [0]}
 HEARTBEAT_MS = 10
 # The cleaner runs only while a log can become due.
 COMPACTED = (("cleanup.policy", "compact"), ("max.compaction.lag.ms", "86400000"))
+
+
+def check_equal(found, wanted, what):
+    assert found == wanted, f"{what}: {found}, not {wanted}"
 
 
 def topics_of(options, count):
@@ -93,7 +96,7 @@ def measure_requests(cluster):
     with Client(find_coordinator(cluster)) as client:
         member = client.join("probe")
         cluster.repeat("heartbeat of a member", CONSTANT,
-                       lambda: check(client.heartbeat(member) == 0, "a heartbeat has failed"))
+                       lambda: check_equal(client.heartbeat(member), 0, "error of a heartbeat"))
         cluster.repeat("commit one offset", CONSTANT, lambda: client.commit(member, PROBE))
     return member
 
@@ -221,13 +224,13 @@ def groups(options, count):
                 for number in range(count):
                     client.commit(client.join(f"g{number}"), PROBE)
             cluster.repeat("list all", LINEAR,
-                           lambda: check(client.count_groups() == count, "groups are missing"), 1)
+                           lambda: check_equal(client.count_groups(), count, "groups"), 1)
         member = measure_requests(cluster)
         cluster.idle()
 
         def wait_for_member():
             with Client(find_coordinator(cluster)) as client:
-                check(client.heartbeat(member) == 0, "the member is not in its group")
+                assert client.heartbeat(member) == 0, "the member is not in its group"
         with cluster.once("fail-over of the coordinator", LINEAR):
             coordinator.kill()
             wait_for_member()

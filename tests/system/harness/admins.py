@@ -13,7 +13,6 @@ import tempfile
 from pathlib import Path
 
 from harness import clients
-from harness.outcome import check
 
 FIRST = -2
 NEXT = -1
@@ -127,7 +126,7 @@ class KafkaPythonAdmin:
     def set_config(self, topic, name, value):
         resource = self.api.ConfigResource(self.api.ConfigResourceType.TOPIC, topic, {name: value})
         done = self.admin.alter_configs([resource], incremental=True)["topic"][topic]
-        check(done == "OK", f"{topic}: {name}={value}: {done}")
+        assert done == "OK", f"{topic}: {name}={value}: {done}"
 
     def close(self):
         self.admin.close()

@@ -9,7 +9,6 @@ import time
 import pytest
 
 from harness import place, wire
-from harness.outcome import Failure, check
 from harness.ports import free_port
 from harness.programs import Command
 from harness.waiting import eventually
@@ -31,7 +30,7 @@ class RunningBroker:
         try:
             wire.api_versions(self.address)
         except OSError as problem:
-            raise Failure(f"no broker answers at {self.address}: {problem}") from problem
+            raise AssertionError(f"no broker answers at {self.address}: {problem}") from problem
         return self
 
     def __exit__(self, *_):
@@ -100,20 +99,21 @@ class Process:
         problem = "no attempt was made"
         while time.monotonic() < deadline:
             if self.process.poll() is not None:
-                raise Failure(f"the broker ended with status {self.process.returncode} while "
-                              f"starting:\n{self.log_tail()}")
+                raise AssertionError(
+                    f"the broker ended with status {self.process.returncode} while "
+                    f"starting:\n{self.log_tail()}")
             try:
                 wire.api_versions(self.address, timeout=1.0)
                 return
             except OSError as refused:
                 problem = refused
             time.sleep(0.02)
-        raise Failure(f"the broker did not answer ApiVersions at {self.address} within "
-                      f"{self.start_seconds} s ({problem}):\n{self.log_tail()}")
+        raise AssertionError(f"the broker did not answer ApiVersions at {self.address} within "
+                             f"{self.start_seconds} s ({problem}):\n{self.log_tail()}")
 
     def check_alive(self):
-        check(self.process.poll() is None,
-              lambda: f"the broker ended with status {self.process.returncode}:\n{self.log_tail()}")
+        assert self.process.poll() is None, \
+            f"the broker ended with status {self.process.returncode}:\n{self.log_tail()}"
 
     def stop(self, number=signal.SIGTERM):
         """Stops it with a signal; it must exit with status 0."""
@@ -123,9 +123,10 @@ class Process:
             status = self.process.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired as slow:
             self.kill()
-            raise Failure(f"the broker did not end within {STOP_SECONDS} s of SIGTERM") from slow
+            raise AssertionError(
+                f"the broker did not end within {STOP_SECONDS} s of SIGTERM") from slow
         # After SIGTERM, Java exits with the number of the signal: 128 + 15.
-        check(status in (0, 143), f"the broker ended with status {status} after SIGTERM")
+        assert status in (0, 143), f"the broker ended with status {status} after SIGTERM"
         return self
 
     def kill(self):
@@ -141,7 +142,7 @@ class Process:
         self.is_paused = True
         deadline = time.monotonic() + STOP_SECONDS
         while self.state_of_process() != "T":
-            check(time.monotonic() < deadline, f"node {self.id} does not stop at SIGSTOP")
+            assert time.monotonic() < deadline, f"node {self.id} does not stop at SIGSTOP"
             time.sleep(0.001)
 
     def resume(self):
@@ -170,7 +171,7 @@ class Process:
             for line in status:
                 if line.startswith(field + ":"):
                     return int(line.split()[1])
-        raise Failure(f"/proc/{self.process.pid}/status has no {field}")
+        raise AssertionError(f"/proc/{self.process.pid}/status has no {field}")
 
 
 class Broker(Process):

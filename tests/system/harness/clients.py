@@ -14,8 +14,9 @@ import tempfile
 import time
 from pathlib import Path
 
+import pytest
+
 from harness import place, records
-from harness.outcome import Failure, Skip, check
 
 READ_SECONDS = 60
 
@@ -31,8 +32,8 @@ class Confluent:
     def __init__(self, address, scratch):
         try:
             import confluent_kafka
-        except ImportError as missing:
-            raise Skip(f"confluent-kafka is not installed: {place.SETUP_HINT}") from missing
+        except ImportError:
+            pytest.skip(f"confluent-kafka is not installed: {place.SETUP_HINT}")
         self.api = confluent_kafka
         self.address = address
         del scratch
@@ -53,8 +54,8 @@ class Confluent:
             producer.produce(topic, r.value, r.key, r.partition, delivered,
                              timestamp=r.timestamp or 0, headers=list(r.headers))
         left = producer.flush(READ_SECONDS)
-        check(not left and not problems,
-              f"{self.name}: {left} records unsent, {len(problems)} refused: {problems[:3]}")
+        assert not left and not problems, \
+            f"{self.name}: {left} records unsent, {len(problems)} refused: {problems[:3]}"
 
     def consumer(self):
         return self.api.Consumer({
@@ -78,7 +79,7 @@ class Confluent:
         while left > 0 and time.monotonic() < deadline:
             for message in consumer.consume(min(left, 10_000), 0.5):
                 if message.error():
-                    raise Failure(f"{topic}: {self.name} reads: {message.error()}")
+                    raise AssertionError(f"{topic}: {self.name} reads: {message.error()}")
                 headers = tuple(message.headers() or ())
                 out[message.partition()].append(records.Read(
                     message.offset(), message.key(), message.value(), headers,
@@ -119,8 +120,8 @@ class KafkaPython:
     def __init__(self, address, scratch):
         try:
             import kafka
-        except ImportError as missing:
-            raise Skip(f"kafka-python is not installed: {place.SETUP_HINT}") from missing
+        except ImportError:
+            pytest.skip(f"kafka-python is not installed: {place.SETUP_HINT}")
         self.api = kafka
         self.address = address
         del scratch
@@ -134,7 +135,7 @@ class KafkaPython:
                                      r.timestamp) for r in rows]
             producer.flush(READ_SECONDS)
             failed = [f.exception for f in futures if not f.succeeded()]
-            check(not failed, f"{self.name}: {len(failed)} records refused: {failed[:3]}")
+            assert not failed, f"{self.name}: {len(failed)} records refused: {failed[:3]}"
         finally:
             producer.close(timeout=10)
 
@@ -202,8 +203,8 @@ class Kcat:
         done = subprocess.run(command, input=stdin, capture_output=True, check=False,
                               timeout=2 * READ_SECONDS)
         errors = done.stderr.decode(errors="replace").strip()
-        check(done.returncode == 0,
-              f"{' '.join(command)!r} ended with status {done.returncode}: {errors[-600:]}")
+        assert done.returncode == 0, \
+            f"{' '.join(command)!r} ended with status {done.returncode}: {errors[-600:]}"
         return done.stdout
 
     def produce(self, topic, rows, codec, idempotent):
@@ -247,7 +248,7 @@ class Kcat:
             value = None if size < 0 else data[at:at + size]
             at += max(size, 0)
             end = data.find(b"\n", at)
-            check(end >= 0, f"{topic}: kcat's output ends inside the record of offset {offset}")
+            assert end >= 0, f"{topic}: kcat's output ends inside the record of offset {offset}"
             rows.append(records.Read(offset, key, value, data[at:end], time_ms))
             at = end + 1
         return rows
@@ -278,7 +279,7 @@ class Java:
             stdout=subprocess.PIPE, text=True)
 
     def call(self, verb, **options):
-        """Runs one command, returns the pairs of its result; Failure with the client's exception."""
+        """Runs one command, returns the pairs of its result, or fails with its exception."""
         line = "\t".join([verb, *(f"{k}={v}" for k, v in options.items())])
         try:
             self.process.stdin.write(line + "\n")
@@ -286,9 +287,9 @@ class Java:
             answer = self.process.stdout.readline().rstrip("\n")
         except BrokenPipeError:
             answer = ""
-        check(answer, f"the Java program ended at {verb!r} (status {self.process.poll()})")
+        assert answer, f"the Java program ended at {verb!r} (status {self.process.poll()})"
         state, *words = answer.split("\t")
-        check(state == "ok", f"java {verb} {options.get('topic', '')}: {' '.join(words)}")
+        assert state == "ok", f"java {verb} {options.get('topic', '')}: {' '.join(words)}"
         return dict(word.split("=", 1) for word in words)
 
     def produce(self, topic, rows, codec, idempotent):

@@ -10,9 +10,8 @@ import signal
 import subprocess
 import time
 
-from harness import place, questions, wire
+from harness import place, questions
 from harness.broker import Process, is_failure
-from harness.outcome import Failure, check, say
 from harness.ports import free_port
 from harness.programs import Command
 
@@ -64,7 +63,8 @@ class Node(Process):
         if self.controller:
             listeners.append(f"CONTROLLER://{self.controller}")
         controllers = self.cluster.controllers()
-        quorum = {"controller.quorum.bootstrap.servers": ",".join(n.controller for n in controllers)}
+        quorum = {"controller.quorum.bootstrap.servers":
+                  ",".join(n.controller for n in controllers)}
         if self.cluster.is_static:
             voters = ",".join(f"{n.id}@{n.controller}" for n in controllers)
             quorum = {"controller.quorum.voters": voters}
@@ -130,9 +130,9 @@ class ProcessGroup:
         if not is_kept:
             shutil.rmtree(self.scratch, ignore_errors=True)
             return
-        say(f"logs and data of the nodes are kept in {self.scratch}; last lines of the logs:")
+        print(f"logs and data of the nodes are kept in {self.scratch}; last lines of the logs:")
         for node in self.nodes:
-            say(f"-- node {node.id} ({node.kind})\n{node.log_tail(8)}")
+            print(f"-- node {node.id} ({node.kind})\n{node.log_tail(8)}")
 
     def strike(self, victim, fault):
         if fault == "kill":
@@ -141,7 +141,7 @@ class ProcessGroup:
             victim.pause()
         else:
             self.network.cut(victim.id)
-            check(self.network.is_cut(victim.id), f"node {victim.id} is not cut off")
+            assert self.network.is_cut(victim.id), f"node {victim.id} is not cut off"
 
     def heal(self, victim, fault):
         if fault == "kill":
@@ -210,8 +210,9 @@ class Cluster(ProcessGroup):
             words += [word for level in self.features for word in ("--feature", level)]
             command = self.storage_tool(node) + words
             done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=90)
-            check(done.returncode == 0, f"{' '.join(command)[-400:]} ended with status "
-                                        f"{done.returncode}: {done.stdout}{done.stderr}"[-2500:])
+            assert done.returncode == 0, (
+                f"{' '.join(command)[-400:]} ended with status "
+                f"{done.returncode}: {done.stdout}{done.stderr}"[-2500:])
 
     def kafka_server(self):
         return kafka_command("kafka.Kafka")
@@ -280,7 +281,7 @@ class Cluster(ProcessGroup):
                 return
             for node in self.brokers():
                 node.check_alive()
-            check(time.monotonic() < deadline, f"after {seconds} s, {lagging}")
+            assert time.monotonic() < deadline, f"after {seconds} s, {lagging}"
             time.sleep(0.02)
 
     def out_of_sync(self, name):
@@ -325,7 +326,7 @@ class Cluster(ProcessGroup):
             if not isinstance(problem, str):
                 return problem
             time.sleep(0.05)
-        raise Failure(f"the nodes do not agree after {seconds} s: {problem}")
+        raise AssertionError(f"the nodes do not agree after {seconds} s: {problem}")
 
     def look(self):
         """(Quorum, View) when all nodes agree, else what is missing."""

@@ -44,6 +44,14 @@ class ClusterFactory:
         self.adopt(made)
         return made.start() if start else made
 
+    def configured(self, config, arguments=()):
+        """A node that is not started, with its directory in server.properties instead of a flag.
+        It is killed at the end, because its quorum may be gone by then."""
+        node = self(config=config, arguments=arguments, start=False)
+        node.configure({"log.dirs": node.data, **config})
+        self._stack.callback(node.end)
+        return node
+
     def any_broker(self, config=None):
         """The running broker of --bootstrap, or else a new one."""
         if self.options.bootstrap:

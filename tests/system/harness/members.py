@@ -18,8 +18,7 @@ import time
 from confluent_kafka import ConsumerGroupTopicPartitions, KafkaException
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from harness import place
-from harness.outcome import check, say
+from harness import place, topics
 
 ALL_MODES = ("eager", "cooperative", "consumer")
 MODES = {"kcat": ALL_MODES[:2], "confluent": ALL_MODES, "kafka-python": ALL_MODES[:2],
@@ -85,7 +84,7 @@ class Member:
                 case ["committed", partition, offset]:
                     self.committed[int(partition)] = int(offset)
                 case ["stopped", *reason]:
-                    say(f"  {self.name} stopped consuming, and starts again: {' '.join(reason)}")
+                    print(f"  {self.name} stopped consuming, and starts again: {' '.join(reason)}")
                 case ["failed", *_]:
                     self.failed.append(line)
 
@@ -98,7 +97,7 @@ class Member:
         return len(self.acked) + len(self.failed) < self.sent_count
 
     def check_alive(self):
-        check(self.process.poll() is None, lambda: f"exit status {self.process.returncode}: {self}")
+        assert self.process.poll() is None, f"exit status {self.process.returncode}: {self}"
 
     def __str__(self):
         return (f"{self.name} ({self.mode}) owns {sorted(self.owned)}, sent {self.sent_count}, "
@@ -109,9 +108,9 @@ class Member:
 class Group:
     """A group with a new topic of its own. `members` run now; `history` also has earlier ones."""
 
-    def __init__(self, session, servers, name, partitions=4, replicas=1):
-        self.scratch, self.servers = session.scratch, servers
-        self.name = self.topic = f"{name}-{session.suffix}"
+    def __init__(self, scratch, servers, name, partitions=4, replicas=1):
+        self.scratch, self.servers = scratch, servers
+        self.name = self.topic = topics.unique_name(name)
         self.partitions = list(range(partitions))
         self.members, self.history = [], []
         self.connect()
@@ -139,7 +138,7 @@ class Group:
         status = member.process.wait(WAIT_SECONDS)
         member.reader.join()
         self.members.remove(member)
-        check(status == 0, lambda: f"exit status {status}: {member}")
+        assert status == 0, f"exit status {status}: {member}"
 
     def kill(self, member):
         if member.process.poll() is None:
@@ -173,9 +172,9 @@ class Group:
                 problem = f" (last error: {refused})"
             for member in self.members:
                 member.check_alive()
-            check(time.monotonic() < deadline,
-                  lambda: "\n".join([f"{self.name}, after {seconds} s: {text}{problem}",
-                                     *map(str, self.members)]))
+            assert time.monotonic() < deadline, (
+                "\n".join([f"{self.name}, after {seconds} s: {text}{problem}",
+                           *map(str, self.members)]))
             time.sleep(0.1)
 
     def is_stable(self):
@@ -206,11 +205,11 @@ class Group:
         """Members changed only while all records were committed, so each must arrive once."""
         self.exchange()
         for member in self.members:
-            check(not member.failed, lambda: f"a record was rejected: {member}")
-        check(self.received() == self.acked(),
-              lambda: f"{self.name} received {self.received()}, not {self.acked()}")
+            assert not member.failed, f"a record was rejected: {member}"
+        assert self.received() == self.acked(), \
+            f"{self.name} received {self.received()}, not {self.acked()}"
         found = self.describe().type.name.lower()
-        check(found == protocol, f"{self.name} has the protocol {found}, not {protocol}")
+        assert found == protocol, f"{self.name} has the protocol {found}, not {protocol}"
 
 
 def protocol_of(mode):

@@ -8,7 +8,7 @@ import os
 import shutil
 import subprocess
 
-from harness.outcome import Failure, Skip
+import pytest
 
 NOWHERE = "02:00:00:00:00:ff"
 
@@ -18,7 +18,7 @@ class Network:
 
     def __init__(self, count):
         if os.geteuid() != 0 or not shutil.which("ip"):
-            raise Skip("links can be cut by root only, with the command ip (package iproute2)")
+            pytest.skip("links can be cut by root only, with the command ip (package iproute2)")
         self.count = count
         # Two runs at once must not collide: names and addresses contain the process id.
         self.mark = os.getpid() % 0x4000
@@ -38,9 +38,9 @@ class Network:
             self._ip("addr", "add", f"{self.prefix}.254/24", "dev", self.bridge)
             for node in range(1, self.count + 1):
                 self._add(node)
-        except Failure as problem:
+        except AssertionError as problem:
             self.close()
-            raise Skip(f"no network namespaces here: {problem}") from problem
+            pytest.skip(f"no network namespaces here: {problem}")
         return self
 
     def _add(self, node):
@@ -89,5 +89,5 @@ class Network:
         done = subprocess.run(["ip", *words], capture_output=True, text=True, check=False,
                               timeout=20)
         if is_checked and done.returncode != 0:
-            raise Failure(f"ip {' '.join(words)}: {done.stderr.strip()}")
+            raise AssertionError(f"ip {' '.join(words)}: {done.stderr.strip()}")
         return done.stdout

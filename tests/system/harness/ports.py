@@ -9,8 +9,6 @@ import random
 import socket
 import tempfile
 
-from harness.outcome import Failure
-
 FIRST, LAST = 10_000, 32_000
 # Byte N of this file stands for port N.
 _locks = os.open(f"{tempfile.gettempdir()}/glasslog-test-ports-{os.getuid()}", os.O_CREAT | os.O_RDWR)
@@ -32,7 +30,7 @@ def free_port(offsets=(0,)):
         if all(_take(first + offset) for offset in offsets):
             _own.update(first + offset for offset in offsets)
             return first
-    raise Failure(f"no free ports between {FIRST} and {LAST} on 127.0.0.1")
+    raise AssertionError(f"no free ports between {FIRST} and {LAST} on 127.0.0.1")
 
 
 def free_address():

@@ -7,8 +7,6 @@ import random
 import struct
 from typing import NamedTuple, Optional
 
-from harness.outcome import Failure, check
-
 PARTITIONS = 3
 FIRST_TIME_MS = 1_600_000_000_000
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
@@ -131,8 +129,9 @@ class Expectation:
             start = starts.get(partition, 0)
             self._compare_partition(reader, partition, start, got.get(partition, []), header_text)
         extra = set(got) - set(self.partitions)
-        check(not extra, f"{self.topic}: {reader} read records of partitions {sorted(extra)}, "
-                         "nothing was written there")
+        assert not extra, (
+            f"{self.topic}: {reader} read records of partitions {sorted(extra)}, "
+            "nothing was written there")
 
     def _compare_partition(self, reader, partition, start, got, header_text):
         where = f"{self.topic}-{partition}, read by {reader}"
@@ -140,23 +139,24 @@ class Expectation:
         times = self.times[partition]
         for index, read in enumerate(got, start):
             if index >= len(want):
-                raise Failure(f"{where}: {len(got) + start - len(want)} records too many, the "
-                              f"first is {read}")
+                raise AssertionError(
+                    f"{where}: {len(got) + start - len(want)} records too many, the "
+                    f"first is {read}")
             record = want[index]
             if times[index] is None:
                 times[index] = self._own_time(where, read)
             headers = header_text(record.headers) if header_text else record.headers
             expected = Read(index, record.key, record.value, headers, times[index])
             if read != expected:
-                raise Failure(f"{where}: {describe_difference(expected, read)}")
-        check(len(got) + start == len(want),
-              f"{where}: {len(got)} records from offset {start}, {len(want) - start} were written")
+                raise AssertionError(f"{where}: {describe_difference(expected, read)}")
+        assert len(got) + start == len(want), \
+            f"{where}: {len(got)} records from offset {start}, {len(want) - start} were written"
 
     def _own_time(self, where, read):
         first, last = self.wrote_between_ms
-        check(first - 1000 <= read.timestamp <= last + 1000,
-              f"{where}: offset {read.offset} has time {read.timestamp}, it was written between "
-              f"{first} and {last}")
+        assert first - 1000 <= read.timestamp <= last + 1000, (
+            f"{where}: offset {read.offset} has time {read.timestamp}, it was written between "
+            f"{first} and {last}")
         return read.timestamp
 
 

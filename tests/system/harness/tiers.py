@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+LONG_SECONDS = 6 * 3600  # the limit of a test in its long form
 ON_REQUEST = {"manual": "they run only with -m manual", "examples": "they run in ./run examples"}
 
 
@@ -33,11 +34,14 @@ class Tiers:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection_modifyitems(self, items):
-        kept, dropped = [], []
+        kept, dropped, given = [], [], self.config.option
+        is_long = given.tier == "soak" or given.long or given.count
         for item in items:
             subject = subject_of(item.nodeid)
             if subject.isidentifier():
                 item.add_marker(subject)
+            if is_long:
+                item.add_marker(pytest.mark.timeout(LONG_SECONDS), append=False)
             reason = reason_to_leave_out(item, self.config.option)
             (dropped if reason else kept).append(item)
             if reason:

@@ -3,7 +3,6 @@ import subprocess
 import threading
 
 from harness import place
-from harness.outcome import Failure, check
 
 CLASSES = {
     "topics": "org.apache.kafka.tools.TopicCommand",
@@ -62,11 +61,12 @@ class Tools:
             self.process.stdin.write(("\t".join(words) + "\n").encode())
             self.process.stdin.flush()
             head = self.process.stdout.readline().split()
-            check(len(head) == 2, lambda: f"kafka-{tool} {' '.join(words[1:])} did not end within "
-                                          f"{SECONDS} s")
+            assert len(head) == 2, (
+                f"kafka-{tool} {' '.join(words[1:])} did not end within "
+                f"{SECONDS} s")
             text = self.process.stdout.read(int(head[1]))
         except BrokenPipeError as gone:
-            raise Failure(f"the program of Kafka's tools ended at kafka-{tool}") from gone
+            raise AssertionError(f"the program of Kafka's tools ended at kafka-{tool}") from gone
         finally:
             timer.cancel()
         return int(head[0]), text.decode("utf-8", errors="replace")
@@ -74,14 +74,15 @@ class Tools:
     def run(self, tool, *arguments):
         """What it printed; Failure unless it exited with 0."""
         status, text = self.call(tool, *arguments)
-        check(status == 0, lambda: f"kafka-{tool} {' '.join(map(str, arguments))} ended with "
-                                   f"status {status}:\n{text[-2500:]}")
+        assert status == 0, (
+            f"kafka-{tool} {' '.join(map(str, arguments))} ended with "
+            f"status {status}:\n{text[-2500:]}")
         return text
 
     def refused(self, tool, words, *arguments):
         """It must exit with an error and print `words`."""
         status, text = self.call(tool, *arguments)
-        check(status != 0 and words in text,
-              lambda: f"kafka-{tool} {' '.join(map(str, arguments))} ended with status {status}, "
-                      f"'{words}' was expected in what it said:\n{text[-2500:]}")
+        assert status != 0 and words in text, (
+            f"kafka-{tool} {' '.join(map(str, arguments))} ended with status {status}, "
+            f"'{words}' was expected in what it said:\n{text[-2500:]}")
         return text

@@ -1,6 +1,8 @@
 """Topics that tests create through an admin client of admins.py."""
 import contextlib
+import os
 import secrets
+import zlib
 
 from harness import admins
 from harness.waiting import eventually
@@ -11,8 +13,9 @@ SUFFIX = secrets.token_hex(3)
 
 
 def unique_name(*words):
-    """A name that an earlier run has not left in the broker of --bootstrap."""
-    return "-".join(["test", *words, SUFFIX])
+    """A name that no other test or earlier run has left in the broker of --bootstrap."""
+    test = os.environ.get("PYTEST_CURRENT_TEST", "").rpartition(" ")[0]
+    return "-".join([f"t{zlib.crc32(test.encode()):x}", *words, SUFFIX])
 
 
 def create(admin, name, partitions, configs=None):

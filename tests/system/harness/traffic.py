@@ -12,8 +12,7 @@ import time
 from typing import NamedTuple
 
 from harness import place
-from harness.cases.storage.case_kill9 import quiet_log
-from harness.outcome import Failure, check
+from harness.logs import quiet_log
 
 PER_SECOND = 50
 STEP_SECONDS = 0.005
@@ -76,7 +75,7 @@ class Producer(threading.Thread):
 
     def check(self):
         if self.problem or self.failures:
-            raise Failure(f"{self.name_in_history}: {self.problem or self.failures[:3]}")
+            raise AssertionError(f"{self.name_in_history}: {self.problem or self.failures[:3]}")
 
     def stop(self):
         """Waits until all records are acknowledged."""
@@ -85,8 +84,9 @@ class Producer(threading.Thread):
         self.flush()
         self.check()
         left = len(self.sent_at) - len(self.acks)
-        check(not left, f"{self.name_in_history}: {left} records were not acknowledged within "
-                        f"{END_SECONDS} s")
+        assert not left, (
+            f"{self.name_in_history}: {left} records were not acknowledged within "
+            f"{END_SECONDS} s")
 
     def kill(self):
         self.stopping.set()
@@ -133,8 +133,9 @@ class OurProducer(Producer):
         except BrokenPipeError:
             status = self.process.wait(END_SECONDS)
         self.reader.join(END_SECONDS)
-        check(status == 0, lambda: f"glasslog produce ended with status {status}: "
-                                   f"{self.process.stderr.read()}")
+        assert status == 0, (
+            f"glasslog produce ended with status {status}: "
+            f"{self.process.stderr.read()}")
 
     def kill(self):
         super().kill()
@@ -265,8 +266,8 @@ class OurConsumer:
             self.ends[partition] = offset + 1
 
     def check(self):
-        check(self.process.poll() in (None, 0),
-              lambda: f"glasslog consume ended: {self.process.stderr.read()}")
+        assert self.process.poll() in (None, 0), \
+            f"glasslog consume ended: {self.process.stderr.read()}"
 
     def kill(self):
         self.process.kill()
@@ -301,7 +302,7 @@ class LibrdkafkaConsumer(threading.Thread):
         self.consumer.close()
 
     def check(self):
-        check(self.problem is None, f"librdkafka's consumer: {self.problem}")
+        assert self.problem is None, f"librdkafka's consumer: {self.problem}"
 
     def kill(self):
         self.stopping.set()
@@ -324,15 +325,16 @@ def check_history(binary, path):
     """Runs the invariants of the simulator; returns what they print."""
     done = subprocess.run([binary, "sim", "history", str(path)], capture_output=True, text=True,
                           check=False, timeout=600)
-    check(done.returncode == 0, lambda: f"the history in {path} is wrong:\n{done.stdout[-2000:]}"
-                                        f"{done.stderr[-2000:]}")
+    assert done.returncode == 0, (
+        f"the history in {path} is wrong:\n{done.stdout[-2000:]}"
+        f"{done.stderr[-2000:]}")
     return done.stdout
 
 
 def audit(cluster, topic, producers, consumers):
     """Reads the whole topic, and checks the history of the clients against it."""
     log = OurConsumer(cluster.binary, cluster.bootstrap(), topic, "--exit-at-end")
-    check(log.process.wait(END_SECONDS) == 0, "the log cannot be read")
+    assert log.process.wait(END_SECONDS) == 0, "the log cannot be read"
     log.reader.join()
     path = cluster.scratch / "history"
     write_history(path, topic, producers, consumers, log.seen)

@@ -12,7 +12,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * A transactional producer and a consumer with read_committed, with the arguments that
- * suite/cases/transactions/case_transactions.py describes.
+ * transactions/test_transactions.py describes.
  */
 public final class Transactor {
     private Transactor() {}

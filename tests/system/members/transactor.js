@@ -1,5 +1,5 @@
 // A transactional producer and a consumer with read_committed of KafkaJS, with the arguments that
-// suite/cases/transactions/case_transactions.py describes.
+// transactions/test_transactions.py describes.
 const { Kafka, Partitioners, logLevel } = require("kafkajs");
 
 const [servers, topic, name, ...steps] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 """A transactional producer and a consumer with read_committed: transactor.py CLIENT, followed by
-the arguments that suite/cases/transactions/case_transactions.py describes."""
+the arguments that transactions/test_transactions.py describes."""
 import sys
 
 CLIENT, SERVERS, TOPIC, NAME, *STEPS = sys.argv[1:]

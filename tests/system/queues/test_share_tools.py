@@ -1,0 +1,243 @@
+"""Share groups with unmodified clients: Java, librdkafka, Kafka's tools and Glasslog's commands.
+Each test has its own queue."""
+import json
+import queue
+import subprocess
+import time
+
+import pytest
+from confluent_kafka import AcknowledgeType, ShareConsumer
+
+from harness import place
+from harness.tools import CLASSES, SECONDS
+from queues import common
+from queues.common import DELIVERY_LIMIT, LOCK_SECONDS, rows_of, wait_until
+
+VALUES = list("abcd")
+
+
+pytestmark = pytest.mark.manual
+
+
+@pytest.fixture(scope="module")
+def nodes(module_cluster, options):
+    return module_cluster(1, common.broker_config(), is_kafka=options.kafka)
+
+
+@pytest.fixture
+def jobs(request, nodes, tools, tmp_path):
+    return Queue(tmp_path, nodes, tools, request.node.name.replace("_", "-"))
+
+
+class Queue:
+    """A topic with one partition that contains VALUES, and a share group of the same name."""
+
+    def __init__(self, scratch, cluster, tools, name):
+        self.scratch, self.cluster, self.tools, self.name = scratch, cluster, tools, name
+        self.servers = cluster.bootstrap()
+        common.create_topic(cluster, name, 1)
+        common.configure_group(cluster, name)
+        producer = common.new_producer(cluster, {"linger.ms": 1000})
+        producer.list_topics(name)
+        for value in VALUES:
+            producer.produce(name, value)
+        common.flush(producer)
+
+    def tool(self, *arguments):
+        return self.tools.call("share-groups", "--bootstrap-server", self.servers, *arguments)[1]
+
+    def offsets(self):
+        """[[topic, partition, start offset, lag]]"""
+        return rows_of(self.name, self.tool("--describe", "--offsets", "--group", self.name))
+
+    def check_lag(self, lag):
+        wait_until(lambda: [row[-1] for row in self.offsets()] == [str(lag)],
+                   lambda: f"the lag is not {lag}: {self.offsets()}")
+
+    def consume(self, tool, *arguments):
+        command = place.java_command(CLASSES[tool], "--bootstrap-server", self.servers,
+                                     "--topic", self.name, *map(str, arguments))
+        done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=SECONDS)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+
+class JavaWorker(common.Program):
+    """Controls java/ShareClient.java."""
+
+    def __init__(self, jobs):
+        self.answers = queue.Queue()
+        super().__init__(jobs.scratch / f"{jobs.name}.log", self.answers.put, "ShareClient",
+                         jobs.servers, jobs.name, jobs.name)
+
+    def call(self, *words):
+        print(*words, sep="\t", file=self.process.stdin, flush=True)
+        wait_until(self.answers.qsize, f"{words} does not return", [self])
+        status, *fields = self.answers.get()
+        assert status == "ok", f"{words}: {' '.join(fields)}"
+        return fields
+
+    def poll(self, milliseconds=30_000):
+        """{offset: delivery count}"""
+        return dict(map(int, field.split(":")) for field in self.call("poll", f"ms={milliseconds}"))
+
+    def acknowledge(self, types):
+        """`types` is {offset: type}. Returns the error, or an empty string."""
+        return " ".join(self.call("acknowledge", *(f"{k}={v}" for k, v in types.items())))
+
+
+class LibrdkafkaWorker:
+    """Has the methods of JavaWorker."""
+
+    def __init__(self, consumer):
+        self.consumer, self.held = consumer, {}
+
+    def poll(self, milliseconds=30_000):
+        deadline = time.monotonic() + milliseconds / 1000
+        records = []
+        while not records and time.monotonic() < deadline:
+            records = list(self.consumer.poll(0.2))
+        assert not any(one.error() for one in records), str([r.error() for r in records])
+        self.held = {one.offset(): one for one in records}
+        return {one.offset(): one.delivery_count() for one in records}
+
+    def acknowledge(self, types):
+        for offset, kind in types.items():
+            self.consumer.acknowledge(self.held[offset], getattr(AcknowledgeType, kind))
+        return " ".join(str(error) for error in self.consumer.commit_sync().values() if error)
+
+
+def exchange(worker, counts, types):
+    found = worker.poll()
+    assert found == counts, f"the offsets and delivery counts are {found}, not {counts}"
+    error = worker.acknowledge(types)
+    assert not error, f"{types}: {error}"
+
+
+def acknowledge(jobs, worker):
+    """Only released records return, and only up to the delivery limit."""
+    exchange(worker, dict.fromkeys(range(4), 1),
+             {0: "ACCEPT", 1: "RELEASE", 2: "REJECT", 3: "RELEASE"})
+    exchange(worker, {1: 2, 3: 2}, {1: "RELEASE", 3: "ACCEPT"})
+    for count in range(3, DELIVERY_LIMIT + 1):
+        exchange(worker, {1: count}, {1: "RELEASE"})
+    found = worker.poll(1500)
+    assert not found, f"finished records were delivered again: {found}"
+    jobs.check_lag(0)
+
+
+def test_java_acknowledges(jobs):
+    with JavaWorker(jobs) as worker:
+        acknowledge(jobs, worker)
+        worker.stop()
+
+
+def test_librdkafka_acknowledges(jobs):
+    with ShareConsumer({"bootstrap.servers": jobs.servers, "group.id": jobs.name,
+                        "share.acknowledgement.mode": "explicit"}) as consumer:
+        consumer.subscribe([jobs.name])
+        acknowledge(jobs, LibrdkafkaWorker(consumer))
+
+
+def test_java_renews_a_lock(jobs):
+    """Renewed locks outlast the lock duration; other locks expire."""
+    first = dict.fromkeys(range(4), 1)
+    with JavaWorker(jobs) as worker:
+        for _ in range(LOCK_SECONDS + 2):
+            exchange(worker, first, dict.fromkeys(first, "RENEW"))
+            time.sleep(1)
+        exchange(worker, first, {0: "ACCEPT", 1: "RENEW", 2: "ACCEPT", 3: "ACCEPT"})
+        assert worker.poll() == {1: 1}, "the client does not return the renewed record"
+        time.sleep(LOCK_SECONDS + 1)
+        error = worker.acknowledge({1: "ACCEPT"})
+        assert "InvalidRecordStateException" in error, f"accepted after the lock expired: '{error}'"
+        exchange(worker, {1: 2}, {1: "ACCEPT"})
+        worker.stop()
+    jobs.check_lag(0)
+
+
+def test_the_console_consumer_works(jobs):
+    for count, flags in enumerate((["--release"], ["--reject"]), 1):
+        text = jobs.consume("console-share-consumer", "--group", jobs.name, "--max-messages", 4,
+                            "--formatter-property", "print.delivery=true", *flags)
+        assert text.splitlines() == [f"Delivery:{count}\t{value}" for value in VALUES], text
+    jobs.check_lag(0)
+
+
+def test_the_verifiable_consumer_works(jobs):
+    text = jobs.consume("verifiable-share-consumer", "--group-id", jobs.name, "--max-messages", 4,
+                        "--acknowledgement-mode", "sync", "--offset-reset-strategy", "earliest")
+    events = [json.loads(line) for line in text.splitlines()]
+    for name in ("records_consumed", "offsets_acknowledged"):
+        assert sum(event["count"] for event in events
+                   if event["name"] == name and event.get("success", True)) == 4, text
+    jobs.check_lag(0)
+
+
+def test_kafka_share_groups_works(jobs):
+    name, group = jobs.name, ("--group", jobs.name)
+    reset = ("--reset-offsets", *group, "--topic", name, "--execute")
+    delete_offsets = ("--delete-offsets", *group, "--topic", name)
+
+    def expect(words, *arguments):
+        text = jobs.tool(*arguments)
+        assert words in text, f"kafka-share-groups {' '.join(arguments)}: no '{words}' in {text}"
+
+    with JavaWorker(jobs) as worker:
+        exchange(worker, dict.fromkeys(range(4), 1),
+                 {0: "ACCEPT", 1: "RELEASE", 2: "ACCEPT", 3: "RELEASE"})
+        jobs.check_lag(2)
+        expect(name, "--list")
+        text = jobs.tool("--list", "--state", "stable")
+        assert rows_of(name, text) == [["Stable"]], text
+        text = jobs.tools.run("groups", "--bootstrap-server", jobs.servers, "--list")
+        assert rows_of(name, text) == [["Share", "share"]], text
+        text = jobs.tool("--describe", *group, "--state")
+        assert [row[-2:] for row in rows_of(name, text)] == [["Stable", "1"]], text
+        expect(f"{name}:0", "--describe", *group, "--members", "--verbose")
+        expect("not EMPTY", "--delete", *group)
+        expect("Error", *delete_offsets)
+        expect("not empty", *reset, "--to-earliest")
+        jobs.check_lag(2)
+        worker.stop()
+    text = jobs.tool("--list", "--state", "empty")
+    assert rows_of(name, text) == [["Empty"]], text
+    for how, start in (("--to-latest", 4), ("--to-earliest", 0)):
+        text = jobs.tool(*reset, how)
+        assert jobs.offsets() == [[name, "0", str(start), str(4 - start)]], \
+            f"{text}{jobs.offsets()}"
+    text = jobs.consume("console-share-consumer", *group, "--max-messages", 4)
+    assert text.split() == VALUES, text
+    expect("Successful", *delete_offsets)
+    assert not jobs.offsets(), f"deleted offsets remain: {jobs.offsets()}"
+    expect("successful", "--delete", *group)
+    assert name not in jobs.tool("--list"), "the deleted group is listed"
+
+
+def test_our_commands_work(jobs):
+    if jobs.cluster.is_kafka:
+        pytest.skip("it cannot run on Apache Kafka")
+    cli, name = common.Cli(jobs.cluster.binary, jobs.servers), jobs.name
+    cli.check_consumes(name, name, "abcd", "--acknowledge", "release")
+    cli.check_lag(name, 4)
+    cli.check_consumes(name, name, "a", "--acknowledge", "reject")
+    cli.check_consumes(name, name, "b")
+    cli.check_lag(name, 2)
+    with JavaWorker(jobs) as worker:
+        exchange(worker, {2: 2, 3: 2}, {2: "ACCEPT", 3: "ACCEPT"})
+        listed = cli.json("group", "list")
+        assert {"group": name, "protocol": "share", "state": "Stable"} in listed, str(listed)
+        shown = cli.json("group", "describe", name)
+        assert len(shown["members"]) == 1, str(shown)
+        for command in (("delete", name), ("reset", name, "--to-earliest", "--execute")):
+            assert cli.call("group", *command).returncode, f"{command} changed an active group"
+        worker.stop()
+    cli.run("group", "reset", name, "--to-offset", 1)
+    cli.check_lag(name, 0)
+    cli.run("group", "reset", name, "--to-offset", 1, "--execute")
+    jobs.check_lag(3)
+    cli.check_consumes(name, name, "bcd")
+    cli.run("group", "delete", name)
+    assert name not in cli.run("group", "list"), "the deleted group is listed"
+    cli.run("group", "reset", name, "--share", "--topic", name, "--to-offset", 3, "--execute")
+    cli.check_consumes(name, name, "d")
