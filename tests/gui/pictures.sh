@@ -36,7 +36,7 @@ schemas() {
     trap 'kill "${pids[@]}" 2>/dev/null; wait' RETURN
     "$bin/glasslog" broker --temporary --listen "127.0.0.1:$port" >/dev/null 2>&1 &
     pids+=($!)
-    read -r url < <(exec python3 tests/core/cli/schema/fake_registry.py)
+    read -r url < <(exec python3 tests/system/harness/fake_registry.py)
     pids+=($!)
     local to=(payments -b "127.0.0.1:$port") id=4710 payer
     timeout 60 bash -c "until '$bin/glasslog' topic create ${to[*]} >/dev/null 2>&1; do sleep 0.2; done"

@@ -10,6 +10,7 @@ from scratch import BUILD, Error
 from tables import rooms, simulator
 
 GLASSLOG = f"{BUILD}/bin/glasslog"
+SYSTEM_TESTS = "tests/system"
 NOT_FOUND = "NOT FOUND"
 SEEDS_PER_ROUND = 5
 DIRECT_SEEDS_PER_ROUND = 500
@@ -33,6 +34,27 @@ def ctest_probe(scratch, name, programs):
         return failure_of(name, scratch.run("ctest", "--test-dir", BUILD, "-R", f"^{name}$", "--output-on-failure",
                                             environment={"GTEST_FAIL_FAST": "1"}))
     return Probe(name, run)
+
+
+def failed_files(summary):
+    """The files that the summary of pytest names."""
+    return sorted(set(re.findall(r"^(?:FAILED|ERROR) (\S+?\.py)", summary, re.MULTILINE)))
+
+
+def failing_system_tests(scratch, tier, path):
+    """Runs the system tests in `path`, and returns the files with a failure. The selftests are
+    omitted: one fails with every deviation, because the original code is missing."""
+    scratch.build()
+    scratch.output(f"{SYSTEM_TESTS}/setup.sh", "--python")
+    done = scratch.run("build/system/venv/bin/pytest", path, f"--build={BUILD}", f"--tier={tier}",
+                       "-m", "not selftests", "-q", "--tb=no")
+    if done.returncode not in (0, 1):
+        raise Error(f"pytest has failed:\n{(done.stdout + done.stderr)[-2000:]}")
+    return failed_files(done.stdout)
+
+
+def system_probe(scratch, tier, path):
+    return Probe(path, lambda: ", ".join(failing_system_tests(scratch, tier, path)))
 
 
 def program_probe(scratch, name, command, environment=None):
@@ -100,7 +122,8 @@ def first_failure(probes):
 
 
 def fast_tests(scratch, room):
-    """Those of the room first, long ones last. A test whose programs are unchanged is omitted."""
+    """Those of the room first, long ones last, then the quick system tests. A test whose programs
+    are unchanged is omitted."""
     def is_in_room(folder):
         return folder.is_relative_to(room.tests)
     tests = sorted(scratch.tests(), key=lambda test: (not is_in_room(test[2]), "campaign" in test[1]))
@@ -108,6 +131,8 @@ def fast_tests(scratch, room):
         is_wanted = "fast" in labels or (room.label in labels and is_in_room(folder))
         if is_wanted and any(map(scratch.contains_deviation, programs)):
             yield ctest_probe(scratch, name, programs)
+    if any(map(scratch.contains_deviation, ("glasslog", "glasslog-gui"))):
+        yield system_probe(scratch, "quick", SYSTEM_TESTS)
 
 
 def fast_tests_then_campaign(scratch, deviation, options):
@@ -119,11 +144,14 @@ def fast_tests_then_campaign(scratch, deviation, options):
 
 def all_failing_tests(scratch, _deviation, options):
     scratch.build()
-    # planted_fit fails with every deviation, because the original code is missing.
     probes = [ctest_probe(scratch, name, programs) for name, labels, _, programs in scratch.tests()
-              if name != "planted_fit" and any(re.search(options.labels, label) for label in labels)
+              if any(re.search(options.labels, label) for label in labels)
               and not re.search(options.without, name)]
     failed = [probe for probe in probes if probe.run()]
+    if options.tier != "none":
+        failed += [system_probe(scratch, options.tier, file)
+                   for file in failing_system_tests(scratch, options.tier, SYSTEM_TESTS)
+                   if not re.search(options.without, file)]
     return [", ".join(probe.name for probe in failed) or NOT_FOUND], failed
 
 

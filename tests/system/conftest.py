@@ -19,7 +19,9 @@ logs and keeps their files.
     nodes = cluster(3, config)             formatted combined nodes: harness.cluster.Cluster
     cluster(["controller", "broker"], is_kafka=options.kafka, network=..., is_static=True)
     cluster(3, kind=Subclass)              a subclass of Broker or Cluster
-    cluster.enter(Ensemble(...))           any other context manager, such as a ZooKeeper ensemble
+    ensemble = cluster.ensemble(3, config) ZooKeeper servers: harness.zookeeper.ensemble.Ensemble
+    cluster.on_zookeeper(ensemble, config) three brokers in ZooKeeper mode
+    cluster.enter(Network(3))              any other context manager
 
 A node has `address`, `data`, `scratch`, `config_path` and `process`; start(), launch(), stop(),
 kill(), pause() and resume(); log() and logged(pattern); and run("topic", "list"), which is
@@ -67,6 +69,7 @@ def pytest_addoption(parser):
     add("--bootstrap", metavar="HOST:PORT", help="test a running broker, where a test can")
     add("--kafka", action="store_true",
         help="test Apache Kafka, where a test can; KAFKA_PEER=DIR names another version")
+    add("--apache", action="store_true", help="run ensembles with Apache ZooKeeper")
     add("--faults", metavar="KIND,...", help="any of kill, pause and cut; cut needs root")
     add("--only", metavar="NAME,...", type=lambda text: text.split(","),
         help="these clients of groups, listeners of a hostile peer, or tests of a client's suite")

@@ -19,7 +19,7 @@ from google.protobuf.json_format import ParseDict
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
-sys.path.append(str(HERE.parents[1] / "core" / "cli" / "schema"))
+sys.path.append(str(HERE.parents[1] / "system" / "harness"))
 registry = importlib.import_module("fake_registry").FakeRegistry().start()
 client = SchemaRegistryClient({"url": registry.url})
 records = []

@@ -71,7 +71,7 @@ public:
     QString start_registry() {
         registry_ = &processes_.emplace_back();
         registry_->start("python3",
-                         {GLASSLOG_SOURCE_DIR "/tests/core/cli/schema/fake_registry.py"});
+                         {GLASSLOG_SOURCE_DIR "/tests/system/harness/fake_registry.py"});
         EXPECT_TRUE(eventually([this] { return registry_->canReadLine(); }));
         return QString::fromUtf8(registry_->readLine()).trimmed();
     }

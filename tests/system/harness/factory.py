@@ -5,6 +5,8 @@ import pytest
 
 from harness.broker import Broker, RunningBroker
 from harness.cluster import Cluster
+from harness.zookeeper.brokers import ZooKeeperBrokers
+from harness.zookeeper.ensemble import Ensemble
 
 
 class Options:
@@ -51,6 +53,19 @@ class ClusterFactory:
         node.configure({"log.dirs": node.data, **config})
         self._stack.callback(node.end)
         return node
+
+    def ensemble(self, count=3, config=None, **more):
+        """Started ZooKeeper servers: Glasslog's, or Apache's with --apache."""
+        if self.options.bootstrap or self.options.kafka:
+            pytest.skip("it cannot run with --bootstrap or --kafka; --apache selects ZooKeeper")
+        binary = None if self.options.apache else self.programs["glasslog"]
+        made = Ensemble(binary, count, config, is_apache=self.options.apache, **more)
+        return self.adopt(made).start()
+
+    def on_zookeeper(self, ensemble, config, makers="ours", *, start=True, kind=ZooKeeperBrokers):
+        """Three brokers in ZooKeeper mode; `makers` is apache, ours or mixed."""
+        made = self.adopt(kind(self.programs["glasslog"], makers, ensemble, config))
+        return made.start() if start else made
 
     def any_broker(self, config=None):
         """The running broker of --bootstrap, or else a new one."""

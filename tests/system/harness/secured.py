@@ -45,4 +45,4 @@ def wait_until_listening(node):
 def refusal(glasslog, folder, text, *flags, code=2):
     """The errors of a node that does not start with these lines, which may be malformed."""
     config = write(folder / "server.properties", f"node.id=1\nlog.dirs={folder}/data\n{text}")
-    return glasslog("broker", *flags, config, code=code, timeout=SECONDS_MAX).stderr
+    return glasslog("broker", config, *flags, code=code, timeout=SECONDS_MAX).stderr

@@ -12,7 +12,8 @@ import urllib.request
 
 import pytest
 
-from harness.secured import CLUSTER_ID, OWN_STORES, RECORDS, free_ports, launch_traced, refusal, wait_until_listening, write
+from harness.secured import (CLUSTER_ID, OWN_STORES, RECORDS, free_ports, launch_traced, refusal,
+                             wait_until_listening, write)
 
 pytestmark = pytest.mark.timeout(240)
 
@@ -28,6 +29,15 @@ def base64url(data):
 def jaas(module, **options):
     pairs = " ".join(f'{key}="{value}"' for key, value in options.items())
     return f"org.apache.kafka.common.security.{module}LoginModule required {pairs};"
+
+
+def bearer(key, **claims):
+    now = int(time.time())
+    parts = ({"alg": "RS256", "kid": "one"},
+             {"sub": "alice", "aud": "log", "iat": now, "exp": now + 600, **claims})
+    signed = ".".join(base64url(json.dumps(part).encode()) for part in parts)
+    signature = openssl("dgst", "-sha256", "-sign", key, input=signed.encode())
+    return f"{signed}.{base64url(signature)}"
 
 
 class Site:
@@ -60,13 +70,6 @@ class Site:
         with open(self.place / "trusted.pem", "a", encoding="utf-8") as trusted:
             trusted.write(own.read_text())
         return write(self.place / f"{name}.secret", key.read_text() + own.read_text())
-
-    def bearer(key, **claims):
-        now = int(time.time())
-        parts = ({"alg": "RS256", "kid": "one"},
-                 {"sub": "alice", "aud": "log", "iat": now, "exp": now + 600, **claims})
-        signed = ".".join(base64url(json.dumps(part).encode()) for part in parts)
-        return f"{signed}.{base64url(openssl('dgst', '-sha256', '-sign', key, input=signed.encode()))}"
 
     def start(self, cluster, glasslog, keys_url):
         """Controller 0, and brokers 1 and 2, which log in at each other with SCRAM. Sessions last
@@ -163,20 +166,20 @@ def check_rights(glasslog, site, admin):
 
 def check_tokens(glasslog, site):
     """Returns the tokens."""
-    good = site.bearer(site.issuer)
+    good = bearer(site.issuer)
     read = glasslog("consume", "orders", "--from-beginning", "--exit-at-end",
                     *site.login(site.ports[1], "x", good, "OAUTHBEARER")).stdout
     assert len(read) == len(RECORDS)
     unsigned = base64url(b'{"alg":"none"}') + "." + good.split(".")[1] + "."
     bad = [
         unsigned,
-        site.bearer(site.forger),
-        *(site.bearer(site.issuer, **claims)
+        bearer(site.forger),
+        *(bearer(site.issuer, **claims)
           for claims in ({"aud": ["other"]}, {"exp": 1.5}, {"nbf": 1e11}, {"sub": 1}))
     ]
     for token in bad:
-        site.said += glasslog("topic", "list", *site.login(site.ports[1], "x", token,
-                                                           "OAUTHBEARER"), code=1).stderr
+        flags = site.login(site.ports[1], "x", token, "OAUTHBEARER")
+        site.said += glasslog("topic", "list", *flags, code=1).stderr
     assert site.said.count("SASL_AUTHENTICATION_FAILED") == len(bad)
     return [good, *bad]
 
@@ -209,8 +212,8 @@ def test_a_cluster_with_logins_and_acls_works_and_writes_no_secret(glasslog, sit
     site.said += glasslog("topic", "list",
                           *site.login(site.ports[0], "marked-as-name", "marked-wrong"),
                           code=1).stderr
-    site.said += glasslog("config", "describe", "--broker", "1", "--all", *admin).stdout + glasslog(
-        "doctor", site.nodes[0].config_path, code=1).stderr
+    site.said += glasslog("config", "describe", "--broker", "1", "--all", *admin).stdout
+    site.said += glasslog("doctor", site.nodes[0].config_path, code=1).stderr
     with urllib.request.urlopen(f"http://127.0.0.1:{site.metrics}/metrics") as metrics:
         site.said += metrics.read().decode()
     for node in reversed(site.nodes):

@@ -6,7 +6,9 @@ import subprocess
 import pytest
 
 from harness.place import kcat_command
-from harness.secured import API_VERSIONS, CLUSTER_ID, OWN_STORES, RECORDS, SECONDS_MAX, STORES, free_ports, launch_traced, new_node, refusal, wait_until_listening, write
+from harness.secured import (API_VERSIONS, CLUSTER_ID, OWN_STORES, RECORDS, SECONDS_MAX, STORES,
+                             free_ports, launch_traced, new_node, refusal, wait_until_listening,
+                             write)
 
 pytestmark = pytest.mark.timeout(240)
 
@@ -36,7 +38,8 @@ def client(folder, ports, more=""):
 def test_each_listener_has_its_own_stores_and_rules(cluster, glasslog, tmp_path):
     plain, tls, mutual = free_ports(3)
     node = new_node(cluster, 1, (
-        f"listeners=PLAINTEXT://127.0.0.1:{plain},SSL://127.0.0.1:{tls},MUTUAL://127.0.0.1:{mutual}\n"
+        f"listeners=PLAINTEXT://127.0.0.1:{plain},SSL://127.0.0.1:{tls},"
+        f"MUTUAL://127.0.0.1:{mutual}\n"
         "listener.security.protocol.map=MUTUAL:SSL\n"
         f"{OWN_STORES}ssl.client.auth=requested\n"
         "listener.name.mutual.ssl.client.auth=required\n"
@@ -66,8 +69,8 @@ def test_each_listener_has_its_own_stores_and_rules(cluster, glasslog, tmp_path)
     assert glasslog("consume", "orders", "--from-beginning", "--exit-at-end",
                     *client(tmp_path, [tls])).stdout == RECORDS
 
-    shown = glasslog("config", "describe", "--broker", "1", "--all", *client(tmp_path,
-                                                                             [tls])).stdout
+    shown = glasslog("config", "describe", "--broker", "1", "--all",
+                     *client(tmp_path, [tls])).stdout
     node.stop()
     shown += node.log() + glasslog("sim", "trace", "export", node.scratch / "node.trace").stdout
     assert "ssl.client.auth" in shown
@@ -84,7 +87,8 @@ def test_a_cluster_without_plain_text_survives_a_crash(cluster, glasslog, tmp_pa
         node = new_node(cluster, number, (
             "process.roles=broker,controller\n"
             f"controller.quorum.voters={voters}\n"
-            f"listeners=SSL://127.0.0.1:{ports[number]},CONTROLLER://127.0.0.1:{controllers[number]}\n"
+            f"listeners=SSL://127.0.0.1:{ports[number]},"
+            f"CONTROLLER://127.0.0.1:{controllers[number]}\n"
             "controller.listener.names=CONTROLLER\n"
             "listener.security.protocol.map=CONTROLLER:SSL\n"
             "transaction.state.log.num.partitions=1\n"

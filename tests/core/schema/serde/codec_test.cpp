@@ -1,5 +1,5 @@
 // The codecs with the bytes of Confluent's serializers (tests/golden/schemas/make.py). Input that
-// ends the process is in tests/core/cli/schema/session.py.
+// ends the process is in tests/system/cli/test_schemas.py.
 
 #include "core/schema/serde/codec.hpp"
 

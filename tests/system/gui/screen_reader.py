@@ -1,16 +1,13 @@
-"""Starts the window on a virtual X server, and uses it as a screen reader does, over AT-SPI.
+"""screen_reader.py GLASSLOG-GUI: uses the window as a screen reader does, over AT-SPI.
 
-    at_spi_test.py GLASSLOG-GUI
-
-Also checks that the window remembers its settings. Exits with 77 without Xvfb, D-Bus or pyatspi.
+It is a program of its own, because only the system's Python has pyatspi.
 """
-
-import os
-import shutil
 import subprocess
 import sys
-import tempfile
 import time
+
+import pyatspi
+from gi.repository import GLib
 
 SECONDS_MAX = 60
 
@@ -32,9 +29,6 @@ def descendants(node):
 
 
 def use_window(program):
-    import pyatspi
-    from gi.repository import GLib
-
     def named(name, role):
         def find():
             try:
@@ -58,7 +52,8 @@ def use_window(program):
         press(wait_for("an enabled crash", lambda: [
             item for item in [named("Crash", "menu item")]
             if item.getState().contains(pyatspi.STATE_ENABLED)])[0])
-        wait_for("a crashed broker", lambda: "crashed" in named("broker b1", "list item").description)
+        wait_for("a crashed broker",
+                 lambda: "crashed" in named("broker b1", "list item").description)
         press(named("Português", "menu item"))
         press(named("Sair", "menu item"))
         press(named("Descartar", "push button"))
@@ -70,24 +65,4 @@ def use_window(program):
     print("a screen reader can select and crash a broker; the language is remembered")
 
 
-def main():
-    if sys.argv[1] == "--inside":
-        return use_window(sys.argv[2])
-    missing = [name for name in ("xvfb-run", "dbus-run-session") if not shutil.which(name)]
-    if subprocess.run([sys.executable, "-c", "import gi; gi.require_version('Atspi', '2.0')"],
-                      capture_output=True, check=False).returncode != 0:
-        missing.append("python3-pyatspi")
-    if missing:
-        print("skipped, because these are missing:", ", ".join(missing))
-        sys.exit(77)
-    with tempfile.TemporaryDirectory() as home:
-        environment = {**os.environ, "XDG_CONFIG_HOME": home, "XDG_RUNTIME_DIR": home, "LANG": "C.UTF-8",
-                       "QT_QPA_PLATFORM": "xcb", "QT_LINUX_ACCESSIBILITY_ALWAYS_ON": "1"}
-        # Without -noreset, the X server starts again whenever its last client leaves, and refuses
-        # connections meanwhile. The launcher of the accessibility bus is such a client.
-        command = ["xvfb-run", "-a", "-s", "-screen 0 1366x768x24 -noreset", "dbus-run-session", "--",
-                   sys.executable, __file__, "--inside", sys.argv[1]]
-        sys.exit(subprocess.run(command, env=environment, check=False).returncode)
-
-
-main()
+use_window(sys.argv[1])

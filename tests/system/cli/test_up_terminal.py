@@ -1,32 +1,23 @@
-"""up_terminal.py GLASSLOG FAKE_NODE: `glasslog up` on a terminal redraws its table in place, keeps all other
-lines, and stops all nodes at Ctrl-C."""
-
+"""`glasslog up` on a terminal redraws its table in place, keeps all other lines, and stops all
+nodes at Ctrl-C."""
 import fcntl
 import os
 import pty
-import random
 import re
 import select
 import struct
-import sys
-import tempfile
+import subprocess
 import termios
 import time
+
+import pytest
+
+from harness.ports import free_port
 
 CTRL_C = b"\x03"
 ERASE = b"\033[5A\r\033[J"  # a header, three nodes, the leader
 BEFORE = [f"line {i} of the shell" for i in range(1, 7)]
 LIMIT_S = 60
-
-
-def start(arguments, columns):
-    pid, terminal = pty.fork()
-    if pid == 0:
-        os.write(1, "".join(line + "\n" for line in BEFORE).encode())
-        os.execv(arguments[0], arguments)
-    size = struct.pack("HHHH", 24, columns, 0, 0)
-    fcntl.ioctl(terminal, termios.TIOCSWINSZ, size)
-    return pid, terminal
 
 
 def read_until(terminal, text, seen, deadline):
@@ -82,32 +73,39 @@ def processes_with(text):
     return found
 
 
-def main():
-    program, fake = (os.path.realpath(path) for path in sys.argv[1:3])
-    with tempfile.TemporaryDirectory() as place:
-        data = place + "/cluster"
-        # From 32768 on, Linux gives ports to the connections of other tests.
-        port = str(random.randrange(20000, 30000))
-        arguments = [program, "up", "--nodes", "3", "--program", fake]
-        pid, terminal = start(arguments + ["--data", data, "--port", port], columns=60)
-        deadline = time.monotonic() + LIMIT_S
-        seen = read_until(terminal, b"Ctrl-C stops all nodes", b"", deadline)
-        assert ERASE in seen, f"not drawn in place: {seen!r}"
-        os.write(terminal, CTRL_C)
-        seen = read_until(terminal, None, seen, deadline)
-        _, status = os.waitpid(pid, 0)
-        assert os.waitstatus_to_exitcode(status) == 0, seen
-        assert b"stopping all nodes" in seen, seen
-        last = seen.split(ERASE)[-1].decode()
-        assert last.count(" down ") == 3, last
-        assert max(map(len, last.splitlines())) <= 60, last
-        stands = screen_after(seen)
-        assert stands[:len(BEFORE)] == BEFORE, stands
-        for said in ["starting 3 nodes", " is running", "--kill", "--stop", "Ctrl-C stops all nodes"]:
-            assert any(said in line for line in stands), (said, stands)
-        assert sum(line.startswith("NODE ") for line in stands) == 1, stands
-        left = processes_with(data)
-        assert not left, f"left: {left}"
+@pytest.fixture
+def up(programs, tmp_path):
+    """The process and the terminal, which has 60 columns and the lines BEFORE."""
+    terminal, inner = pty.openpty()
+    fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 60, 0, 0))
+    os.write(inner, "".join(line + "\n" for line in BEFORE).encode())
+    port = free_port([0, 1, 2, 1000, 1001, 1002])
+    # Only a controlling terminal turns Ctrl-C into a signal.
+    command = ["setsid", "--ctty", programs["glasslog"], "up", "--nodes", "3", "--program",
+               programs["fake_node"], "--data", tmp_path / "cluster", "--port", str(port)]
+    with subprocess.Popen(command, stdin=inner, stdout=inner, stderr=inner) as process:
+        os.close(inner)
+        yield process, terminal
+        process.kill()
+    os.close(terminal)
 
 
-main()
+def test_the_table_is_redrawn_in_place_and_ctrl_c_stops_all_nodes(up, tmp_path):
+    process, terminal = up
+    deadline = time.monotonic() + LIMIT_S
+    seen = read_until(terminal, b"Ctrl-C stops all nodes", b"", deadline)
+    assert ERASE in seen, f"not drawn in place: {seen!r}"
+    os.write(terminal, CTRL_C)
+    seen = read_until(terminal, None, seen, deadline)
+    assert process.wait(LIMIT_S) == 0, seen
+    assert b"stopping all nodes" in seen, seen
+    last = seen.split(ERASE)[-1].decode()
+    assert last.count(" down ") == 3, last
+    assert max(map(len, last.splitlines())) <= 60, last
+    stands = screen_after(seen)
+    assert stands[:len(BEFORE)] == BEFORE, stands
+    for said in ["starting 3 nodes", " is running", "--kill", "--stop", "Ctrl-C stops all nodes"]:
+        assert any(said in line for line in stands), (said, stands)
+    assert sum(line.startswith("NODE ") for line in stands) == 1, stands
+    left = processes_with(str(tmp_path / "cluster"))
+    assert not left, f"left: {left}"

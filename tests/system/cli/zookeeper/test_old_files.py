@@ -1,0 +1,144 @@
+"""Brokers with the server.properties of Kafka 0.10, and the mistakes of a first day."""
+import json
+import os
+import re
+
+import pytest
+
+from harness.ports import free_port
+from harness.zookeeper_server import JAAS, Server, zk_at
+
+pytestmark = pytest.mark.timeout(300)
+
+PATIENT = ["--request-timeout", 60_000]
+
+
+@pytest.fixture
+def new_broker(cluster, tmp_path):
+    """Returns a broker that is not started. Its settings are KEY=VALUE."""
+    def make(server, folder, *settings):
+        broker = cluster.configured({
+            "listeners": None, "log.dirs": tmp_path / folder, "num.partitions": 1,
+            "zookeeper.connect": f"{server.address}/kafka",
+            "zookeeper.connection.timeout.ms": 60000, "offsets.topic.num.partitions": 1,
+            "group.initial.rebalance.delay.ms": 0, **dict(one.split("=") for one in settings)})
+        broker.configure({"port": broker.address.split(":")[1]})
+        return broker
+    return make
+
+
+def start(broker):
+    broker.launch().logged("listening on")
+    return broker
+
+
+def consume_in_a_group(spawn, broker):
+    broker.run("topic", "create", "test", *PATIENT)
+    broker.run("produce", "test", *PATIENT, input="hello\n")
+    return spawn("consume", "test", "--group", "g", "--from-beginning", "-b", broker.address,
+                 *PATIENT)
+
+
+def offsets_replicas(zk):
+    return json.loads(zk("get", "/kafka/brokers/topics/__consumer_offsets"))["partitions"]["0"]
+
+
+@pytest.mark.parametrize("count", [2, 4])
+@pytest.mark.quick
+def test_the_offsets_get_a_replica_on_each_live_broker_up_to_three(
+        cluster, spawn, new_broker, count):
+    server = cluster(kind=Server)
+    root = f"{server.address}/{count}"
+    brokers = [start(new_broker(server, str(number), f"broker.id={number}",
+                                f"zookeeper.connect={root}/kafka")) for number in range(count)]
+
+    assert consume_in_a_group(spawn, brokers[-1]).stdout.readline() == "hello\n"
+    assert len(offsets_replicas(zk_at(server.binary, root))) == min(count, 3)
+
+
+@pytest.mark.quick
+def test_the_first_server_logs_what_it_ignores_and_waits_for(cluster, spawn):
+    first = free_port([0, 1])
+    server = cluster(kind=Server, start=False,
+                     config=f"server.1=127.0.0.1:{first}:1\nserver.2=127.0.0.1:{first + 1}:2")
+    server.data.mkdir()
+    (server.data / "myid").write_text("1")
+    environment = {**os.environ, "KAFKA_OPTS": "-Djava.security.auth.login.config=jaas.conf"}
+
+    log = spawn("zookeeper", "-DtickTime=2000", server.config_path, env=environment).stderr
+
+    assert any("KAFKA_OPTS is ignored" in line for line in log)
+    assert any(f"waiting for a majority of the servers 127.0.0.1:{first}, " in line for line in log)
+
+
+def test_a_single_broker_serves_groups_and_names_the_fix(cluster, spawn, new_broker):
+    server = cluster(kind=Server)
+    broker = start(new_broker(server, "a", "broker.id=0"))
+    consumer = consume_in_a_group(spawn, broker)
+    warning = broker.logged(".*WARN  coordinator.*\n")[0]
+    assert "replication factor 1 instead of 3" in warning
+    assert consumer.stdout.readline() == "hello\n"
+    start(new_broker(server, "b", "broker.id=1"))
+    start(new_broker(server, "c", "broker.id=2"))
+    broker.run(*re.search("glasslog (reassign .*?);", warning)[1].split(), "--wait", *PATIENT)
+    assert sorted(offsets_replicas(server.zk)) == [0, 1, 2]
+
+
+@pytest.mark.quick
+def test_a_configured_replication_factor_is_never_lowered(cluster, spawn, new_broker):
+    server = cluster(kind=Server)
+    broker = start(new_broker(server, "a", "broker.id=0", "offsets.topic.replication.factor=3"))
+    consume_in_a_group(spawn, broker)
+    assert "cannot create" in broker.logged(".*WARN  coordinator.*\n")[0]
+
+
+@pytest.mark.quick
+def test_a_broker_without_an_id_generates_one_and_keeps_it(cluster, new_broker):
+    server = cluster(kind=Server)
+    first = start(new_broker(server, "a"))
+    assert server.zk("ls", "/kafka/brokers/ids") == "1001\n"
+    start(new_broker(server, "b", "broker.id=-1"))
+    start(new_broker(server, "c", "reserved.broker.max.id=50"))
+    first.stop()
+    start(new_broker(server, "a"))
+    assert sorted(server.zk("ls", "/kafka/brokers/ids").split()) == ["1001", "1002", "53"]
+    assert "dataVersion = 3\n" in server.zk("stat", "/kafka/brokers/seqid")
+
+
+@pytest.mark.quick
+def test_a_wrong_id_is_explained(cluster, glasslog, new_broker):
+    server = cluster(kind=Server)
+    start(new_broker(server, "a", "broker.id=0"))
+    for folder, settings, code, cause in (
+            ("a", "broker.id=1", 2, "give each broker its own log.dirs"),
+            ("b", "broker.id=1001", 2, "at most 1000 (reserved.broker.max.id)"),
+            ("b", "broker.id.generation.enable=false", 2, "broker.id is missing"),
+            ("b", "brokerid=1", 2, "did you mean 'broker.id'"),
+            ("b", "reserved.broker.max.id=2147483647", 1, "no id is left")):
+        done = glasslog("broker", new_broker(server, folder, settings).config_path, code=code)
+        assert cause in done.stderr
+    twin = new_broker(server, "b")
+    twin.arguments = ["--override", "broker.id=0"]
+    twin.launch()
+    assert "the same broker.id" in twin.logged(".*another session.*\n")[0]
+
+
+@pytest.mark.quick
+def test_a_broker_stops_if_the_server_requires_sasl(cluster, glasslog, new_broker, tmp_path):
+    (tmp_path / "jaas.conf").write_text(JAAS)
+    server = cluster(kind=Server, config="requireClientAuthScheme=sasl",
+                     arguments=[f"-Djava.security.auth.login.config={tmp_path}/jaas.conf"])
+    for settings in ("broker.id=0", "broker.id=-1"):
+        assert "requires SASL" in glasslog("broker", "--config",
+                                           new_broker(server, "a", settings).config_path,
+                                           code=1).stderr
+
+
+@pytest.mark.quick
+def test_swapped_files_and_a_missing_root_are_explained(cluster, glasslog, new_broker):
+    server = cluster(kind=Server)
+    assert "glasslog zookeeper" in glasslog("broker", "--config", server.config_path, code=2).stderr
+    assert "glasslog broker" in (
+        glasslog("zookeeper", "--config", new_broker(server, "a").config_path, code=2).stderr)
+    zk = zk_at(server.binary, server.address + "/kafka")
+    assert "the path in --server does not exist" in zk("ls", code=1)

@@ -1,0 +1,130 @@
+"""Tests tests/planted/planted.py and its tables without compiling anything."""
+import subprocess
+import sys
+
+import pytest
+
+from harness.place import ROOT
+
+sys.path.append(str(ROOT / "tests" / "planted"))
+
+import finders  # noqa: E402
+import planted  # noqa: E402
+from scratch import Error, Scratch  # noqa: E402
+from tables import Deviation, rooms  # noqa: E402
+
+pytestmark = pytest.mark.quick
+
+DEVIATIONS = {"one": Deviation("a.cpp", "x < y", "x <= y"),
+              "two": Deviation("a.cpp", "sync();", "")}
+SOURCE = "if (x < y) sync();"
+
+
+class Lab:
+    """A repository with one source file, and its scratch copy."""
+
+    def __init__(self, folder):
+        self.folder, self.sources = folder, folder / "sources"
+        subprocess.run(["git", "init", "-q", self.sources], check=True)
+        (self.sources / "a.cpp").write_text(SOURCE)
+        self.scratch = Scratch(folder / "scratch", 1)
+        self.scratch.copy_from(self.sources)
+        self.copy = self.scratch.folder / "a.cpp"
+        self.seen = []
+
+    def measure(self, find, deviations=None):
+        results = planted.Results(self.folder / "results.json")
+        planted.measure(self.scratch, find, deviations or DEVIATIONS, results, None)
+        return {name: row["is_found"] for name, row in results.rows.items()}
+
+    def find_missing_sync(self, *_):
+        self.seen.append(self.copy.read_text())
+        assert (self.sources / "a.cpp").read_text() == SOURCE
+        probe = finders.Probe("t", lambda: "sync" not in self.copy.read_text() and "t")
+        return finders.first_failure([probe])
+
+
+@pytest.fixture
+def lab(tmp_path):
+    made = Lab(tmp_path)
+    yield made
+    made.scratch.close()
+
+
+@pytest.mark.parametrize("table", planted.TABLES)
+def test_every_deviation_fits_the_code(table):
+    for name, deviation in planted.chosen(planted.TABLES[table], []).items():
+        assert (ROOT / deviation.file).read_text().count(deviation.original) == 1, name
+        assert deviation.original != deviation.planted, name
+
+
+def test_the_failed_files_are_read_from_the_summary_of_pytest():
+    summary = ("FAILED tests/system/cli/test_a.py::test_one[x y] - assert 1 == 2\n"
+               "FAILED tests/system/cli/test_a.py::test_two\nERROR tests/system/gui/test_b.py\n")
+    assert finders.failed_files(summary) == ["tests/system/cli/test_a.py",
+                                             "tests/system/gui/test_b.py"]
+
+
+def test_names_are_unique():
+    names = [name for table in planted.TABLES.values() for name in table.deviations]
+    assert len(names) == len(set(names))
+    assert set(rooms.SURVIVED_AT_FIRST) <= set(rooms.DEVIATIONS)
+
+
+def test_every_room_has_a_deviation_and_its_tests_exist():
+    assert {Deviation(*one).room for one in rooms.DEVIATIONS.values()} == set(rooms.ROOMS)
+    for room in rooms.ROOMS.values():
+        assert (ROOT / room.tests / "CMakeLists.txt").exists()
+        for swarm in room.swarms:
+            assert (ROOT / finders.swarm_arguments(swarm)[1]).exists()
+
+
+def test_deviations_are_planted_one_at_a_time_in_the_copy(lab):
+    assert lab.measure(lab.find_missing_sync) == {"one": False, "two": True}
+    assert lab.seen == ["if (x <= y) sync();", "if (x < y) "]
+
+
+def test_a_stopped_run_continues_after_its_last_result(lab):
+    def stop_at_the_second(*_):
+        if lab.seen:
+            raise KeyboardInterrupt
+        return lab.find_missing_sync()
+    with pytest.raises(KeyboardInterrupt):
+        lab.measure(stop_at_the_second)
+
+    assert lab.measure(lab.find_missing_sync) == {"one": False, "two": True}
+    assert len(lab.seen) == 2
+
+
+def test_a_changed_deviation_runs_again(lab):
+    lab.measure(lab.find_missing_sync)
+    assert lab.measure(lab.find_missing_sync, {"one": DEVIATIONS["two"]})["one"]
+
+
+def test_the_deviation_of_a_killed_run_is_removed(lab):
+    lab.copy.write_text("if (x <= y) sync();")
+    lab.scratch.copy_from(lab.sources)
+    assert lab.copy.read_text() == SOURCE
+
+
+def test_a_test_that_always_fails_finds_nothing(lab):
+    with pytest.raises(Error, match="t fails without a deviation"):
+        lab.measure(lambda *_: finders.first_failure([finders.Probe("t", lambda: "t")]))
+
+
+def test_a_deviation_that_does_not_compile_is_an_error(lab):
+    lab.scratch.run = lambda *command, **_: subprocess.CompletedProcess(
+        command, 1, "error: expected ;", "")
+    with pytest.raises(Error, match="expected ;"):
+        lab.measure(
+            lambda *_: finders.first_failure([finders.ctest_probe(lab.scratch, "t", ["t"])]))
+
+
+def test_a_folder_with_other_files_is_not_used(lab):
+    with pytest.raises(Error, match="not a scratch copy"):
+        Scratch(lab.sources, 1)
+
+
+def test_two_runs_do_not_share_a_copy(lab):
+    with pytest.raises(Error, match="another run"):
+        Scratch(lab.scratch.folder, 1)

@@ -1,0 +1,89 @@
+"""`sim selfcheck` names the first event of each seeded leak, and the libraries of the simulated
+code call nothing that could leak."""
+import json
+import re
+import shutil
+
+import pytest
+
+from harness.place import ROOT
+from harness.programs import Command
+
+DETECTORS = {
+    "pointer-order": "memory", "new-memory": "memory", "steady-clock": "system", "time": "system",
+    "entropy": "system", "thread": "system", "time-zone": "environment", "static": "repetition",
+    "observer": "tracing", "stack": "build", "float": "build", "argument-order": "build"}
+
+BANNED = re.compile(
+    r"^(time|clock|clock_gettime|gettimeofday|localtime(_r)?|mktime|s?rand(om)?"
+    r"|getrandom|getentropy|arc4random"
+    r"|getenv|setlocale|gethostname|getpid|statv?fs(64)?|open(at)?(64)?|fopen(64)?"
+    r"|socket|pthread_create|exp|log|pow)$|_clock::now|random_device|std::thread"
+    r"|std::locale::global|_Prime_rehash_policy")
+
+
+def banned_symbols(library):
+    listed = Command("nm")("--undefined-only", "--demangle", "--just-symbols", library).stdout
+    return sorted({line for line in listed.splitlines() if BANNED.search(line.split("@")[0])})
+
+
+@pytest.fixture(scope="module")
+def other_build(programs, tmp_path_factory):
+    """The program `leaky`, with some of its functions from another compiler."""
+    leaky, folder = programs["leaky"], tmp_path_factory.mktemp("other-build")
+    if not shutil.which("clang++-19"):
+        pytest.skip("clang++-19 is missing")
+    library, script = folder / "build_leaks.so", folder / "other-build"
+    Command("clang++-19")("-O2", "-ffast-math", "-ftrivial-auto-var-init=zero", "-fPIC", "-c",
+                          f"-I{ROOT}", ROOT / "tests/sim/leaks/build_leaks.cpp",
+                          "-o", folder / "leaks.o")
+    Command("g++")("-shared", folder / "leaks.o", "-o", library)
+    script.write_text(f'#!/bin/sh\nLD_PRELOAD={library} exec {leaky} "$@"\n')
+    script.chmod(0o755)
+    return script
+
+
+@pytest.fixture
+def check(programs, glasslog, other_build, tmp_path):
+    """Returns the exit code, the results by detector, and the event with the leaked value."""
+    leaky = Command(programs["leaky"])
+    scenario, trace = tmp_path / "leak.scenario", tmp_path / "leak.trace"
+
+    def run(leak):
+        scenario.write_text("cluster brokers 1\ntopic orders\nload p1 produce orders rate 20/s\n"
+                            f"use {leak}\nend at 2s\n")
+        leaky("sim", "run", scenario, "--trace", trace, code=None)
+        event = re.search(r'leaked \d+"\s+#(\d+)', glasslog("sim", "trace", "show", trace).stdout)
+        done = leaky("sim", "selfcheck", scenario, "--against", other_build, "--json", code=None)
+        results = {one["detector"]: one for one in map(json.loads, done.stdout.splitlines())}
+        return done.returncode, results, int(event[1])
+    return run
+
+
+@pytest.mark.parametrize("leak, detector", DETECTORS.items())
+def test_each_leak_is_found_at_its_event(check, leak, detector):
+    code, results, event = check(leak)
+    assert (code, results[detector]["result"], results[detector]["event"]) == (3, "leak", event)
+
+
+def test_glasslog_has_no_leak(glasslog):
+    glasslog("sim", "selfcheck", timeout=500)
+
+
+def test_a_build_that_does_not_run_is_not_a_success(glasslog):
+    glasslog("sim", "selfcheck", "process-crash", "--against", "/bin/false", code=4)
+
+
+def test_without_a_leak_nothing_is_found(check):
+    code, results, _ = check("nothing")
+    assert (code, {one["result"] for one in results.values()}) == (0, {"same"}), results
+    assert set(results) == set(DETECTORS.values())
+
+
+def test_simulated_code_calls_no_banned_function(programs):
+    build = programs.build
+    libraries = [one for one in [*build.glob("core/**/lib*.a"), *build.glob("sim/lib*.a")]
+                 if one.relative_to(build).parts[1] not in ("os", "cli", "schema")]
+    assert len(libraries) > 20
+    assert {one.name: found for one in libraries if (found := banned_symbols(one))} == {}
+    assert "getrandom" in " ".join(banned_symbols(programs["leaky"]))
