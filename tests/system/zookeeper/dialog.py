@@ -3,8 +3,7 @@ import re
 import subprocess
 import threading
 
-from harness.outcome import check
-from zookeeper import jars
+from harness.zookeeper import jars
 
 SECONDS = 90
 
@@ -33,7 +32,7 @@ class Dialog:
         try:
             while not lines or not re.search(pattern, lines[-1]):
                 lines.append(self.process.stdout.readline())
-                check(lines[-1], lambda: f"no line has '{pattern}':\n{''.join(lines)[-4000:]}")
+                assert lines[-1], f"no line has '{pattern}':\n{''.join(lines)[-4000:]}"
         finally:
             timer.cancel()
         return "".join(lines)

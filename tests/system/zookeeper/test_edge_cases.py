@@ -1,15 +1,12 @@
 """45 edge cases, asked with plain bytes and compared with the responses of Apache ZooKeeper."""
-from types import SimpleNamespace
-
 import pytest
 
 from judges.zookeeper import edges
-from zookeeper.ensemble import Ensemble
 
 
 @pytest.mark.quick
-def test_edge_cases_have_the_responses_of_zookeeper(cluster, glasslog):
-    ensemble = cluster.enter(Ensemble(SimpleNamespace(apache=False, broker_bin=glasslog.path)))
+def test_edge_cases_have_the_responses_of_zookeeper(cluster):
+    ensemble = cluster.ensemble()
     leader = ensemble.wait_for_leader()
     followers = [node.address for node in ensemble.nodes if node is not leader]
 

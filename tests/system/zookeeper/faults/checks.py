@@ -1,10 +1,9 @@
-"""What a History must satisfy. Each check raises Failure, or returns how many steps it checked."""
+"""What a History must satisfy. Each check fails, or returns how many steps it checked."""
 import bisect
 import collections
 import itertools
 
-from harness.outcome import check
-from zookeeper.client import BAD_VERSION
+from harness.zookeeper.client import BAD_VERSION
 from zookeeper.faults.history import number_of, token_of
 
 READS = ("read", "synced-read", "watch")
@@ -25,7 +24,7 @@ def newest_before(steps, key):
 
 def servers_agree(history):
     for path, names in history.ends[0].items():
-        check(all(end[path] == names for end in history.ends), f"the servers differ in {path}")
+        assert all(end[path] == names for end in history.ends), f"the servers differ in {path}"
     return sum(map(len, history.ends[0].values()))
 
 
@@ -33,29 +32,30 @@ def counter_is_linearizable(history):
     """The journal is the order of the writes, so there is no need to search for one."""
     journal = history.ends[0]["/journal"]
     versions = {token_of(name): number_of(name) + 1 for name in journal}
-    check(sorted(versions.values()) == list(range(1, len(journal) + 1)),
-          "the journal has a gap, or a write was applied twice")
+    assert sorted(versions.values()) == list(range(1, len(journal) + 1)), \
+        "the journal has a gap, or a write was applied twice"
     writes = {step.name: step for step in history.of("count")}
     by_version = {version: writes.get(token) for token, version in versions.items()}
-    check(all(by_version.values()), "the journal has a write that no client sent")
+    assert all(by_version.values()), "the journal has a write that no client sent"
     reads = reads_of(history, "/counter")
     newest = newest_before(history.succeeded("count") + reads, lambda step: step.version)
     for step in writes.values():
         version = versions.get(step.name)
-        check(step.error != 0 or version == step.version, lambda: f"a write is lost: {step}")
+        assert step.error != 0 or version == step.version, f"a write is lost: {step}"
         if step.error == BAD_VERSION:
-            check(version is None, lambda: f"a rejected write was applied: {step}")
+            assert version is None, f"a rejected write was applied: {step}"
             winner = by_version.get(step.expected + 1)
-            check(winner and winner.began < step.ended, lambda: f"rejected for no reason: {step}")
+            assert winner and winner.began < step.ended, f"rejected for no reason: {step}"
         elif version is not None:
-            check(step.expected in (-1, version - 1), lambda: f"a condition was ignored: {step}")
-            check(version > newest(step.began), lambda: f"ordered before an earlier step: {step}")
+            assert step.expected in (-1, version - 1), f"a condition was ignored: {step}"
+            assert version > newest(step.began), f"ordered before an earlier step: {step}"
     for step in reads:
         write = by_version.get(step.version)
-        check(step.version == 0 or write and write.name == step.value and write.began < step.ended,
-              lambda: f"read what was not written: {step}")
+        assert step.version == 0 or (
+            write and write.name == step.value and write.began < step.ended), \
+            f"read what was not written: {step}"
         if history.is_strict and step.kind == "synced-read":
-            check(step.version >= newest(step.began), lambda: f"stale after sync: {step}")
+            assert step.version >= newest(step.began), f"stale after sync: {step}"
     return len(writes) + len(reads)
 
 
@@ -63,9 +63,9 @@ def zxids_follow_real_time(history):
     """Of all writes, whatever their znodes."""
     writes = history.succeeded(*WRITES)
     newest = newest_before(writes + history.succeeded(*READS), lambda step: step.zxid)
-    check(len({step.zxid for step in writes}) == len(writes), "two writes have the same zxid")
+    assert len({step.zxid for step in writes}) == len(writes), "two writes have the same zxid"
     for step in writes:
-        check(step.zxid > newest(step.began), lambda: f"a later write has a lower zxid: {step}")
+        assert step.zxid > newest(step.began), f"a later write has a lower zxid: {step}"
     return len(writes)
 
 
@@ -73,11 +73,11 @@ def no_client_goes_back(history):
     zxids, versions = collections.defaultdict(int), collections.defaultdict(int)
     steps = history.succeeded(*READS, *WRITES)
     for step in steps:
-        check(step.zxid >= zxids[step.client], lambda: f"back to an older zxid: {step}")
+        assert step.zxid >= zxids[step.client], f"back to an older zxid: {step}"
         zxids[step.client] = step.zxid
         if step.kind in (*READS, "count"):
             key = step.client, "/counter" if step.kind == "count" else step.name
-            check(step.version >= versions[key], lambda: f"back to an older version: {step}")
+            assert step.version >= versions[key], f"back to an older version: {step}"
             versions[key] = step.version
     return len(steps)
 
@@ -85,35 +85,35 @@ def no_client_goes_back(history):
 def lock_excludes(history):
     updates = sorted(history.succeeded("guarded"), key=lambda step: step.version)
     for step in updates:
-        check(step.version == step.expected + 1, lambda: f"two clients held the lock: {step}")
+        assert step.version == step.expected + 1, f"two clients held the lock: {step}"
     for one, two in itertools.pairwise(updates):
-        check(number_of(one.name) < number_of(two.name), lambda: f"the lock went backwards: {two}")
+        assert number_of(one.name) < number_of(two.name), f"the lock went backwards: {two}"
     return len(updates)
 
 
 def queue_delivers_once(history):
     taken = [step.name for step in sorted(history.succeeded("take"), key=lambda step: step.zxid)]
     delivered = taken + sorted(history.ends[0]["/queue"], key=number_of)
-    check(len(set(map(token_of, delivered))) == len(delivered), "an item was delivered twice")
-    check(delivered == sorted(delivered, key=number_of), "items were delivered out of order")
+    assert len(set(map(token_of, delivered))) == len(delivered), "an item was delivered twice"
+    assert delivered == sorted(delivered, key=number_of), "items were delivered out of order"
     known = set(delivered) | {step.name for step in history.of("take") if step.error is None}
     for step in history.succeeded("put"):
-        check(step.value in known, lambda: f"an item is lost: {step}")
+        assert step.value in known, f"an item is lost: {step}"
     return len(delivered)
 
 
 def ephemerals_end_with_sessions(history):
     for path in ("/members", "/lock"):
-        check(not history.ends[0][path], f"ephemerals outlive all sessions in {path}")
+        assert not history.ends[0][path], f"ephemerals outlive all sessions in {path}"
     closed = {step.session: step.zxid for step in history.succeeded("close")}
     expired = {step.session: step.ended for step in history.of("expired") if history.is_strict}
     for step in reads_of(history, "/members"):
         for session in map(int, step.value):
-            check(session not in closed or step.zxid < closed[session],
-                  lambda: f"an ephemeral outlives the closed session {session}: {step}")
+            assert session not in closed or step.zxid < closed[session], \
+                f"an ephemeral outlives the closed session {session}: {step}"
             if session in expired and step.kind == "synced-read":
-                check(step.began < expired[session],
-                      lambda: f"an ephemeral outlives the expired session {session}: {step}")
+                assert step.began < expired[session], \
+                    f"an ephemeral outlives the expired session {session}: {step}"
     return len(closed) + len(history.of("expired"))
 
 
@@ -129,10 +129,10 @@ def ephemerals_last_as_long_as_sessions(history):
         later = itertools.islice(listings, bisect.bisect_left(zxids, join.zxid), None)
         gone = next((step for step in later if str(join.session) not in step.value), None)
         if gone:
-            check(gone.zxid > last_write[join.session],
-                  lambda: f"the live session {join.session} lost its ephemeral: {gone}")
-            check(join.session in closed or gone.ended >= deadline[join.session],
-                  lambda: f"session {join.session} expired before its timeout: {gone}")
+            assert gone.zxid > last_write[join.session], \
+                f"the live session {join.session} lost its ephemeral: {gone}"
+            assert join.session in closed or gone.ended >= deadline[join.session], \
+                f"session {join.session} expired before its timeout: {gone}"
     return len(joins)
 
 
@@ -142,11 +142,11 @@ def no_watch_is_lost(history):
     for step in history.succeeded("event", *READS):
         key = step.session, step.name
         if step.kind == "event":
-            check(watches.pop(key, None) is not None, lambda: f"an event without a watch: {step}")
+            assert watches.pop(key, None) is not None, f"an event without a watch: {step}"
         elif step.kind == "watch":
             watches[key] = step.version
         elif key in watches:
-            check(watches[key] == step.version, lambda: f"a watch is lost: {step}")
+            assert watches[key] == step.version, f"a watch is lost: {step}"
     return len(history.of("event"))
 
 

@@ -6,7 +6,7 @@ import threading
 import time
 import traceback
 
-from zookeeper import client as zk
+from harness.zookeeper import client as zk
 from zookeeper.faults.history import Step, number_of
 
 PATHS = ("/counter", "/journal", "/lock", "/guarded", "/queue", "/members", "/setting")
