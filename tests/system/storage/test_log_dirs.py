@@ -125,6 +125,8 @@ def move(node, to_small):
 
 def move_with_tools(cluster):
     node = cluster.node(1)
+    # The metadata shows a replica before the node has created its log.
+    wait_for("a replica in the first directory", lambda: describe(node)[0][1])
     index = describe(node)[0][1][0][0]
     replicas = cluster.topic(TOPIC)[index][3]
     plan = cluster.scratch / "plan.json"
