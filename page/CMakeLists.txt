@@ -40,6 +40,6 @@ add_custom_command(OUTPUT ${bin}/page.html
     DEPENDS assemble.py unpack page.wasm.zst ${web} ${PROJECT_SOURCE_DIR}/gui/scene/drawing/letters_table.cpp)
 add_custom_target(page_template ALL DEPENDS ${bin}/page.html)
 
-# The program that tests/determinism.sh expects in each build.
+# The program that tests/system/simulator/test_determinism.py expects in each build.
 file(MAKE_DIRECTORY ${bin})
 file(CREATE_LINK ../../../tests/page/determinism_test.js ${bin}/determinism_test SYMBOLIC)

@@ -9,9 +9,9 @@
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 
-readonly bin=${GLASSLOG_BIN_DIR:-build/release/bin}
+readonly bin=${GLASSLOG_BIN_DIR:-build/demo/bin}
 readonly ours=$bin/glasslog
-readonly out=build/demo
+readonly out=build/demo-output
 readonly scenario=scenarios/lessons/leader-crash.scenario
 readonly trace=$out/leader-crash.trace
 readonly records=6000 batch=50
@@ -41,7 +41,14 @@ wait_for() {
 
 search() {
     say "1/4 the simulator tests the broker's replication, and finds a mistake that we plant in it"
-    "$bin/find_mistake"
+    local report rule=truncation=own_high_watermark
+    note "Brokers crash, lose power and miss messages at random, while clients write."
+    report=$("$ours" sim partitions --seeds 1..100) || die "a property is violated: $report"
+    good "${report%%$'\n'*}"
+    note "Now a restarted replica cuts its log at its high watermark, as in Kafka 0.10."
+    report=$("$ours" sim partitions --seeds 1..100 --rule $rule) && die "the mistake was not found"
+    grep -m 1 '^  seed [0-9]*: ' <<<"$report" | sed 's/^/ /' || die "the search failed: $report"
+    note "glasslog sim partitions --seed N --rule $rule --shrink prints the few steps that it needs."
 }
 
 simulate() {
@@ -183,6 +190,7 @@ show() {
     try "glasslog-gui" "the course, from its first lesson"
     try "glasslog broker --data /tmp/glasslog" "one broker for Kafka clients"
     try "glasslog up --nodes 3" "a cluster of three"
+    try "./run build" "the optimized programs, in build/release/bin"
     note "README.md continues with these, and with a search for a failing seed."
 }
 

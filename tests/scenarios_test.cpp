@@ -8,6 +8,7 @@
 #include "sim/scenario/parser/scenario_parser.hpp"
 #include "sim/scenario/run.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -133,6 +134,15 @@ bool is_exercise(const std::string& file) {
     return file.starts_with("lessons/exercises/");
 }
 
+// The trace hash of seed 1, in hexadecimal. It is the same for every compiler and system.
+std::string recorded_hash(const std::string& file) {
+    std::ifstream lines(GLASSLOG_SOURCE_DIR "/tests/golden/scenario_hashes.txt");
+    for (std::string name, hash; lines >> name >> hash;) {
+        if (name == file) return hash;
+    }
+    return "not recorded";
+}
+
 class ScenarioFile : public testing::TestWithParam<std::string> {};
 
 TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
@@ -146,6 +156,10 @@ TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
         const RunReport report = run_scenario(scenario, seed);
         const RunCode expected = is_twin ? RunCode::violated : RunCode::holds;
         ASSERT_EQ(report.code, expected) << report_text(report);
+        if (seed == 1) {
+            EXPECT_EQ(fmt::format("{:016x}", report.hash), recorded_hash(GetParam()))
+                << "if this run is meant to change, run tests/golden/record_hashes.sh";
+        }
         const std::int64_t kafka_load = report.acked + 30 * report.topics_acked;
         ASSERT_GT(scenario.brokers.empty() ? report.znode_changes : kafka_load, load_min)
             << report_text(report);

@@ -36,7 +36,7 @@ glasslog_library(glasslog_os_web
         network/network_interfaces.hpp
     DEPENDS glasslog_os)
 # A few hundred small messages a second need no optimized templates.
-target_compile_options(glasslog_os_web PRIVATE -Og)
+target_compile_options(glasslog_os_web PRIVATE ${GLASSLOG_COLD_FLAGS})
 
 # TLS and SASL. Only the `glasslog` command links it.
 find_package(OpenSSL REQUIRED COMPONENTS SSL)

@@ -22,5 +22,5 @@ target_link_libraries(glasslog-serde PRIVATE glasslog_serde glasslog_warnings)
 # clang warns about the macros of the Avro library.
 target_compile_options(glasslog_serde PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-error=sign-conversion>)
 # Most of the time is spent in pipes and in the libraries; optimized templates would only slow the build.
-target_compile_options(glasslog_serde PRIVATE -Og)
-target_compile_options(glasslog-serde PRIVATE -Og)
+target_compile_options(glasslog_serde PRIVATE ${GLASSLOG_COLD_FLAGS})
+target_compile_options(glasslog-serde PRIVATE ${GLASSLOG_COLD_FLAGS})

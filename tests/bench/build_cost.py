@@ -8,11 +8,21 @@ As a compiler launcher it runs the compiler and appends one line to LOG:
 Afterwards it prints the sums by folder and the slowest objects:
 
     build_cost.py report LOG [ROWS]
+
+and fails if the sum is above the budget:
+
+    build_cost.py check LOG
 """
 import resource
 import subprocess
 import sys
 from collections import defaultdict
+from pathlib import Path
+
+# Machines differ by a factor of two, so the unit is the CPU time of compiling calibration.cpp.
+BUDGET_UNITS = 0
+CALIBRATION = ["clang++-19", "-std=c++20", "-O0", "-g0", "-c", "-o", "/dev/null",
+               Path(__file__).with_name("calibration.cpp")]
 
 
 def run(log, command):
@@ -55,12 +65,40 @@ def report(log, rows):
         print(f"{seconds:7.1f} {mebibytes:4}  {source}")
 
 
+def calibration_seconds():
+    """The median CPU time of five compilations."""
+    def children():
+        used = resource.getrusage(resource.RUSAGE_CHILDREN)
+        return used.ru_utime + used.ru_stime
+
+    times = []
+    for _ in range(5):
+        before = children()
+        subprocess.run(CALIBRATION, check=True)
+        times.append(children() - before)
+    return sorted(times)[2]
+
+
+def check(log):
+    """Prints the cost in units; 1 if it is above the budget."""
+    with open(log, encoding="utf-8") as lines:
+        seconds = sum(float(line.split("\t")[0]) for line in lines)
+    unit = calibration_seconds()
+    print(f"\n{seconds / unit:.0f} units of {unit:.2f} s; the budget is {BUDGET_UNITS}")
+    if seconds / unit <= BUDGET_UNITS:
+        return 0
+    print("the demo's build is above its budget: begin with the slowest objects", file=sys.stderr)
+    return 1
+
+
 def main(words):
     if len(words) > 2 and words[0] == "run":
         return run(words[1], words[2:])
     if len(words) in (2, 3) and words[0] == "report":
         report(words[1], int(words[2]) if len(words) == 3 else 20)
         return 0
+    if len(words) == 2 and words[0] == "check":
+        return check(words[1])
     print(__doc__.strip(), file=sys.stderr)
     return 0 if words in (["-h"], ["--help"]) else 2
 

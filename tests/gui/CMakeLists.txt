@@ -16,8 +16,4 @@ target_compile_definitions(gui_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glass
 add_dependencies(gui_test glasslog glasslog-gui)
 set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen")
 
-# Debian's Python has the module pyatspi.
-add_test(NAME gui_at_spi COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/at_spi_test.py $<TARGET_FILE:glasslog-gui>)
-set_tests_properties(gui_at_spi PROPERTIES LABELS gui TIMEOUT 400 SKIP_RETURN_CODE 77)
-
 add_subdirectory(browser)

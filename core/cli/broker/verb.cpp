@@ -14,6 +14,7 @@
 #include "core/cli/broker/store_settings.hpp"
 #include "core/cli/doctor/checks.hpp"
 #include "core/cli/messages.hpp"
+#include "core/cli/program/optimization.hpp"
 #include "core/cli/security/node_transport.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/metadata/service.hpp"
@@ -332,6 +333,8 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     const auto reserved_max = plan_broker_id(*config, directory->node_id, flags.node.where());
     if (!reserved_max) return complain("broker", reserved_max.error());
     if (flags.logs_json) config->logs_json = true;
+    if (const auto warning = optimization_warning())
+        print_line(*config, trace::LogLevel::warning, *warning);
     auto ready = check_lock_and_ports(*config);
     if (ready) ready = complete_id(*config, directory->node_id, *reserved_max);
     if (!ready) {

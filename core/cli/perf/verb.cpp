@@ -3,6 +3,7 @@
 #include "core/cli/consume/reading.hpp"
 #include "core/cli/json.hpp"
 #include "core/cli/perf/latencies.hpp"
+#include "core/cli/program/optimization.hpp"
 #include "core/cli/verbs.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/producer/producer.hpp"
@@ -186,7 +187,13 @@ private:
     runtime::Timer timer_;
 };
 
+void warn_if_not_optimized() {
+    if (const auto warning = optimization_warning())
+        fmt::print(stderr, "glasslog perf: {}\n", *warning);
+}
+
 ExitCode measure_producer(const LoadFlags& flags) {
+    warn_if_not_optimized();
     auto cluster = cluster_config(flags.client);
     if (!cluster) return complain("perf produce", cluster.error());
     cluster->client_id = flags.client.client_id.value_or("perf-producer");
@@ -199,6 +206,7 @@ ExitCode measure_producer(const LoadFlags& flags) {
 }
 
 ExitCode measure_consumer(DrainFlags flags) {
+    warn_if_not_optimized();
     flags.read.stops_at_end = !flags.read.messages_max && !flags.read.timeout_ms;
     Throughput total;
     const auto count = [&total](const auto& records, Duration elapsed) {

@@ -1,5 +1,6 @@
 #include "core/cli/sim/program.hpp"
 
+#include "core/cli/program/optimization.hpp"
 #include "core/cli/sim/explore/results.hpp"
 #include "core/cli/sim/explore/verbs.hpp"
 
@@ -13,7 +14,7 @@ int simulator_main(int argc, char** argv, const sim::Extensions& extensions) {
         footer += fmt::format("\n  {:<18} {}", extension.name, extension.about);
     CLI::App app("Glasslog's simulator, with extensions.", program_name());
     app.require_subcommand(1)->footer(footer);
-    app.set_version_flag("--version", "glasslog " GLASSLOG_VERSION);
+    app.set_version_flag("--version", version_text(GLASSLOG_VERSION));
     CLI::App* verb = app.add_subcommand("sim", "Run, explore, shrink and replay scenarios");
     verb->require_subcommand(1)->footer(footer);
     Action action;

@@ -2,6 +2,7 @@
 
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/cli/program/embedded_scenarios.hpp"
 #include "core/os/trace/trace_files.hpp"
 #include "sim/scenario/parser/token_reader.hpp"
 
@@ -93,7 +94,16 @@ std::string lessons_directory() {
     const fs::path bin = fs::path(os::executable_path()).parent_path();
     const fs::path installed = (bin / "../share/glasslog/lessons").lexically_normal();
     if (os::is_directory(installed)) return installed;
-    return (bin / "../../../scenarios/lessons").lexically_normal();
+    // In a source tree, a lesson that is being written needs no build.
+    const fs::path source = (bin / "../../../scenarios/lessons").lexically_normal();
+    if (os::is_directory(source)) return source;
+    const auto unpacked = unpack_scenarios();
+    if (unpacked) return *unpacked + "/lessons";
+    fmt::print(stderr,
+               "glasslog: cannot unpack the lessons: {}; "
+               "set XDG_CACHE_HOME to a writable directory\n",
+               unpacked.error().text());
+    return installed;
 }
 
 Expected<std::string, InputError> installed_path(const std::string& name) {

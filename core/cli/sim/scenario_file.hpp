@@ -20,7 +20,7 @@ struct ScenarioFile {
     sim::Scenario scenario;
 };
 
-// That of an installation, or else that of the source tree.
+// That of an installation, or of the source tree, or else a copy of the embedded lessons.
 std::string lessons_directory();
 
 // The path of the installed scenario `name`: "acks", "twins/acks", "exercises/one-copy". The error

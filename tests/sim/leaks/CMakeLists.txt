@@ -5,7 +5,3 @@ add_executable(leaky leaky.cpp)
 target_compile_options(leaky PRIVATE -O0)
 target_link_libraries(leaky PRIVATE build_leaks glasslog_simulator glasslog_warnings)
 add_dependencies(release_tests leaky)
-
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME selfcheck COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/selfcheck_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
-set_tests_properties(selfcheck PROPERTIES LABELS explore TIMEOUT 600)

@@ -1,0 +1,17 @@
+# cmake -DROOT=scenarios "-DFILES=lessons/acks.scenario;…" -DOUTPUT=FILE -P embed_scenarios.cmake
+# Writes the definitions that core/cli/program/embedded_scenarios.hpp declares.
+set(rows "")
+foreach(path ${FILES})
+    file(READ ${ROOT}/${path} text)
+    string(APPEND rows "{\"${path}\", R\"embedded(${text})embedded\"sv},\n")
+endforeach()
+string(SHA256 digest "${rows}")
+string(SUBSTRING ${digest} 0 16 digest)
+file(WRITE ${OUTPUT} "#include \"core/cli/program/embedded_scenarios.hpp\"
+namespace glasslog::cli {
+using namespace std::string_view_literals;
+constexpr EmbeddedFile files[]{\n${rows}};
+std::span<const EmbeddedFile> embedded_files() { return files; }
+std::string_view embedded_digest() { return \"${digest}\"; }
+}
+")
