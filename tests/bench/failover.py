@@ -10,7 +10,8 @@ import time
 
 import measurement  # It comes first, because it makes the harness importable.
 from cluster.test_chaos import percentile
-from harness import admins, topics, traffic
+from harness import admins, topics
+from harness.loads import traffic
 
 KILLS = 50
 PER_SECOND = 200

@@ -9,9 +9,10 @@ import struct
 import time
 
 import measurement  # It comes first, because it makes the harness importable.
-from harness import admins, wire
+from harness import admins
+from harness.protocol import wire
 from harness.cluster import random_id
-from harness.questions import Reader, compact_text, varint
+from harness.protocol.questions import Reader, compact_text, varint
 from harness.waiting import eventually
 
 JOIN, HEARTBEAT, LEAVE, SYNC, CONSUMER_HEARTBEAT = (11, 6), (12, 4), (13, 4), (14, 4), (68, 1)

@@ -2,7 +2,7 @@
 import struct
 import time
 
-from harness import wire
+from harness.protocol import wire
 
 TRY_AGAIN = (3, 5, 6, 7, 14, 15, 41)  # unknown topic, no leader yet, loading, not controller
 

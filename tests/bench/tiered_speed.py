@@ -6,7 +6,7 @@ import time
 
 import measurement  # It comes first, because it makes the harness importable.
 from engines.nodes import Nodes
-from harness import wire
+from harness.protocol import wire
 from harness.cluster import Cluster
 from queues.common import flush, wait_until
 from tiered import common

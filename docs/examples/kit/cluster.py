@@ -13,8 +13,9 @@ CONTROLLER_DISTANCE = 1000  # from the port of a node's broker to that of its co
 
 def glasslog():
     """$GLASSLOG, or the program of this source tree, or the one in the PATH."""
-    built = Path(__file__).resolve().parents[3] / "build/release/bin/glasslog"
-    program = shutil.which(os.environ.get("GLASSLOG") or (built if built.exists() else "glasslog"))
+    root = Path(__file__).resolve().parents[3]
+    built = (root / "build" / preset / "bin/glasslog" for preset in ("release", "demo"))
+    program = shutil.which(os.environ.get("GLASSLOG") or next(filter(Path.exists, built), "glasslog"))
     if not program:
         raise Unavailable("found no glasslog: build it with ./run build, or set GLASSLOG to its path")
     return str(Path(program).resolve())

@@ -4,8 +4,8 @@ import struct
 import time
 
 import raw
-from harness import wire
-from harness.questions import Reader
+from harness.protocol import wire
+from harness.protocol.questions import Reader
 
 PRODUCE, FETCH, LIST_OFFSETS, METADATA = (0, 7), (1, 4), (2, 1), (3, 1)
 COMMIT, JOIN, HEARTBEAT, SYNC, LIST_GROUPS = (8, 3), (11, 3), (12, 1), (14, 1), (16, 1)

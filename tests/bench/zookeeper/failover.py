@@ -18,7 +18,8 @@ sys.dont_write_bytecode = True
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "system"))
 
 import plot
-from harness import place, questions
+from harness import place
+from harness.protocol import questions
 from harness.cluster import Node
 from harness.zookeeper.brokers import WAIT_SECONDS, Brokers, ZooKeeperBrokers
 from harness.zookeeper.ensemble import Ensemble

@@ -1,7 +1,8 @@
 """Topics, partitions, records and configs by each admin client."""
 import pytest
 
-from harness import admins, records, topics
+from harness import admins, topics
+from harness.loads import records
 from harness.admins import FIRST, NEXT
 from harness.waiting import eventually, now_ms
 

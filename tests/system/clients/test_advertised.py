@@ -3,7 +3,7 @@ import struct
 
 import pytest
 
-from harness import wire
+from harness.protocol import wire
 from judges.codec import Schema
 
 PRODUCE = 0

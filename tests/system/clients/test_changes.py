@@ -11,7 +11,7 @@ import zlib
 
 import pytest
 
-from harness import wire
+from harness.protocol import wire
 from harness.waiting import eventually
 from judges.batches import crc32c
 from judges.codec import Schema

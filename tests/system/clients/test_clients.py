@@ -6,7 +6,8 @@ import time
 
 import pytest
 
-from harness import admins, clients, place, records, topics
+from harness import admins, clients, place, topics
+from harness.loads import records
 from harness.waiting import now_ms
 
 MANY = 100_000

@@ -14,7 +14,8 @@ import sys
 
 import pytest
 
-from harness import place, wire
+from harness import place
+from harness.protocol import wire
 from harness.ports import free_port
 from harness.waiting import eventually
 

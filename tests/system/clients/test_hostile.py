@@ -9,7 +9,9 @@ import time
 
 import pytest
 
-from harness import admins, clients, records, topics, wire
+from harness import admins, clients, topics
+from harness.loads import records
+from harness.protocol import wire
 
 CONNECTIONS = 2_000
 SLOW_READERS = 100

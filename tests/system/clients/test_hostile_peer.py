@@ -18,10 +18,12 @@ import time
 
 import pytest
 
-from harness import admins, batches, lies, topics, traffic, wire
+from harness import admins, topics
+from harness.loads import traffic
+from harness.protocol import batches, lies, wire
 from harness.cluster import Cluster
 from harness.ports import free_port
-from harness.questions import compact_text
+from harness.protocol.questions import compact_text
 from harness.waiting import eventually
 
 SECONDS = 8

@@ -13,8 +13,9 @@ import time
 
 import pytest
 
-from harness import batches, topics
-from harness.chaos import Workload
+from harness import topics
+from harness.protocol import batches
+from harness.loads.chaos import Workload
 from harness.cluster import FAULTS
 from harness.network import Network
 

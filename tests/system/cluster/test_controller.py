@@ -8,8 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from harness import wire
-from harness.questions import CREATE_TOPICS, METADATA_LOG, Connection, compact_text, varint
+from harness.protocol import wire
+from harness.protocol.questions import CREATE_TOPICS, METADATA_LOG, Connection, compact_text, varint
 
 FETCH, ALTER_CONFIGS, BEGIN_QUORUM_EPOCH, FETCH_SNAPSHOT = 1, 44, 53, 59
 NOT_CONTROLLER, INVALID_REQUEST = 41, 42

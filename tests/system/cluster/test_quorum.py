@@ -6,8 +6,9 @@ import time
 
 import pytest
 
-from harness import batches, place
-from harness.chaos import Workload
+from harness import place
+from harness.protocol import batches
+from harness.loads.chaos import Workload
 from harness.waiting import eventually
 from storage.common import dump
 

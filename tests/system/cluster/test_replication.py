@@ -13,7 +13,9 @@ import time
 
 import pytest
 
-from harness import admins, batches, clients, topics, traffic
+from harness import admins, clients, topics
+from harness.loads import traffic
+from harness.protocol import batches
 from harness.cluster import FAULTS
 from harness.network import Network
 

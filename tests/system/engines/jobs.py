@@ -10,7 +10,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from harness import place, wire
+from harness import place
+from harness.protocol import wire
 from harness.ports import free_port
 
 KAFDROP = Path(os.environ.get("KAFDROP", "")).resolve()

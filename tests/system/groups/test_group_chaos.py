@@ -1,5 +1,5 @@
 """kill -9 of coordinators, partition leaders and members, on three nodes, while six clients produce
-and consume in two groups. harness/group_history.py has the checks."""
+and consume in two groups. harness/loads/group_history.py has the checks."""
 import collections
 import contextlib
 import random
@@ -9,8 +9,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from harness import clients, group_history
-from harness.members import BROKER_CONFIG, Group
+from harness import clients
+from harness.loads import group_history
+from harness.loads.members import BROKER_CONFIG, Group
 
 CLIENTS = {"eager": ("kafka-python", "aiokafka", "kafkajs"),
            "consumer": ("confluent", "franz-go", "java")}

@@ -5,7 +5,7 @@ import contextlib
 
 import pytest
 
-from harness.members import BROKER_CONFIG, Group, protocol_of
+from harness.loads.members import BROKER_CONFIG, Group, protocol_of
 
 MODES = ("eager", "consumer")
 CONFIG = {**BROKER_CONFIG, "group.consumer.session.timeout.ms": 15000,

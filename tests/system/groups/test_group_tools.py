@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from harness import place
-from harness.members import BROKER_CONFIG, Group, protocol_of
+from harness.loads.members import BROKER_CONFIG, Group, protocol_of
 from harness.tools import CLASSES, SECONDS
 from harness.waiting import eventually
 

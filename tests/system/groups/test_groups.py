@@ -4,7 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from harness.members import BROKER_CONFIG, MODES, Group, command_of, protocol_of
+from harness.loads.members import BROKER_CONFIG, MODES, Group, command_of, protocol_of
 
 QUICK_CLIENTS = ("confluent", "kafka-python")
 # Half of the session timeout, which would also remove the member.

@@ -8,7 +8,8 @@ import time
 
 import pytest
 
-from harness import place, wire
+from harness import place
+from harness.protocol import wire
 from harness.ports import free_port
 from harness.programs import Command
 from harness.waiting import eventually

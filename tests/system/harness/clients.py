@@ -16,7 +16,8 @@ from pathlib import Path
 
 import pytest
 
-from harness import place, records
+from harness import place
+from harness.loads import records
 
 READ_SECONDS = 60
 

@@ -10,7 +10,8 @@ import signal
 import subprocess
 import time
 
-from harness import place, questions
+from harness import place
+from harness.protocol import questions
 from harness.broker import Process, is_failure
 from harness.ports import free_port
 from harness.programs import Command

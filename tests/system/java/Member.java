@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A member of a consumer group. harness/members.py describes its input and output. */
+/** A member of a consumer group. harness/loads/members.py describes its input and output. */
 public final class Member implements ConsumerRebalanceListener {
     public static void main(String[] args) {
         Thread producing = new Thread(() -> produceInput(args[0], args[1]));

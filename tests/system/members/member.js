@@ -1,5 +1,5 @@
 // A member of a consumer group with a JavaScript client: member.js CLIENT, followed by the
-// arguments that harness/members.py describes.
+// arguments that harness/loads/members.py describes.
 const readline = require("node:readline");
 
 const [client, servers, topic, groupId, mode] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 """A member of a consumer group with a Python client or kcat: member.py CLIENT, followed by the
-arguments that harness/members.py describes."""
+arguments that harness/loads/members.py describes."""
 import asyncio
 import os
 import re

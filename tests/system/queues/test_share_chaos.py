@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import pytest
 
-from harness import questions
+from harness.protocol import questions
 from harness.tools import Tools
 from queues import common
 from queues.common import DELIVERY_LIMIT, LOCK_SECONDS, SESSION_SECONDS, wait_until

@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 
 from harness import place
-from harness.requests import WAIT_SECONDS
+from harness.protocol.requests import WAIT_SECONDS
 
 # The interval at which our commands refresh their metadata.
 METADATA_AGE = "metadata.max.age.ms=10000"

@@ -3,9 +3,9 @@ import shutil
 
 import pytest
 
-from harness import wire
+from harness.protocol import wire
 from harness.ports import free_port
-from harness.requests import APPEND, TOPIC, Peer, batch, until
+from harness.protocol.requests import APPEND, TOPIC, Peer, batch, until
 from harness.waiting import now_ms
 from reports.clusters import restart, start_error
 

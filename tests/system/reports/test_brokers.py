@@ -3,7 +3,7 @@ import random
 
 import pytest
 
-from harness.requests import GZIP, TOPIC, Peer, batch, records_in, until
+from harness.protocol.requests import GZIP, TOPIC, Peer, batch, records_in, until
 from harness.waiting import now_ms
 from reports.clusters import restart
 

@@ -7,8 +7,8 @@ import struct
 import pytest
 from kafka.record import MemoryRecords
 
-from harness import wire
-from harness.requests import BROKER, TOPIC, WAIT_SECONDS, Peer, batch, settled, until
+from harness.protocol import wire
+from harness.protocol.requests import BROKER, TOPIC, WAIT_SECONDS, Peer, batch, settled, until
 from reports import console
 from reports.clusters import restart
 

@@ -6,8 +6,8 @@ import struct
 import pytest
 from confluent_kafka.admin import NewTopic
 
-from harness.questions import compact_text, varint
-from harness.requests import WAIT_SECONDS, Peer, holds_within, plain, until
+from harness.protocol.questions import compact_text, varint
+from harness.protocol.requests import WAIT_SECONDS, Peer, holds_within, plain, until
 from reports import console
 
 pytestmark = pytest.mark.manual

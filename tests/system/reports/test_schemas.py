@@ -8,7 +8,7 @@ import runpy
 import pytest
 
 from harness import place
-from harness.requests import Peer, batch
+from harness.protocol.requests import Peer, batch
 from reports import console
 
 pytestmark = pytest.mark.manual

@@ -2,8 +2,8 @@
 and producer state are read, too, and each replica of an internal topic becomes the coordinator."""
 from confluent_kafka import IsolationLevel
 
-from harness import batches
-from harness.group_history import check_commits
+from harness.protocol import batches
+from harness.loads.group_history import check_commits
 from seams import checks, loads
 from seams.site import HOME, OFFSETS, STATES
 

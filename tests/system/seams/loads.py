@@ -10,7 +10,7 @@ import time
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
-from harness import traffic
+from harness.loads import traffic
 from harness.logs import quiet_log
 from seams.checks import Record
 

@@ -6,7 +6,7 @@ import time
 from confluent_kafka import ConsumerGroupTopicPartitions, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic, OffsetSpec
 
-from harness import batches
+from harness.protocol import batches
 from seams import loads
 from seams.loads import PARTITIONS, SECONDS
 

@@ -3,7 +3,7 @@ import time
 
 import pytest
 
-from harness.group_history import check_commits
+from harness.loads.group_history import check_commits
 from seams import checks
 from seams.audit import audit, check_transactions, wait_for_copies
 from seams.loads import BATCH_BYTES, PARTITIONS, Copier, Member, Transactor, Writer

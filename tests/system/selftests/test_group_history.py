@@ -1,8 +1,8 @@
-"""Each check of harness/group_history.py finds its violation."""
+"""Each check of harness/loads/group_history.py finds its violation."""
 
 import pytest
 
-from harness.group_history import check_commits, check_delivery_order, check_records
+from harness.loads.group_history import check_commits, check_delivery_order, check_records
 
 pytestmark = pytest.mark.quick
 

@@ -7,7 +7,8 @@ import time
 
 import pytest
 
-from harness import place, wire
+from harness import place
+from harness.protocol import wire
 from harness.broker import Process
 from harness.ports import free_port
 

@@ -5,7 +5,9 @@ import time
 
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 
-from harness import admins, batches, records, topics
+from harness import admins, topics
+from harness.loads import records
+from harness.protocol import batches
 from storage.common import Kafka, dump
 from transactions.common import check_client, transactional_producer
 

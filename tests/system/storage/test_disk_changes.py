@@ -6,7 +6,7 @@ import time
 import pytest
 
 from harness.ports import free_address
-from harness.questions import Connection, compact_array, compact_text
+from harness.protocol.questions import Connection, compact_array, compact_text
 from harness.waiting import eventually
 
 pytestmark = pytest.mark.timeout(180)

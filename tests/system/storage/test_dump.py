@@ -1,7 +1,8 @@
 """Apache Kafka's own dump tool reads every file of the data directory without an error."""
 import re
 
-from harness import admins, clients, records, topics
+from harness import admins, clients, topics
+from harness.loads import records
 from storage.common import dump
 
 METADATA = "__cluster_metadata-0"

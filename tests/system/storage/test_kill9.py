@@ -8,7 +8,8 @@ import time
 
 import pytest
 
-from harness import admins, clients, records, topics
+from harness import admins, clients, topics
+from harness.loads import records
 from storage.writer import Writer, verify
 
 ROUNDS = 50

@@ -11,8 +11,8 @@ import time
 
 import pytest
 
-from harness import traffic
-from harness.questions import compact_array, compact_text
+from harness.loads import traffic
+from harness.protocol.questions import compact_array, compact_text
 from harness.tools import Tools
 from storage.common import mount, separate_mounts
 

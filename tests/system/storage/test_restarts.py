@@ -8,7 +8,8 @@ import subprocess
 import threading
 import time
 
-from harness import admins, clients, records, topics
+from harness import admins, clients, topics
+from harness.loads import records
 from storage.writer import Writer, describe, verify
 
 ROUNDS = 12

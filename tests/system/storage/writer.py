@@ -1,7 +1,7 @@
 """An idempotent producer of numbered records, and the check of what it has written."""
 import time
 
-from harness import records
+from harness.loads import records
 from harness.logs import quiet_log
 
 PER_SECOND = 10_000

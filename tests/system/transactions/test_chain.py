@@ -17,7 +17,8 @@ from typing import NamedTuple
 import pytest
 from confluent_kafka import KafkaError, Producer, TopicPartition
 
-from harness import admins, batches
+from harness import admins
+from harness.protocol import batches
 from harness.waiting import now_ms
 from transactions.common import CONFIG, reader
 

@@ -8,7 +8,8 @@ import time
 
 import pytest
 
-from harness import batches, traffic
+from harness.loads import traffic
+from harness.protocol import batches
 from harness.zookeeper.brokers import BROKERS, ENSEMBLE, MAKERS, REPLICAS
 
 pytestmark = [pytest.mark.manual, pytest.mark.timeout(7200)]

@@ -6,7 +6,8 @@ import signal
 
 import pytest
 
-from harness import place, questions
+from harness import place
+from harness.protocol import questions
 from harness.logs import quiet_log
 from harness.ports import free_port
 from harness.tools import Tools

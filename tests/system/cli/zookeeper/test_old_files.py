@@ -6,7 +6,7 @@ import re
 import pytest
 
 from harness.ports import free_port
-from harness.zookeeper_server import JAAS, Server, zk_at
+from harness.zookeeper.zookeeper_server import JAAS, Server, zk_at
 
 pytestmark = pytest.mark.timeout(300)
 

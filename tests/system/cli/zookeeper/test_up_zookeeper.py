@@ -5,7 +5,7 @@ import pytest
 
 from harness.ports import free_port
 from harness.terminal import until
-from harness.zookeeper_server import zk_at
+from harness.zookeeper.zookeeper_server import zk_at
 
 pytestmark = pytest.mark.timeout(300)
 

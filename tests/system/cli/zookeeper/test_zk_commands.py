@@ -13,7 +13,7 @@ import pytest
 
 from harness.place import ROOT
 from harness.terminal import until
-from harness.zookeeper_server import JAAS, Server, zk_at
+from harness.zookeeper.zookeeper_server import JAAS, Server, zk_at
 
 pytestmark = [pytest.mark.quick, pytest.mark.timeout(300)]
 

@@ -4,7 +4,8 @@ import json
 import subprocess
 import time
 
-from harness import place, questions
+from harness import place
+from harness.protocol import questions
 from harness.cluster import Cluster, Node
 from harness.logs import quiet_log
 from harness.zookeeper import jars

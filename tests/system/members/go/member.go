@@ -1,4 +1,4 @@
-// A member of a consumer group with franz-go. harness/members.py describes its input and output.
+// A member of a consumer group with franz-go. harness/loads/members.py describes its input and output.
 package main
 
 import (

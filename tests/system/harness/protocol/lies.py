@@ -11,8 +11,8 @@ import struct
 import subprocess
 from typing import NamedTuple
 
-from harness import questions, wire
-from harness.questions import varint
+from harness.protocol import questions, wire
+from harness.protocol.questions import varint
 
 OWN_TOPICS = ("liar-a", "liar-b", "liar.c")
 OWN_NODES = (7, 8, -1, 2**31 - 1)

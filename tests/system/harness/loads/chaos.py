@@ -3,7 +3,7 @@ import threading
 import time
 from typing import NamedTuple
 
-from harness import questions
+from harness.protocol import questions
 
 # An attempt that takes longer is abandoned, and the next one uses a new connection: a broker may
 # wait for the response of a controller that is down.

@@ -7,7 +7,7 @@ import base64
 import struct
 from typing import NamedTuple
 
-from harness import wire
+from harness.protocol import wire
 
 CREATE_TOPICS, DELETE_TOPICS, METADATA, DESCRIBE_QUORUM = 19, 20, 3, 55
 LIST_OFFSETS, OFFSET_FETCH, FIND_COORDINATOR, LIST_TRANSACTIONS = 2, 9, 10, 66

@@ -8,7 +8,7 @@ from kafka.protocol import admin, consumer, metadata, producer
 from kafka.record import MemoryRecords
 from kafka.record.default_records import DefaultRecordBatchBuilder
 
-from harness import wire
+from harness.protocol import wire
 from harness.waiting import now_ms
 
 WAIT_SECONDS = 30

@@ -1,0 +1,1 @@
+"""Clients that keep a cluster busy, and the checks of what they wrote and read."""

@@ -1,0 +1,1 @@
+"""Kafka's protocol and files, without a client library."""
