@@ -372,7 +372,8 @@ private:
         ++epoch_;
         lab_.crash({});
         for (int i = 0; i < b / 64 - 1; ++i) {
-            lab_.lab().crash_at(lab_.lab().boundaries() + (a + i * 5U) % 12, crash_model(a));
+            const auto delay = static_cast<unsigned>(a + i * 5) % 12;
+            lab_.lab().crash_at(lab_.lab().boundaries() + delay, crash_model(a));
             open(Shutdown::unclean);
             lab_.crash(crash_model(b));
         }
