@@ -18,8 +18,7 @@ public:
         if (at != context.end() && (*at == '<' || *at == '>')) side_ = *at++;
         for (; at != context.end() && *at >= '0' && *at <= '9'; ++at)
             width_ = width_ * 10 + static_cast<std::size_t>(*at - '0');
-        if (at != context.end() && *at != '}') context.on_error("only a side and a width");
-        return at;
+        return at;  // fmt rejects what is left before the brace.
     }
 
 protected:
