@@ -103,13 +103,35 @@ Expected<void, IoError> remove_tree(const std::string& path) {
     return {};
 }
 
-Expected<std::string, IoError> make_temporary_directory(const std::string& prefix) {
+namespace {
+
+Expected<std::string, IoError> temporary_path(const std::string& name) {
     std::error_code error;
     const fs::path base = fs::temp_directory_path(error);
     if (error) return Unexpected{io_error(error.value(), "TMPDIR", "use it for temporary files")};
-    std::string path = (base / (prefix + "-XXXXXX")).string();
+    return (base / name).string();
+}
+
+}  // namespace
+
+Expected<std::string, IoError> make_temporary_directory(const std::string& prefix) {
+    std::string path = TRY(temporary_path(prefix + "-XXXXXX"));
     if (::mkdtemp(path.data()) == nullptr)
         return Unexpected{io_error(errno, path, "create the directory")};
+    return path;
+}
+
+Expected<std::string, IoError> user_temporary_directory(const std::string& prefix) {
+    const std::string path = TRY(temporary_path(prefix + "-" + std::to_string(::geteuid())));
+    struct stat status {};
+    if ((::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) ||
+        ::lstat(path.c_str(), &status) != 0)
+        return Unexpected{io_error(errno, path, "create the directory")};
+    // The name is predictable, so another user may have prepared the path to make us read their
+    // files or overwrite our own.
+    if (!S_ISDIR(status.st_mode) || status.st_uid != ::geteuid() ||
+        (status.st_mode & (S_IWGRP | S_IWOTH)) != 0)
+        return Unexpected{io_error(EACCES, path, "use it as a private directory")};
     return path;
 }
 

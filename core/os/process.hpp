@@ -72,6 +72,10 @@ Expected<void, IoError> remove_tree(const std::string& path);
 // Creates an empty directory with a unique name in TMPDIR or /tmp.
 Expected<std::string, IoError> make_temporary_directory(const std::string& prefix);
 
+// The directory PREFIX-UID in TMPDIR or /tmp, which all processes of this user share. Creates it if
+// it is missing. Fails with EACCES if the path is a link, or if another user can write to it.
+Expected<std::string, IoError> user_temporary_directory(const std::string& prefix);
+
 bool path_exists(const std::string& path);
 
 // The path of this program, to start it in another process.

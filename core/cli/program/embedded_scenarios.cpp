@@ -48,7 +48,8 @@ Expected<std::string, IoError> unpack_scenarios() {
         const std::string directory = fmt::format("{}/glasslog/{}", cache, embedded_digest());
         if (unpack_into(directory)) return directory;
     }
-    const std::string directory = TRY(os::make_temporary_directory("glasslog-scenarios-"));
+    const std::string temporary = TRY(os::user_temporary_directory("glasslog"));
+    const std::string directory = fmt::format("{}/{}", temporary, embedded_digest());
     TRY(unpack_into(directory));
     return directory;
 }

@@ -23,7 +23,7 @@ std::string_view embedded_digest();
 
 // Returns a directory with lessons/ and exhibits/, after writing the files that differ in it.
 // They are files, because the window and error messages refer to lessons by their paths. The
-// directory is in the user's cache, or a temporary one if the cache cannot be written.
+// directory is in the user's cache, or in TMPDIR if the cache cannot be written.
 Expected<std::string, IoError> unpack_scenarios();
 
 }  // namespace glasslog::cli

@@ -1,4 +1,5 @@
 """A program that is copied alone into an empty folder still has its lessons and exhibits."""
+import os
 import shutil
 
 import pytest
@@ -35,6 +36,34 @@ def test_the_command_lists_and_runs_exhibits(copied):
     assert page == (ROOT / "docs/exhibits.md").read_text()
     glasslog("sim exhibits run acks1-loss --trace run.trace")
     assert "invariant_violated" in glasslog("sim trace show run.trace --kind invariant_violated")
+
+
+@pytest.fixture
+def without_cache(tmp_path, monkeypatch):
+    """Makes the cache unwritable, even for root, and returns the empty TMPDIR."""
+    (tmp_path / "tmp").mkdir()
+    monkeypatch.setenv("XDG_CACHE_HOME", "/dev/null")
+    monkeypatch.setenv("TMPDIR", str(tmp_path / "tmp"))
+    return tmp_path / "tmp"
+
+
+def test_without_a_cache_all_runs_share_one_temporary_copy(copied, without_cache):
+    glasslog = copied("glasslog")
+
+    glasslog("sim play restaurant")
+    glasslog("sim exhibits list")
+
+    assert len(list(without_cache.glob("**/restaurant.scenario"))) == len(
+        list((ROOT / "scenarios/lessons").glob("**/restaurant.scenario")))
+
+
+def test_a_link_in_place_of_the_temporary_copy_is_refused(copied, without_cache, tmp_path):
+    (tmp_path / "victim").mkdir()
+    (without_cache / f"glasslog-{os.geteuid()}").symlink_to(tmp_path / "victim")
+
+    assert "set XDG_CACHE_HOME" in copied("glasslog")("sim play restaurant", code=2)
+
+    assert not list((tmp_path / "victim").iterdir())
 
 
 def test_the_window_shows_a_lesson(copied, tmp_path, monkeypatch):
