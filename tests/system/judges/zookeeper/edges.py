@@ -4,10 +4,12 @@ The three servers have tickTime=2000, containers and TTL nodes, and no reconfig.
 """
 
 import collections
+import re
 import socket
 import struct
 import time
 
+from harness.waiting import eventually
 from judges import recordings
 from judges.zookeeper.cases import FIRST, LEADER, OPEN, SECOND, ask_all
 from judges.zookeeper.wire import CODE, OPS, Connection, plain, put, put_multi
@@ -33,12 +35,25 @@ FREE = {
 }
 
 
+def open_socket(address):
+    host, port = address.rsplit(":", 1)
+    return socket.create_connection((host, int(port)), DUE_SECONDS)
+
+
+def applied_zxid(address):
+    """The last transaction in the tree of a server. `srvr` needs no session, which is a write."""
+    with open_socket(address) as connection, connection.makefile() as response:
+        connection.sendall(b"srvr")
+        return int(re.search(r"Zxid: (\w+)", response.read())[1], 16)
+
+
 class Dialog:
     """All frames of a run, as rows like those of the recording."""
 
     def __init__(self, leader, followers, recorded=()):
         self.addresses = {LEADER: leader, FIRST: followers[0], SECOND: followers[1]}
         self.rows, self.links, self.case, self.began = [], [], None, time.monotonic()
+        self.zxids = dict.fromkeys(self.addresses, 0)  # the highest that each server has shown
         self.is_due = collections.defaultdict(collections.deque)
         for row in recorded:
             if "case" in row:
@@ -72,6 +87,18 @@ class Dialog:
             link.sid, link.pw = hello["sessionId"], hello["passwd"]
         return link
 
+    def catch_up(self, server):
+        """Waits until `server` has every write that another server has acknowledged.
+
+        ZooKeeper permits a stale read at another server, so on a busy machine a case would see an
+        older tree than the recording has.
+        """
+        newest = max(self.zxids.values())
+        if self.zxids[server] < newest:
+            eventually(lambda: applied_zxid(self.addresses[server]) >= newest,
+                       f"the {server} did not reach the zxid {newest:#x}")
+            self.zxids[server] = newest
+
     def seconds_to_wait(self, number):
         due = self.is_due[self.case, number]
         return DUE_SECONDS if due and due.popleft() else SILENT_SECONDS
@@ -91,8 +118,7 @@ class Link:
 
     def __init__(self, dialog, number, server):
         self.dialog, self.number, self.server = dialog, number, server
-        host, port = dialog.addresses[server].rsplit(":", 1)
-        self.socket = socket.create_connection((host, int(port)), DUE_SECONDS)
+        self.socket = open_socket(dialog.addresses[server])
         self.xid, self.decoder, self.buffer = 0, Connection(), b""
 
     def note(self, sender, **fields):
@@ -103,6 +129,7 @@ class Link:
         self.note(sender, server=self.server, ms=ms, hex=frame.hex(), what=plain(what))
 
     def raw(self, frame):
+        self.dialog.catch_up(self.server)
         try:
             what = self.decoder.client(frame)
         except Exception:  # Some cases send invalid frames.
@@ -135,6 +162,8 @@ class Link:
             return self.note("server", closed=True)
         frame, self.buffer = self.buffer[4:end], self.buffer[end:]
         what = self.decoder.server(frame)
+        if isinstance(zxid := what.get("zxid"), str):  # An event has the number -1 instead.
+            self.dialog.zxids[self.server] = max(self.dialog.zxids[self.server], int(zxid, 16))
         if len(frame) < LOGGED_BYTES_MAX:
             self.note_frame("server", frame, what)
         return what
