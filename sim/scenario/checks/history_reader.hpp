@@ -1,7 +1,7 @@
 #pragma once
 
 // HistoryReader: reads the history of a real cluster from text, so that the invariants of the
-// simulator can check it (tests/interop, `glasslog sim history`). One entry per line, names without
+// simulator can check it (tests/system, `glasslog sim history`). One entry per line, names without
 // blanks, and the value is the rest of the line:
 //
 //   producer java 2 idempotent            passed the records 0 and 1; or: plain

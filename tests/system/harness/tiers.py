@@ -32,7 +32,7 @@ class Tiers:
         self.config = config
         self.left_out = []  # (subject, reason) for each test
 
-    @pytest.hookimpl(tryfirst=True)
+    @pytest.hookimpl(wrapper=True)
     def pytest_collection_modifyitems(self, items):
         kept, dropped, given = [], [], self.config.option
         is_long = given.tier == "soak" or given.long or given.count
@@ -42,10 +42,12 @@ class Tiers:
                 item.add_marker(subject)
             if is_long:
                 item.add_marker(pytest.mark.timeout(LONG_SECONDS), append=False)
+        yield  # Here -m and -k select, so that the summary has only tests that were asked for.
+        for item in items:
             reason = reason_to_leave_out(item, self.config.option)
             (dropped if reason else kept).append(item)
             if reason:
-                self.left_out.append((subject, reason))
+                self.left_out.append((subject_of(item.nodeid), reason))
         items[:] = kept
         self.config.hook.pytest_deselected(items=dropped)
         if hasattr(self.config, "workeroutput"):

@@ -1,5 +1,4 @@
-// Logins, ACLs and limits of a whole broker. tests/interop/security.py compares every API with
-// Kafka.
+// Logins, ACLs and limits of a whole broker. tests/system/security compares every API with Kafka.
 
 #include "core/base/encoding/base64.hpp"
 #include "core/protocol/api_list.hpp"
