@@ -22,12 +22,6 @@ constexpr std::size_t offset_digits = 20;
 constexpr std::size_t epoch_digits = 10;
 constexpr std::size_t stem_size = offset_digits + 1 + epoch_digits;
 
-// Types of control records. The key is a version (0) followed by the type.
-constexpr std::int16_t header_type = 3;
-constexpr std::int16_t footer_type = 4;
-constexpr std::int16_t kraft_version_type = 5;
-constexpr std::int16_t voters_type = 6;
-
 constexpr std::size_t control_key_size = 4;
 constexpr protocol::Version control_version{0};
 
@@ -152,13 +146,13 @@ private:
         if (!has_type) return refuse("control record without a type or value");
         const Bytes value = Bytes::copy_of(*record.value);
         switch (load_be<std::int16_t>(record.key->data() + 2)) {
-            case header_type:
+            case protocol::snapshot_header_type:
                 return take_header(value);
-            case kraft_version_type:
+            case protocol::kraft_version_type:
                 return take_kraft_version(value);
-            case voters_type:
+            case protocol::kraft_voters_type:
                 return take_voters(value);
-            case footer_type:
+            case protocol::snapshot_footer_type:
                 return take_footer(value);
             default:
                 return refuse("unexpected type of control record");
@@ -245,18 +239,18 @@ std::vector<Bytes> encode_snapshot(const Snapshot& snapshot, const SnapshotWriti
     writer.begin_control();
     protocol::SnapshotHeaderRecord header;
     header.last_contained_log_timestamp = snapshot.last_contained_time;
-    writer.add_control(header_type, header);
+    writer.add_control(protocol::snapshot_header_type, header);
     if (snapshot.kraft_version >= 1) {
         protocol::KRaftVersionRecord level;
         level.kraft_version = snapshot.kraft_version;
-        writer.add_control(kraft_version_type, level);
-        writer.add_control(voters_type, snapshot.voters);
+        writer.add_control(protocol::kraft_version_type, level);
+        writer.add_control(protocol::kraft_voters_type, snapshot.voters);
     }
     writer.begin_data();
     for (const Bytes& record : snapshot.records)
         writer.add_record(record);
     writer.begin_control();
-    writer.add_control(footer_type, protocol::SnapshotFooterRecord{});
+    writer.add_control(protocol::snapshot_footer_type, protocol::SnapshotFooterRecord{});
     return writer.finish();
 }
 

@@ -8,6 +8,7 @@
 #include "core/client/retries.hpp"
 #include "core/protocol/config_enums.hpp"
 #include "core/protocol/isolation_level.hpp"
+#include "core/protocol/messages/partitions/special_timestamps.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 
@@ -35,10 +36,9 @@ struct CreatedTopic {
     std::int16_t replication_factor = -1;
 };
 
-// Special timestamps of ListOffsets.
-inline constexpr std::int64_t latest_timestamp = -1;
-inline constexpr std::int64_t earliest_timestamp = -2;
-inline constexpr std::int64_t max_timestamp = -3;
+using protocol::earliest_timestamp;
+using protocol::latest_timestamp;
+using protocol::max_timestamp;
 
 // offset: -1 if no record has this timestamp or a later one.
 struct ListedOffset {

@@ -1,6 +1,7 @@
 #include "core/client/consumer/fetcher.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/protocol/messages/partitions/special_timestamps.hpp"
 #include "core/trace/event.hpp"
 
 #include <algorithm>
@@ -10,16 +11,13 @@
 namespace glasslog::client {
 namespace {
 
-constexpr std::int64_t latest = -1;
-constexpr std::int64_t earliest = -2;
-
 // Per partition: one that poll() reads, and one that is fetched meanwhile.
 constexpr std::size_t chunks_max = 2;
 
 std::int64_t timestamp_of(const StartAt& start) {
-    return std::visit(overloaded{[](Offset) { return latest; },
-                                 [](Earliest) { return earliest; },
-                                 [](Latest) { return latest; },
+    return std::visit(overloaded{[](Offset) { return protocol::latest_timestamp; },
+                                 [](Earliest) { return protocol::earliest_timestamp; },
+                                 [](Latest) { return protocol::latest_timestamp; },
                                  [](WallTime time) { return time.milliseconds(); }},
                       start);
 }

@@ -2,6 +2,7 @@
 
 #include "core/metadata/configs/values.hpp"
 #include "core/protocol/batch/record_batch.hpp"
+#include "core/protocol/messages/partitions/special_timestamps.hpp"
 
 namespace glasslog::coordinator::share {
 namespace {
@@ -41,11 +42,9 @@ void drop_last_after_gap(LogRead& read, Offset from) {
 }  // namespace
 
 std::int64_t start_timestamp(std::string_view reset, WallTime now) {
-    constexpr std::int64_t latest = -1;
-    constexpr std::int64_t earliest = -2;
     if (const auto ms = metadata::parse_reset_duration(reset))
         return std::max<std::int64_t>(now.milliseconds() - *ms, 0);
-    return reset == "latest" ? latest : earliest;
+    return reset == "latest" ? protocol::latest_timestamp : protocol::earliest_timestamp;
 }
 
 std::optional<Offset> chosen_start(const StartSearch& search) {

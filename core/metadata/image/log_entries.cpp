@@ -8,8 +8,6 @@ namespace glasslog::metadata {
 namespace {
 
 constexpr std::size_t batch_content_bytes_max = 64U << 20;
-constexpr std::int16_t kraft_version_type =
-    5;  // of a control record, in the key behind its version
 
 Expected<std::vector<LogEntry>, DecodeError> read_control(const protocol::BatchView& batch,
                                                           protocol::RecordIterator records) {
@@ -17,7 +15,7 @@ Expected<std::vector<LogEntry>, DecodeError> read_control(const protocol::BatchV
     while (records.next()) {
         const protocol::RecordView& record = records.record();
         if (!record.key || record.key->size() < 4 || !record.value) continue;
-        if (load_be<std::int16_t>(record.key->data() + 2) != kraft_version_type) continue;
+        if (load_be<std::int16_t>(record.key->data() + 2) != protocol::kraft_version_type) continue;
         const auto message =
             TRY(protocol::decode<protocol::KRaftVersionRecord>(Bytes::copy_of(*record.value),
                                                                protocol::Version(0)));

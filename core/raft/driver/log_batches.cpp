@@ -13,11 +13,6 @@ namespace {
 
 constexpr std::size_t batch_content_bytes_max = 64U << 20;
 
-// Types of control records. The key is a version (0) followed by the type.
-constexpr std::int16_t leader_change_type = 2;
-constexpr std::int16_t kraft_version_type = 5;
-constexpr std::int16_t kraft_voters_type = 6;
-
 // Builds a batch of control records.
 class ControlBatch {
 public:
@@ -51,11 +46,11 @@ Expected<void, DecodeError> describe_control(const protocol::RecordView& record,
     if (!record.key || record.key->size() < 4 || !record.value) return {};
     const auto type = load_be<std::int16_t>(record.key->data() + 2);
     const Bytes value = Bytes::copy_of(*record.value);
-    if (type == kraft_version_type) {
+    if (type == protocol::kraft_version_type) {
         auto level = protocol::decode<protocol::KRaftVersionRecord>(value, protocol::Version(0));
         if (!level) return Unexpected{std::move(level).error()};
         batch.kraft_version = level->kraft_version;
-    } else if (type == kraft_voters_type) {
+    } else if (type == protocol::kraft_voters_type) {
         auto voters = protocol::decode<protocol::VotersRecord>(value, protocol::Version(0));
         if (!voters) return Unexpected{std::move(voters).error()};
         batch.voters = VoterSet(std::move(voters->voters));
@@ -73,12 +68,12 @@ Bytes leader_change_batch(const LeaderChange& change, NodeId leader, const Batch
     for (const NodeId node : change.granting)
         message.granting_voters.push_back({node, {}});
     ControlBatch batch(stamp);
-    batch.add(leader_change_type, message);
+    batch.add(protocol::leader_change_type, message);
     if (!change.writes_voters) return batch.build();
     protocol::KRaftVersionRecord level;
     level.kraft_version = change.kraft_version;
-    batch.add(kraft_version_type, level);
-    batch.add(kraft_voters_type, voters_record(change.voters));
+    batch.add(protocol::kraft_version_type, level);
+    batch.add(protocol::kraft_voters_type, voters_record(change.voters));
     return batch.build();
 }
 
@@ -87,9 +82,9 @@ Bytes voters_batch(const VotersChange& change, const BatchStamp& stamp) {
     if (change.kraft_version) {
         protocol::KRaftVersionRecord level;
         level.kraft_version = *change.kraft_version;
-        batch.add(kraft_version_type, level);
+        batch.add(protocol::kraft_version_type, level);
     }
-    batch.add(kraft_voters_type, voters_record(change.voters));
+    batch.add(protocol::kraft_voters_type, voters_record(change.voters));
     return batch.build();
 }
 

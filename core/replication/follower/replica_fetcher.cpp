@@ -1,6 +1,7 @@
 #include "core/replication/follower/replica_fetcher.hpp"
 
 #include "core/protocol/messages/partitions/list_offsets.hpp"
+#include "core/protocol/messages/partitions/special_timestamps.hpp"
 #include "core/replication/follower/next_request.hpp"
 #include "core/replication/follower/received_batches.hpp"
 #include "core/replication/partition/isr.hpp"
@@ -14,17 +15,16 @@ namespace glasslog::replication {
 
 namespace {
 
+using protocol::earliest_local_timestamp;
+using protocol::earliest_timestamp;
+using protocol::latest_tiered_timestamp;
+using protocol::latest_timestamp;
+
 using protocol::FetchResponse;
 
 constexpr protocol::Version with_topic_ids{13};
 constexpr std::size_t in_flight_count_max = 2;
 constexpr Duration first_backoff = Duration::milliseconds(10);
-
-// Special timestamps of ListOffsets.
-constexpr std::int64_t latest = -1;
-constexpr std::int64_t earliest = -2;
-constexpr std::int64_t earliest_local = -4;
-constexpr std::int64_t latest_tiered = -5;
 
 Duration backoff(std::uint32_t failure_count, Duration longest) {
     const std::uint32_t doublings = std::min<std::uint32_t>(failure_count, 16);
@@ -297,8 +297,8 @@ void ReplicaFetcher::written(const PartitionId& id) {
 void ReplicaFetcher::ask_range(const PartitionId& id, const Requested& requested) {
     partitions_.at(id).is_busy = true;
     changed_.insert(id);
-    ask_offset(id, earliest, [this, id, requested](Listed start) {
-        ask_offset(id, latest, [this, id, requested, start](Listed end) {
+    ask_offset(id, earliest_timestamp, [this, id, requested](Listed start) {
+        ask_offset(id, latest_timestamp, [this, id, requested, start](Listed end) {
             if (!start || !end) return void(resume(id, "the range of the leader's log is unknown"));
             if (Replica* const replica = resume(id, {}))
                 replica->leader_range({requested, start->start, end->start});
@@ -310,8 +310,8 @@ void ReplicaFetcher::ask_range(const PartitionId& id, const Requested& requested
 void ReplicaFetcher::start_from_store(const PartitionId& id, const Requested& requested) {
     partitions_.at(id).is_busy = true;
     changed_.insert(id);
-    ask_offset(id, earliest_local, [this, id, requested](Listed local) {
-        ask_offset(id, latest_tiered, [this, id, requested, local](Listed copied) {
+    ask_offset(id, earliest_local_timestamp, [this, id, requested](Listed local) {
+        ask_offset(id, latest_tiered_timestamp, [this, id, requested, local](Listed copied) {
             if (!local || !copied) return void(resume(id, "the leader's tiers are unknown"));
             read_history(id, requested, {local->start, copied->start, copied->epoch});
         });

@@ -2,24 +2,13 @@
 // DeleteRecords. Followers answer only a Fetch of consumers that accept this (KIP-392).
 
 #include "core/base/check.hpp"
+#include "core/protocol/messages/partitions/special_timestamps.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/stepper.hpp"
 
 #include <algorithm>
 
 namespace glasslog::replication {
-
-namespace {
-
-// Special timestamps of ListOffsets.
-constexpr std::int64_t latest = -1;
-constexpr std::int64_t earliest = -2;
-constexpr std::int64_t of_max_timestamp = -3;
-constexpr std::int64_t earliest_local = -4;
-constexpr std::int64_t latest_tiered = -5;
-constexpr std::int64_t earliest_pending_upload = -6;
-
-}  // namespace
 
 // ------------------------------------------------------------------------------------------ errors
 
@@ -170,14 +159,14 @@ void Stepper::wake_watchers() {
 // ----------------------------------------------------------------------------------------- offsets
 
 void Stepper::on(const ListOffset& event) {
-    const bool is_by_time = event.timestamp >= 0 || event.timestamp == of_max_timestamp;
+    const bool is_by_time = event.timestamp >= 0 || event.timestamp == protocol::max_timestamp;
     const bool is_replica_fine = state_.role == Role::follower && !state_.is_failed;
     WireError error = event.reader.is_tool() && is_replica_fine
                           ? epoch_error(event.current_leader_epoch)
                           : read_error(event.current_leader_epoch);
     // Until a new leader has committed a record of its own, its high watermark can be lower than
     // that of its predecessor. A consumer must not see the end of the log go back (KIP-207).
-    const bool asks_for_end = is_by_time || event.timestamp == latest;
+    const bool asks_for_end = is_by_time || event.timestamp == protocol::latest_timestamp;
     const bool is_end_known = state_.high_watermark >= state_.epoch_start;
     const bool is_consumer = !event.reader.is_follower() && !event.reader.is_tool();
     if (error == WireError::none && asks_for_end && is_consumer && !is_end_known) {
@@ -203,15 +192,15 @@ ListOffsetReply Stepper::list_offset(std::int64_t timestamp, Offset upto) const 
     };
     const bool has_copies = state_.copied_end > state_.log_start;
     switch (timestamp) {
-        case latest:
+        case protocol::latest_timestamp:
             return {.offset = upto, .leader_epoch = state_.leader_epoch};
-        case earliest:
+        case protocol::earliest_timestamp:
             return at(state_.log_start);
-        case earliest_local:
+        case protocol::earliest_local_timestamp:
             return at(std::max(state_.log_start, state_.local_start));
-        case latest_tiered:
+        case protocol::latest_tiered_timestamp:
             return has_copies ? at(state_.copied_end - 1) : ListOffsetReply();
-        case earliest_pending_upload:
+        case protocol::earliest_pending_upload_timestamp:
             return has_copies && state_.copied_end < state_.log_end ? at(state_.copied_end)
                                                                     : ListOffsetReply();
         default:

@@ -1,8 +1,7 @@
 #pragma once
 
-// ListOffsets (API key 2): offsets by timestamp. Special timestamps: -1 latest, -2 earliest, -3
-// maximum timestamp (from version 7), -4 earliest local (8), -5 latest tiered (9), -6 earliest
-// pending upload (11).
+// ListOffsets (API key 2): offsets by timestamp, or by one of special_timestamps.hpp: -3 from
+// version 7, -4 from 8, -5 from 9, and -6 from 11.
 
 #include "core/protocol/api.hpp"
 #include "core/protocol/codec/walk.hpp"

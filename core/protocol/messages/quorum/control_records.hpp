@@ -8,6 +8,13 @@
 
 namespace glasslog::protocol {
 
+// The key of a control record is a version (0), followed by one of these types.
+inline constexpr std::int16_t leader_change_type = 2;
+inline constexpr std::int16_t snapshot_header_type = 3;
+inline constexpr std::int16_t snapshot_footer_type = 4;
+inline constexpr std::int16_t kraft_version_type = 5;
+inline constexpr std::int16_t kraft_voters_type = 6;
+
 // First record of a leader's epoch.
 struct LeaderChangeMessage {
     static constexpr std::string_view message_name = "LeaderChangeMessage";
