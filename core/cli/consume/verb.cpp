@@ -82,7 +82,7 @@ schema::Result<void> put_json(const client::ConsumedRecord& record,
     for (const client::Header& header : record.headers) {
         Json one;
         one["key"] = header.key;
-        one["value"] = json_of(header.value);
+        one["value"] = cli::json_of(header.value);
         headers.push_back(std::move(one));
     }
     out += to_line(json);

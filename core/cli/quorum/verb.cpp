@@ -167,7 +167,7 @@ ExitCode describe(const QuorumFlags& flags) {
         const std::string cluster =
             TRY(session.wait<std::string>([&](auto done) { admin.cluster_id(std::move(done)); }));
         if (flags.is_json) {
-            fmt::print("{}\n", to_text(json_of(view, cluster)));
+            fmt::print("{}\n", to_text(cli::json_of(view, cluster)));
             return {};
         }
         const bool shows_both = flags.shows_status == flags.shows_replication;

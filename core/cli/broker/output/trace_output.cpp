@@ -26,7 +26,7 @@ Expected<std::size_t, InputError> size_of(const std::string& text) {
         InputError{"--trace", fmt::format("'ring:{}' has no valid size", text), "ring:64MiB", {}}};
 }
 
-InputError unwritable(const IoError& error) {
+InputError unwritable_trace(const IoError& error) {
     return InputError{"--trace", error.text(), "a writable file", {}};
 }
 
@@ -46,14 +46,14 @@ Expected<std::unique_ptr<TraceOutput>, InputError> TraceOutput::open(
         output->ring_ = std::make_unique<trace::RingSink>(bytes);
     } else if (!where.empty()) {
         auto file = os::FileSink::create(where);
-        if (!file) return Unexpected{unwritable(file.error())};
+        if (!file) return Unexpected{unwritable_trace(file.error())};
         output->file_ = std::move(*file);
     }
     trace::Sink* const file =
         output->ring_ ? static_cast<trace::Sink*>(output->ring_.get()) : output->file_.get();
     output->feed_ = std::make_unique<os::TraceFeed>(file);
     const auto written = trace::write_header(*output->feed_, header);
-    if (!written) return Unexpected{unwritable(written.error())};
+    if (!written) return Unexpected{unwritable_trace(written.error())};
     return output;
 }
 
