@@ -8,6 +8,7 @@ mkdir -m 700 "$1"
 cd "$1"
 umask 022
 said=$(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 \
+    -addext keyUsage=critical,keyCertSign \
     -subj "/CN=Glasslog example CA" -keyout ca.key -out ca.pem 2>&1) || { echo "$said" >&2; exit 1; }
 
 for name in kafka1 kafka2 kafka3 admin; do

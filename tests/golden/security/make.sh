@@ -4,7 +4,10 @@
 set -eu
 export LC_ALL=C.UTF-8
 new_key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
-authority() { openssl req -x509 $new_key -keyout "$1.key" -out "$1.pem" -subj "/CN=$1" -days 36500; }
+authority() {
+    openssl req -x509 $new_key -keyout "$1.key" -out "$1.pem" -subj "/CN=$1" -days 36500 \
+        -addext keyUsage=critical,keyCertSign
+}
 # NAME SUBJECT AUTHORITY DAYS
 issue() {
     openssl req $new_key -keyout "$1.key" -subj "$2" -addext subjectAltName=DNS:localhost,IP:127.0.0.1 |

@@ -9,7 +9,7 @@ cd "$1"
 # authority FILE NAME
 authority() {
     openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj "/O=Glasslog/CN=$2" \
-        -keyout "$1.key" -out "$1.pem"
+        -addext keyUsage=critical,keyCertSign -keyout "$1.key" -out "$1.pem"
 }
 
 # leaf FILE SUBJECT AUTHORITY [HOST NAMES]
