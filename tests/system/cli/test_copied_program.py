@@ -10,11 +10,12 @@ pytestmark = [pytest.mark.quick, pytest.mark.timeout(180)]
 
 
 @pytest.fixture
-def copied(terminal, programs, tmp_path):
+def copied(terminal, programs, tmp_path, monkeypatch):
     """Copies a program into the empty folder of the terminal."""
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     yield lambda name: terminal.of(shutil.copy(programs[name], tmp_path))
     # The programs are large, and pytest keeps the folders of its last runs.
-    for program in tmp_path.glob("glasslog*"):
+    for program in [*tmp_path.glob("glasslog*"), *tmp_path.glob("**/bin/glasslog")]:
         program.unlink()
 
 
@@ -38,8 +39,17 @@ def test_the_command_lists_and_runs_exhibits(copied):
     assert "invariant_violated" in glasslog("sim trace show run.trace --kind invariant_violated")
 
 
+def test_an_unrelated_folder_does_not_hide_the_lessons(copied, terminal, tmp_path):
+    (tmp_path / "scenarios/lessons").mkdir(parents=True)
+    (tmp_path / "a/b/bin").mkdir(parents=True)
+    copied("glasslog")
+    program = (tmp_path / "glasslog").rename(tmp_path / "a/b/bin/glasslog")
+
+    assert "leader-crash" in terminal.of(program)("sim lessons")
+
+
 @pytest.fixture
-def without_cache(tmp_path, monkeypatch):
+def without_cache(copied, tmp_path, monkeypatch):
     """Makes the cache unwritable, even for root, and returns the empty TMPDIR."""
     (tmp_path / "tmp").mkdir()
     monkeypatch.setenv("XDG_CACHE_HOME", "/dev/null")
