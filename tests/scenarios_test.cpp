@@ -33,15 +33,26 @@ std::string read(const fs::path& path) {
     return {std::istreambuf_iterator<char>(stream), {}};
 }
 
-// Relative to scenarios/, sorted. The exhibits have tests of their own.
-std::vector<std::string> scenario_files() {
+// Relative to scenarios/, sorted.
+std::vector<std::string> all_files() {
     const fs::path root = fs::path(GLASSLOG_SOURCE_DIR) / "scenarios";
     std::vector<std::string> files;
     for (const auto& entry : fs::recursive_directory_iterator(root)) {
         const std::string file = fs::relative(entry.path(), root).string();
-        if (file.ends_with(".scenario") && !file.starts_with("exhibits/")) files.push_back(file);
+        if (file.ends_with(".scenario")) files.push_back(file);
     }
     std::ranges::sort(files);
+    return files;
+}
+
+bool is_exhibit(const std::string& file) {
+    return file.starts_with("exhibits/");
+}
+
+// The exhibits have tests of their own.
+std::vector<std::string> scenario_files() {
+    std::vector<std::string> files = all_files();
+    std::erase_if(files, is_exhibit);
     return files;
 }
 
@@ -143,6 +154,20 @@ std::string recorded_hash(const std::string& file) {
     return "not recorded";
 }
 
+void expect_recorded_hash(const std::string& file, const RunReport& report) {
+    EXPECT_EQ(fmt::format("{:016x}", report.hash), recorded_hash(file))
+        << "if " << file << " is meant to change, run tests/golden/record_hashes.sh";
+}
+
+TEST(RecordedHashTest, ExercisesAndExhibitsHaveTheirs) {
+    for (const std::string& file : all_files()) {
+        // This exhibit shows a server that ends at a CHECK, so its run has no hash.
+        if (file.ends_with("/zk-unappliable-write.scenario")) continue;
+        if (is_exercise(file) || is_exhibit(file))
+            expect_recorded_hash(file, run_scenario(load(file), 1));
+    }
+}
+
 class ScenarioFile : public testing::TestWithParam<std::string> {};
 
 TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
@@ -156,10 +181,7 @@ TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
         const RunReport report = run_scenario(scenario, seed);
         const RunCode expected = is_twin ? RunCode::violated : RunCode::holds;
         ASSERT_EQ(report.code, expected) << report_text(report);
-        if (seed == 1) {
-            EXPECT_EQ(fmt::format("{:016x}", report.hash), recorded_hash(GetParam()))
-                << "if this run is meant to change, run tests/golden/record_hashes.sh";
-        }
+        if (seed == 1) expect_recorded_hash(GetParam(), report);
         const std::int64_t kafka_load = report.acked + 30 * report.topics_acked;
         ASSERT_GT(scenario.brokers.empty() ? report.znode_changes : kafka_load, load_min)
             << report_text(report);

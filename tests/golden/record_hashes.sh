@@ -5,7 +5,8 @@
 set -euo pipefail
 program=$(realpath "${1:?name the glasslog program}")
 cd "$(dirname "$(readlink -f "$0")")/../../scenarios"
-hashes=$(find lessons regressions -name '*.scenario' ! -path 'lessons/exercises/*' | LC_ALL=C sort | while read -r file; do
+# One exhibit ends at a CHECK, and has no hash.
+hashes=$(find . -name '*.scenario' ! -name zk-unappliable-write.scenario -printf '%P\n' | LC_ALL=C sort | while read -r file; do
     report=$("$program" sim run "$file" --seed 1 --json) || [ $? -eq 1 ] || exit  # A twin violates a property.
     echo "$file $(grep -oP '"hash":"\K[0-9a-f]+' <<<"$report")"
 done)
