@@ -35,13 +35,16 @@ def test_no_acknowledged_record_is_lost_through_faults(cluster, options, tmp_pat
     faults = tuple(options.faults.split(",")) if options.faults else FAULTS
     assert set(faults) <= set(FAULTS), f"--faults takes {','.join(FAULTS)}"
     rounds = options.count(ROUNDS, ROUNDS_FULL)
+    no_network = None
     try:
         network = cluster.enter(Network(3)) if "cut" in faults else None
     except pytest.skip.Exception as reason:
         faults, network = tuple(f for f in faults if f != "cut"), None
-        print(f"  no cut links: {reason}")
+        no_network = reason
     print(f"  {rounds} rounds with seed {options.seed}, faults {', '.join(faults)}")
     run_rounds(options, tmp_path, cluster(3, CONFIG, network=network), faults, rounds)
+    if no_network:
+        pytest.skip(f"the other faults passed, but no link was cut: {no_network}")
 
 
 @pytest.mark.manual

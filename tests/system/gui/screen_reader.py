@@ -35,31 +35,31 @@ def use_window(program):
                 desktop = pyatspi.Registry.getDesktop(0)
                 desktop.clearCache()
                 return [node for node in descendants(desktop)
-                        if node.name == name and node.getRoleName() == role]
+                        if node.name == name and node.getRole() == role]
             except GLib.Error:  # the object has just disappeared
                 return None
-        return wait_for(f"{role} '{name}'", find)[0]
+        return wait_for(f"'{name}'", find)[0]
 
     def press(node):
         node.queryAction().doAction(0)
 
     window = subprocess.Popen([program, "--lesson", "leader-crash", "--stop", "2", "--lang", "en"])
     try:
-        broker = named("broker b1", "list item")
+        broker = named("broker b1", pyatspi.ROLE_LIST_ITEM)
         assert "state: running" in broker.description, broker.description
         assert broker.getState().contains(pyatspi.STATE_FOCUSABLE)
         press(broker)
         press(wait_for("an enabled crash", lambda: [
-            item for item in [named("Crash", "menu item")]
+            item for item in [named("Crash", pyatspi.ROLE_MENU_ITEM)]
             if item.getState().contains(pyatspi.STATE_ENABLED)])[0])
         wait_for("a crashed broker",
-                 lambda: "crashed" in named("broker b1", "list item").description)
-        press(named("Português", "menu item"))
-        press(named("Sair", "menu item"))
-        press(named("Descartar", "push button"))
+                 lambda: "crashed" in named("broker b1", pyatspi.ROLE_LIST_ITEM).description)
+        press(named("Português", pyatspi.ROLE_MENU_ITEM))
+        press(named("Sair", pyatspi.ROLE_MENU_ITEM))
+        press(named("Descartar", pyatspi.ROLE_PUSH_BUTTON))
         assert window.wait(SECONDS_MAX) == 0
         window = subprocess.Popen([program, "--lesson", "leader-crash"])
-        named("Começar (Espaço)", "push button")
+        named("Começar (Espaço)", pyatspi.ROLE_PUSH_BUTTON)
     finally:
         window.kill()
     print("a screen reader can select and crash a broker; the language is remembered")

@@ -6,19 +6,27 @@ from pathlib import Path
 import pytest
 
 SECONDS_MAX = 200
+# The CMake option without which a program does not exist. All other programs belong to the tests.
+OPTIONS = {"glasslog": None, "glasslog-gui": "GLASSLOG_GUI", "glasslog-serde": "GLASSLOG_SERDE"}
 
 
 class Programs:
-    """`programs["digest"]` is the path of that program; the test is skipped if it is not built."""
+    """`programs["digest"]` is the path of that program.
+
+    If it is missing, the test fails; it is skipped only if an option of the build leaves it out.
+    """
 
     def __init__(self, build):
         self.build = Path(build).resolve()
 
     def __getitem__(self, name):
         path = self.build / "bin" / name
-        if not os.access(path, os.X_OK):
-            pytest.skip(f"{path} does not exist: build the target {name}")
-        return path
+        if os.access(path, os.X_OK):
+            return path
+        option, cache = OPTIONS.get(name, "GLASSLOG_TESTS"), self.build / "CMakeCache.txt"
+        if option and cache.exists() and f"\n{option}:BOOL=OFF\n" in cache.read_text():
+            pytest.skip(f"a build with {option}=OFF has no {name}")
+        return pytest.fail(f"{path} does not exist: build the target {name}", pytrace=False)
 
 
 class Command:

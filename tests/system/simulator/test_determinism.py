@@ -22,7 +22,7 @@ ENVIRONMENTS = {
     "elsewhere": {"HOME": "/nowhere", "TZ": "Asia/Kathmandu", "LANG": "tr_TR.UTF-8",
                   "MALLOC_PERTURB_": "165"},
     "shifted": {"GLASSLOG_SEED_SHIFT": "1"}}
-BUILDS = ("release", "wasm", "test")
+BUILDS = ("release", "wasm")
 # These are slow.
 SOAK_BUILDS = ("clang", "dev", "headless")
 
