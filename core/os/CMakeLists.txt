@@ -1,4 +1,4 @@
-find_package(Boost 1.81 REQUIRED)
+find_package(Boost 1.81 REQUIRED CONFIG)
 glasslog_library(glasslog_os
     SOURCES files.cpp interprocess.cpp io_error.cpp os_clock.cpp os_node.cpp os_random.cpp process.cpp
         termination_handler.cpp

@@ -19,8 +19,6 @@ glasslog_library(glasslog_serde
 target_include_directories(glasslog_serde SYSTEM PRIVATE ${VALIJSON})
 add_executable(glasslog-serde serde/main.cpp)
 target_link_libraries(glasslog-serde PRIVATE glasslog_serde glasslog_warnings)
-# clang warns about the macros of the Avro library.
-target_compile_options(glasslog_serde PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>)
 # Most of the time is spent in pipes and in the libraries; optimized templates would only slow the build.
 target_compile_options(glasslog_serde PRIVATE ${GLASSLOG_COLD_FLAGS})
 target_compile_options(glasslog-serde PRIVATE ${GLASSLOG_COLD_FLAGS})

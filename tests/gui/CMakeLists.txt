@@ -14,6 +14,6 @@ target_compile_options(gui_test PRIVATE -O0)  # compiles in half the time
 target_compile_definitions(gui_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glasslog>"
     GLASSLOG_GUI_BINARY="$<TARGET_FILE:glasslog-gui>")
 add_dependencies(gui_test glasslog glasslog-gui)
-set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen")
+set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen" COST 100)
 
 add_subdirectory(browser)

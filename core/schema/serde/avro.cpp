@@ -137,12 +137,16 @@ Result<std::string> symbol_json(const avro_value_t& value) {
     return string_json(avro_schema_enum_get(schema, index));
 }
 
+avro_type_t type_of(const avro_value_t& value) {
+    return value.iface->get_type(value.iface, value.self);
+}
+
 Result<std::string> scalar_json(const avro_value_t& value) {
     const void* bytes = nullptr;
     const char* text = nullptr;
     std::size_t size = 0;
     int truth = 0;
-    switch (avro_value_get_type(&value)) {
+    switch (type_of(value)) {
         case AVRO_INT32:
             return number_json(value, value.iface->get_int);
         case AVRO_INT64:
@@ -178,7 +182,7 @@ Result<void> append_union(avro_value_t value, int depth, std::string& out) {
     int index = 0;
     TRY(checked(avro_value_get_current_branch(&value, &branch)));
     TRY(checked(avro_value_get_discriminant(&value, &index)));
-    if (avro_value_get_type(&branch) == AVRO_NULL || !is_ambiguous(schema))
+    if (type_of(branch) == AVRO_NULL || !is_ambiguous(schema))
         return append_json(branch, depth, out);
     if (depth == depth_max) return invalid("nested more than {} deep", depth_max);
     out += '{' + TRY(string_json(full_name(branch_of(schema, index)))) + ':';
@@ -191,7 +195,7 @@ Result<void> append_union(avro_value_t value, int depth, std::string& out) {
 Result<void> append_json(avro_value_t value, int depth, std::string& out) {
     if (out.size() > field_bytes_max)
         return invalid("its JSON has more than {} bytes", field_bytes_max);
-    const avro_type_t type = avro_value_get_type(&value);
+    const avro_type_t type = type_of(value);
     if (type == AVRO_UNION) return append_union(value, depth, out);
     if (type != AVRO_ARRAY && type != AVRO_MAP && type != AVRO_RECORD) {
         out += TRY(scalar_json(value));
@@ -258,7 +262,7 @@ bool has_zero(std::string_view name) {
 
 // False if the JSON value does not have the type of `value`.
 bool set_scalar(avro_value_t value, const Json& json) {
-    const avro_type_t type = avro_value_get_type(&value);
+    const avro_type_t type = type_of(value);
     if (type == AVRO_NULL) return json.is_null();
     if (type == AVRO_BOOLEAN)
         return json.is_boolean() && avro_value_set_boolean(&value, json.get<bool>()) == 0;
@@ -330,7 +334,7 @@ public:
 
     Result<void> fill(avro_value_t value, const Json& json, const Place& place) const {
         if (place.depth > depth_max) return invalid("nested more than {} deep", depth_max);
-        const avro_type_t type = avro_value_get_type(&value);
+        const avro_type_t type = type_of(value);
         if (type == AVRO_UNION) return fill_union(value, json, place);
         if (type == AVRO_RECORD && json.is_object()) return fill_record(value, json, place);
         if ((type == AVRO_MAP && json.is_object()) || (type == AVRO_ARRAY && json.is_array()))
