@@ -40,7 +40,7 @@ wait_for() {
 }
 
 search() {
-    say "1/4 the simulator tests the broker's replication, and finds a mistake that we plant in it"
+    say "1/4 the simulator tests the broker's replication, and finds a mistake that we plant in it: 5 s"
     local report rule=truncation=own_high_watermark
     note "Brokers crash, lose power and miss messages at random, while clients write."
     report=$("$ours" sim partitions --seeds 1..100) || die "a property is violated: $report"
@@ -52,7 +52,7 @@ search() {
 }
 
 simulate() {
-    say "2/4 the leader crashes, in the simulator (the code of the real broker, seed 22)"
+    say "2/4 the leader crashes, in the simulator (the code of the real broker, seed 22): 2 s"
     "$ours" sim run "$scenario" --seed 22 --trace "$trace"
 }
 
@@ -144,7 +144,7 @@ same() { cmp "$1" "$2" || die "$3"; }
 on_real_processes() {
     local client=kcat node
     command -v kcat >/dev/null || client="glasslog produce"
-    say "3/4 the same with three real processes, while $client writes"
+    say "3/4 the same with three real processes, while $client writes: 15 s"
     start_cluster
     "$ours" topic create orders --partitions 1 --replication-factor 3 --config min.insync.replicas=2 \
         --bootstrap-server "$bootstrap"

@@ -5,7 +5,7 @@ As a compiler launcher it runs the compiler and appends one line to LOG:
 
     cmake -DCMAKE_CXX_COMPILER_LAUNCHER="build_cost.py;run;LOG" ...
 
-Afterwards it prints the sums by folder and the slowest objects:
+Afterwards it prints the sum and the slowest objects:
 
     build_cost.py report LOG [ROWS]
 
@@ -13,79 +13,78 @@ and fails if the sum is above the budget:
 
     build_cost.py check LOG
 """
-import resource
+import os
+import statistics
 import subprocess
 import sys
-from collections import defaultdict
 from pathlib import Path
 
 # Machines differ by a factor of two, so the unit is the CPU time of compiling calibration.cpp.
+# It is measured after each bundle, because the speed of a machine changes with its load.
 BUDGET_UNITS = 0
-CALIBRATION = ["clang++-19", "-std=c++20", "-O0", "-g0", "-c", "-o", "/dev/null",
+CALIBRATION = ["clang++-19", "-std=c++20", "-O0", "-g0", "-c", "-o", os.devnull,
                Path(__file__).with_name("calibration.cpp")]
 
 
+def measure(log, command):
+    """Runs a compiler, appends its CPU seconds, MiB and output to the log, and returns its exit code."""
+    _, status, used = os.wait4(subprocess.Popen(command).pid, 0)
+    output = command[command.index("-o") + 1]
+    with open(log, "a", encoding="utf-8") as out:
+        out.write(f"{used.ru_utime + used.ru_stime:.2f}\t{used.ru_maxrss // 1024}\t{output}\n")
+    return os.waitstatus_to_exitcode(status)
+
+
 def run(log, command):
-    code = subprocess.call(command)
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    if "-c" in command and "-o" in command:
-        output = command[command.index("-o") + 1]
-        with open(log, "a", encoding="utf-8") as out:
-            out.write(f"{used.ru_utime + used.ru_stime:.2f}\t{used.ru_maxrss // 1024}\t{output}\n")
+    code = measure(log, command)
+    if code == 0 and "CMakeFiles/bundle_" in command[command.index("-o") + 1]:
+        return measure(log, CALIBRATION)
     return code
 
 
+def read(log):
+    """(CPU seconds, MiB) by the source of each object, and the seconds of each calibration."""
+    objects, calibrations = {}, []
+    for line in Path(log).read_text(encoding="utf-8").splitlines():
+        seconds, mebibytes, output = line.split("\t")
+        if output == os.devnull:
+            calibrations.append(float(seconds))
+        else:
+            objects[source_of(output)] = (float(seconds), int(mebibytes))
+    return objects, calibrations
+
+
 def source_of(output):
-    """core/log/CMakeFiles/glasslog_log.dir/epoch_cache.cpp.o -> core/log/epoch_cache.cpp"""
+    """core/os/CMakeFiles/glasslog_os_web.dir/Unity/unity_0_cxx.cxx.o -> glasslog_os_web
+    core/base/CMakeFiles/glasslog_base.dir/text/json.cpp.o -> core/base/text/json.cpp
+    """
     folder, _, rest = output.partition("CMakeFiles/")
-    return folder + rest.partition("/")[2].removesuffix(".o")
-
-
-def folder_of(source):
-    parts = source.split("/")[:-1]
-    return "/".join(parts[:2]) if parts[0] in ("core", "sim", "gui") else parts[0]
+    target, _, source = rest.partition(".dir/")
+    if source.startswith("Unity/"):
+        number = source.split("_")[1]
+        return target if number == "0" else f"{target} ({number})"
+    return folder + source.removesuffix(".o")
 
 
 def report(log, rows):
-    objects = {}  # a line that comes later replaces the one of an earlier build
-    with open(log, encoding="utf-8") as lines:
-        for line in lines:
-            seconds, mebibytes, output = line.rstrip("\n").split("\t")
-            objects[source_of(output)] = (float(seconds), int(mebibytes))
-    folders = defaultdict(list)
-    for source, (seconds, _) in objects.items():
-        folders[folder_of(source)].append(seconds)
+    objects, _ = read(log)
     total = sum(seconds for seconds, _ in objects.values())
-    print(f"{total / 60:.1f} CPU-minutes for {len(objects)} objects\n")
-    print("  CPU s  objects  mean  folder")
-    for folder, costs in sorted(folders.items(), key=lambda item: -sum(item[1])):
-        print(f"{sum(costs):7.1f} {len(costs):8} {sum(costs) / len(costs):5.1f}  {folder}")
-    print("\n  CPU s  MiB  slowest objects")
+    print(f"{total / 60:.1f} CPU-minutes for {len(objects)} objects")
+    print("\n  CPU s   MiB  slowest objects")
     for source, (seconds, mebibytes) in sorted(objects.items(), key=lambda item: -item[1][0])[:rows]:
-        print(f"{seconds:7.1f} {mebibytes:4}  {source}")
-
-
-def calibration_seconds():
-    """The median CPU time of five compilations."""
-    def children():
-        used = resource.getrusage(resource.RUSAGE_CHILDREN)
-        return used.ru_utime + used.ru_stime
-
-    times = []
-    for _ in range(5):
-        before = children()
-        subprocess.run(CALIBRATION, check=True)
-        times.append(children() - before)
-    return sorted(times)[2]
+        print(f"{seconds:7.1f} {mebibytes:5}  {source}")
 
 
 def check(log):
     """Prints the cost in units; 1 if it is above the budget."""
-    with open(log, encoding="utf-8") as lines:
-        seconds = sum(float(line.split("\t")[0]) for line in lines)
-    unit = calibration_seconds()
-    print(f"\n{seconds / unit:.0f} units of {unit:.2f} s; the budget is {BUDGET_UNITS}")
-    if seconds / unit <= BUDGET_UNITS:
+    objects, calibrations = read(log)
+    if not calibrations:
+        print(f"{log} has no calibration: the build had no bundles", file=sys.stderr)
+        return 1
+    unit = statistics.mean(calibrations)
+    units = sum(seconds for seconds, _ in objects.values()) / unit
+    print(f"\n{units:.0f} units of {unit:.2f} s; the budget is {BUDGET_UNITS}")
+    if units <= BUDGET_UNITS:
         return 0
     print("the demo's build is above its budget: begin with the slowest objects", file=sys.stderr)
     return 1
