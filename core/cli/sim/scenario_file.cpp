@@ -90,17 +90,21 @@ Expected<ScenarioFile, InputError> expand(const From& from, const std::string& p
 
 }  // namespace
 
+std::optional<std::string> source_tree() {
+    const fs::path preset = fs::path(os::executable_path()).parent_path().parent_path();
+    const fs::path builds = preset.parent_path();
+    if (builds.filename() != "build" || !os::path_exists(preset / "CMakeCache.txt"))
+        return std::nullopt;
+    return builds.parent_path();
+}
+
 std::string lessons_directory() {
     const fs::path bin = fs::path(os::executable_path()).parent_path();
     const fs::path installed = (bin / "../share/glasslog/lessons").lexically_normal();
     if (os::is_directory(installed)) return installed;
-    // In a source tree, a lesson that is being written needs no build. Above a program that is not
-    // in build/PRESET/bin, a folder of that name could be anybody's.
-    const fs::path builds = bin.parent_path().parent_path();
-    const fs::path source = builds.parent_path() / "scenarios/lessons";
-    const bool is_built_here =
-        builds.filename() == "build" && os::path_exists(bin.parent_path() / "CMakeCache.txt");
-    if (is_built_here && os::is_directory(source)) return source;
+    // In a source tree, a lesson that is being written needs no build.
+    if (const auto root = source_tree(); root && os::is_directory(*root + "/scenarios/lessons"))
+        return *root + "/scenarios/lessons";
     const auto unpacked = unpack_scenarios();
     if (unpacked) return *unpacked + "/lessons";
     fmt::print(stderr,

@@ -7,6 +7,7 @@
 #include "core/os/process.hpp"
 #include "sim/scenario/parser/scenario_parser.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,10 @@ struct ScenarioFile {
     std::string text;  // with `from` expanded
     sim::Scenario scenario;
 };
+
+// The root of the source tree, if this program is in its build/PRESET/bin. Above any other program,
+// a folder with the right name could be anybody's.
+std::optional<std::string> source_tree();
 
 // That of an installation, or of the source tree, or else a copy of the embedded lessons.
 std::string lessons_directory();

@@ -39,13 +39,16 @@ def test_the_command_lists_and_runs_exhibits(copied):
     assert "invariant_violated" in glasslog("sim trace show run.trace --kind invariant_violated")
 
 
-def test_an_unrelated_folder_does_not_hide_the_lessons(copied, terminal, tmp_path):
+def test_unrelated_folders_are_not_taken_for_the_source_tree(copied, terminal, tmp_path):
+    (tmp_path / "a/wasm/bin").mkdir(parents=True)
+    (tmp_path / "a/wasm/bin/page.html").write_text("@SCENARIOS@")
     (tmp_path / "scenarios/lessons").mkdir(parents=True)
     (tmp_path / "a/b/bin").mkdir(parents=True)
     copied("glasslog")
     program = (tmp_path / "glasslog").rename(tmp_path / "a/b/bin/glasslog")
 
     assert "leader-crash" in terminal.of(program)("sim lessons")
+    assert "./run page" in terminal.of(program)("sim page acks --out page.html", code=2)
 
 
 @pytest.fixture

@@ -127,8 +127,9 @@ Expected<std::vector<Entry>, InputError> read_entries(std::vector<std::string> a
 std::string default_template() {
     const fs::path bin = fs::path(os::executable_path()).parent_path();
     const fs::path installed = (bin / "../share/glasslog/page.html").lexically_normal();
-    if (os::path_exists(installed)) return installed;
-    return (bin / "../../wasm/bin/page.html").lexically_normal();
+    const auto root = source_tree();
+    if (os::path_exists(installed) || !root) return installed;
+    return *root + "/build/wasm/bin/page.html";
 }
 
 Expected<std::string, InputError> read_template(const std::string& path) {
@@ -149,11 +150,11 @@ Expected<std::string, InputError> read_template(const std::string& path) {
 }
 
 ExitCode write_page(const PageFlags& flags) {
-    const auto entries = read_entries(flags.lessons);
-    if (!entries) return complain("sim page", entries.error());
     auto page =
         read_template(flags.template_path.empty() ? default_template() : flags.template_path);
     if (!page) return complain("sim page", page.error());
+    const auto entries = read_entries(flags.lessons);
+    if (!entries) return complain("sim page", entries.error());
     page->replace(page->find(marker), marker.size(), entries_json(*entries));
     if (const auto written = write_output(flags.out, *page); !written)
         return complain("sim page", fmt::format("--out: {}", written.error().text()));
