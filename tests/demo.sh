@@ -190,7 +190,7 @@ show() {
     try "glasslog-gui" "the course, from its first lesson"
     try "glasslog broker --data /tmp/glasslog" "one broker for Kafka clients"
     try "glasslog up --nodes 3" "a cluster of three"
-    try "./run build" "the optimized programs, in build/release/bin"
+    try "./run build" "faster programs, after a much longer build"
     note "README.md continues with these, and with a search for a failing seed."
 }
 
