@@ -1,8 +1,8 @@
 #pragma once
 
 // Expected<T, E>: a value, or the error that prevented it. For failures that can occur in a correct
-// program. Ignoring one is a compile error (-Werror=unused-result); to ignore it deliberately, use
-// ignore(x, "why").
+// program. Ignoring one is a warning, and an error with GLASSLOG_WERROR; to ignore it deliberately,
+// use ignore(x, "why").
 
 #include "core/base/check.hpp"
 
