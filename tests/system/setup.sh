@@ -8,8 +8,9 @@
 #   tests/system/setup.sh --with PART
 #
 # A PART takes minutes or needs another toolchain, so it is installed by the test that needs it:
-# java, kcat, kafkajs, confluent-js, franz-go, sarama, librdkafka-suite, kafka-python-suite,
-# kafka-store; and for zookeeper/: zookeeper, zookeeper-classes, kafka39, kazoo, kazoo-suite.
+# java, kcat, kafkajs, confluent-js, franz-go, sarama, kafka-go, librdkafka-suite,
+# kafka-python-suite, kafka-store; and for zookeeper/: zookeeper, zookeeper-classes, kafka39, kazoo,
+# kazoo-suite.
 set -euo pipefail
 part=
 if [ "${1:-}" = --with ]; then
@@ -135,6 +136,8 @@ install_franz_go() { cd "$here/members/go" && go build -buildvcs=false -o "$dir/
 
 install_sarama() { cd "$here/members/sarama" && go build -buildvcs=false -o "$dir/sarama" .; }
 
+install_kafka_go() { cd "$here/members/kafka-go" && go build -buildvcs=false -o "$dir/kafka-go" .; }
+
 install_librdkafka_suite() { make -C "$librdkafka/tests" build; }
 
 # The package lacks two files that its tests import. service.py starts brokers, which we do instead.
@@ -186,6 +189,7 @@ if [ -n "$part" ]; then
     librdkafka-suite) for step in npm_packages librdkafka{,_suite}; do once $step "$packages"; done ;;
     franz-go) once franz_go "$here"/members/go/* ;;
     sarama) once sarama "$here"/members/sarama/* ;;
+    kafka-go) once kafka_go "$here"/members/kafka-go/* ;;
     kafka-python-suite) once kafka_python_suite "$here/requirements.txt" ;;
     kafka-store) once kafka_store "$here/pom.xml" ;;
     zookeeper | kafka39)

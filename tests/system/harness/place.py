@@ -54,6 +54,12 @@ def java_command(*arguments):
     ]
 
 
+def go_command(client, role):
+    """The program of a Go client in members/; `role` is member, transactor or share."""
+    install(client)
+    return [installed() / client, role]
+
+
 def kcat_command(*arguments):
     if not shutil.which("kcat"):
         install("kcat")

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -42,8 +43,22 @@ public final class Member implements ConsumerRebalanceListener {
         partitions.forEach(one -> System.out.println("revoked " + one.partition()));
     }
 
+    private static Map<String, Object> connection(String servers) {
+        Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", servers));
+        if (System.getenv("SASL_MECHANISM") != null) {
+            config.put("security.protocol", "SASL_PLAINTEXT");
+            config.put("sasl.mechanism", System.getenv("SASL_MECHANISM"));
+            config.put("sasl.jaas.config", String.format(
+                    "%s required username=\"%s\" password=\"%s\";",
+                    ScramLoginModule.class.getName(),
+                    System.getenv("SASL_USERNAME"), System.getenv("SASL_PASSWORD")));
+        }
+        return config;
+    }
+
     private static Map<String, Object> config(String servers, String group, String mode) {
-        Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", servers,
+        Map<String, Object> config = connection(servers);
+        config.putAll(Map.of(
                 "group.id", group, "auto.offset.reset", "earliest", "enable.auto.commit", false));
         if (mode.equals("consumer")) {
             config.put("group.protocol", "consumer");
@@ -74,7 +89,7 @@ public final class Member implements ConsumerRebalanceListener {
 
     private static void produceInput(String servers, String topic) {
         var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", servers), text, text)) {
+        try (var producer = new KafkaProducer<>(connection(servers), text, text)) {
             for (Scanner input = new Scanner(System.in); input.hasNext(); ) {
                 int partition = input.nextInt();
                 String value = input.next();

@@ -9,7 +9,9 @@ function withKafkaJs() {
   const { Kafka, PartitionAssigners, Partitioners } = require("kafkajs");
   const retry = { retries: 100, maxRetryTime: 1000 };
   const logCreator = () => ({ log }) => console.error(JSON.stringify(log));
-  const kafka = new Kafka({ brokers: servers.split(","), retry, logCreator });
+  const { SASL_MECHANISM, SASL_USERNAME: username, SASL_PASSWORD: password } = process.env;
+  const sasl = SASL_MECHANISM && { mechanism: SASL_MECHANISM.toLowerCase(), username, password };
+  const kafka = new Kafka({ brokers: servers.split(","), retry, logCreator, sasl });
   // With the name that other clients use for this assignor, they can share a group.
   const assignor = (context) => ({ ...PartitionAssigners.roundRobin(context), name: "roundrobin" });
   const consumer = kafka.consumer({
@@ -22,7 +24,9 @@ function withKafkaJs() {
     owned = payload.memberAssignment[topic] ?? [];
     report("assigned", ...owned);
   });
-  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  const producer = kafka.producer({
+    createPartitioner: Partitioners.DefaultPartitioner, idempotent: "IDEMPOTENCE" in process.env,
+  });
   return { producer, consumer, subscription: { fromBeginning: true }, run: { autoCommit: false } };
 }
 

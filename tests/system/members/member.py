@@ -8,7 +8,16 @@ import sys
 import threading
 
 CLIENT, SERVERS, TOPIC, GROUP, MODE = sys.argv[1:]
-PYTHON_CONFIG = {"bootstrap_servers": SERVERS.split(","), "group_id": GROUP,
+PYTHON_SERVERS = {"bootstrap_servers": SERVERS.split(",")}
+LIBRDKAFKA_LOGIN = {}
+if "SASL_MECHANISM" in os.environ:
+    MECHANISM, USER, PASSWORD = (os.environ[f"SASL_{key}"]
+                                 for key in ("MECHANISM", "USERNAME", "PASSWORD"))
+    PYTHON_SERVERS.update(security_protocol="SASL_PLAINTEXT", sasl_mechanism=MECHANISM,
+                          sasl_plain_username=USER, sasl_plain_password=PASSWORD)
+    LIBRDKAFKA_LOGIN = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": MECHANISM,
+                        "sasl.username": USER, "sasl.password": PASSWORD}
+PYTHON_CONFIG = {**PYTHON_SERVERS, "group_id": GROUP,
                  "auto_offset_reset": "earliest", "enable_auto_commit": False,
                  "session_timeout_ms": 6000, "heartbeat_interval_ms": 500}
 
@@ -52,7 +61,7 @@ def librdkafka_config():
 def run_confluent():
     from confluent_kafka import Consumer, KafkaException, Producer
     producer = Producer({"bootstrap.servers": SERVERS, "enable.idempotence": True,
-                         "reconnect.backoff.max.ms": 1000})
+                         "reconnect.backoff.max.ms": 1000, **LIBRDKAFKA_LOGIN})
 
     def send(partition, value):
         results = []
@@ -64,7 +73,8 @@ def run_confluent():
             raise KafkaException(error)
         return record.offset()
 
-    consumer = Consumer({**librdkafka_config(), "group.id": GROUP, "enable.auto.commit": False})
+    consumer = Consumer({**librdkafka_config(), "group.id": GROUP, "enable.auto.commit": False,
+                         **LIBRDKAFKA_LOGIN})
     consumer.subscribe([TOPIC], on_assign=lambda _, partitions: assigned(partitions),
                        on_revoke=lambda _, partitions: revoked(partitions))
     producing = produce_input(send)
@@ -110,8 +120,7 @@ def run_kafka_python():
     from kafka.coordinator.assignors.cooperative_sticky import CooperativeStickyAssignor
     from kafka.coordinator.assignors.roundrobin import RoundRobinPartitionAssignor
     assignor = RoundRobinPartitionAssignor if MODE == "eager" else CooperativeStickyAssignor
-    producer = kafka.KafkaProducer(bootstrap_servers=SERVERS.split(","),
-                                   reconnect_backoff_max_ms=1000)
+    producer = kafka.KafkaProducer(**PYTHON_SERVERS, reconnect_backoff_max_ms=1000)
     consumer = kafka.KafkaConsumer(**PYTHON_CONFIG, partition_assignment_strategy=[assignor],
                                    reconnect_backoff_max_ms=1000)
     consumer.subscribe([TOPIC], listener=listener_of(kafka))
@@ -133,7 +142,7 @@ def run_kafka_python():
 async def run_aiokafka():
     import aiokafka
     loop = asyncio.get_running_loop()
-    producer = aiokafka.AIOKafkaProducer(bootstrap_servers=SERVERS, enable_idempotence=True)
+    producer = aiokafka.AIOKafkaProducer(**PYTHON_SERVERS, enable_idempotence=True)
     consumer = aiokafka.AIOKafkaConsumer(**PYTHON_CONFIG)
     consumer.subscribe([TOPIC], listener=listener_of(aiokafka))
 

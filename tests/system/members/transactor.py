@@ -1,5 +1,6 @@
 """A transactional producer and a consumer with read_committed: transactor.py CLIENT, followed by
 the arguments that transactions/test_transactions.py describes."""
+import asyncio
 import sys
 
 CLIENT, SERVERS, TOPIC, NAME, *STEPS = sys.argv[1:]
@@ -47,5 +48,24 @@ def with_kafka_python():
         yield record.partition, record.value.decode()
 
 
-for row in with_confluent() if CLIENT == "confluent" else with_kafka_python():
-    print(*row, flush=True)
+async def run_aiokafka():
+    from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
+    async with AIOKafkaProducer(bootstrap_servers=SERVERS, transactional_id=NAME) as producer:
+        for result, value in STEPS:
+            await producer.begin_transaction()
+            for partition in PARTITIONS:
+                await producer.send_and_wait(TOPIC, value.encode(), partition=partition)
+            await producer.send_offsets_to_transaction({TopicPartition(TOPIC, 0): int(value)}, NAME)
+            await (producer.commit_transaction if result == "commit"
+                   else producer.abort_transaction)()
+    async with AIOKafkaConsumer(TOPIC, bootstrap_servers=SERVERS, auto_offset_reset="earliest",
+                                isolation_level="read_committed") as consumer:
+        async for record in consumer:
+            print(record.partition, record.value.decode(), flush=True)
+
+
+if CLIENT == "aiokafka":
+    asyncio.run(run_aiokafka())
+else:
+    for row in with_confluent() if CLIENT == "confluent" else with_kafka_python():
+        print(*row, flush=True)

@@ -52,6 +52,8 @@ def committed(servers, topic, isolation="read_committed", seconds=30):
 def command_of(client):
     if client == "java":
         return place.java_command("Transactor")
+    if client in ("franz-go", "sarama"):
+        return place.go_command(client, "transactor")
     if client == "kafkajs":
         place.install(client)
         return ["node", place.HERE / "members" / "transactor.js"]

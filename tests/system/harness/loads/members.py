@@ -1,4 +1,4 @@
-"""Members of consumer groups, one process each, with any of eight clients.
+"""Members of consumer groups, one process each, with any of ten clients.
 
 A member is started with SERVERS TOPIC GROUP MODE. The mode is `eager` or `cooperative` for the
 classic protocol, or `consumer` for KIP-848. It produces each input line `PARTITION VALUE`, one at a
@@ -7,6 +7,9 @@ time, commits the records that it has printed, and leaves the group at the end o
     assigned PARTITION...       record PARTITION OFFSET VALUE      acked PARTITION OFFSET VALUE
     revoked PARTITION...        committed PARTITION OFFSET         failed REASON
     stopped REASON
+
+If the environment has SASL_MECHANISM, SASL_USERNAME and SASL_PASSWORD, a member logs in with SCRAM;
+kcat and confluent-js ignore them. KafkaJS is idempotent only if the environment has IDEMPOTENCE.
 """
 import os
 import signal
@@ -23,7 +26,9 @@ from harness import place, topics
 ALL_MODES = ("eager", "cooperative", "consumer")
 MODES = {"kcat": ALL_MODES[:2], "confluent": ALL_MODES, "kafka-python": ALL_MODES[:2],
          "aiokafka": ALL_MODES[:1], "kafkajs": ALL_MODES[:1], "confluent-js": ALL_MODES,
-         "franz-go": ALL_MODES, "java": ALL_MODES}
+         "franz-go": ALL_MODES, "java": ALL_MODES, "sarama": ALL_MODES[:2],
+         "kafka-go": ALL_MODES[:1]}
+GO_CLIENTS = ("franz-go", "sarama", "kafka-go")
 # The timeouts that classic members choose themselves.
 BROKER_CONFIG = {"group.consumer.session.timeout.ms": 6000,
                  "group.consumer.min.session.timeout.ms": 6000,
@@ -37,9 +42,8 @@ def command_of(client):
     """Installs the client if necessary; Skip if that is not possible."""
     if client == "java":
         return place.java_command("Member")
-    if client == "franz-go":
-        place.install(client)
-        return [place.installed() / client]
+    if client in GO_CLIENTS:
+        return place.go_command(client, "member")
     if client in ("kafkajs", "confluent-js"):
         place.install(client)
         return ["node", place.HERE / "members" / "member.js", client]
@@ -62,7 +66,8 @@ class Member:
             self.process = subprocess.Popen(
                 [*command_of(client), group.servers, group.topic, group.name, mode],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True, bufsize=1,
-                env={**os.environ, "NODE_PATH": str(place.node_modules())}, process_group=0)
+                env={**os.environ, "NODE_PATH": str(place.node_modules()), **group.environment},
+                process_group=0)
         self.reader = threading.Thread(target=self.read, daemon=True)
         self.reader.start()
 
@@ -113,6 +118,7 @@ class Group:
         self.name = self.topic = topics.unique_name(name)
         self.partitions = list(range(partitions))
         self.members, self.history = [], []
+        self.environment = {}  # more variables for the members
         self.connect()
         self.admin.create_topics([NewTopic(self.topic, partitions, replicas)])[self.topic].result()
 

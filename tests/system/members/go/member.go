@@ -11,16 +11,18 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
-func main() {
-	servers, topic, group, mode := os.Args[1], os.Args[2], os.Args[3], os.Args[4]
+func member(arguments []string) {
+	servers, topic, group, mode := arguments[0], arguments[1], arguments[2], arguments[3]
 	report := func(event string) func(context.Context, *kgo.Client, map[string][]int32) {
 		return func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
 			fmt.Println(event, strings.Trim(fmt.Sprint(partitions[topic]), "[]"))
 		}
 	}
-	client, err := kgo.NewClient(
+	client := must(kgo.NewClient(
 		kgo.SeedBrokers(strings.Split(servers, ",")...),
 		kgo.DefaultProduceTopic(topic),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
@@ -35,10 +37,8 @@ func main() {
 		kgo.OnPartitionsAssigned(report("assigned")),
 		kgo.OnPartitionsRevoked(report("revoked")),
 		kgo.OnPartitionsLost(report("revoked")),
-		protocol(mode))
-	if err != nil {
-		log.Fatal(err)
-	}
+		kgo.SASL(logins()...),
+		protocol(mode)))
 	running, stop := context.WithCancel(context.Background())
 	go func() {
 		produce(client)
@@ -49,6 +49,17 @@ func main() {
 		client.AllowRebalance()
 	}
 	client.Close()
+}
+
+func logins() []sasl.Mechanism {
+	user := scram.Auth{User: os.Getenv("SASL_USERNAME"), Pass: os.Getenv("SASL_PASSWORD")}
+	switch os.Getenv("SASL_MECHANISM") {
+	case "SCRAM-SHA-256":
+		return []sasl.Mechanism{user.AsSha256Mechanism()}
+	case "SCRAM-SHA-512":
+		return []sasl.Mechanism{user.AsSha512Mechanism()}
+	}
+	return nil
 }
 
 func protocol(mode string) kgo.Opt {

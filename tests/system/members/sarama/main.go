@@ -2,6 +2,8 @@
 //
 //	sarama SERVER RELEASE read TOPIC        writes to partition 0 with each codec, reads all partitions
 //	sarama SERVER RELEASE describe GROUP    prints the subscription and the assignment of each member
+//	sarama member ...                       see member.go
+//	sarama transactor ...                   see transactor.go
 package main
 
 import (
@@ -14,16 +16,24 @@ import (
 	"github.com/IBM/sarama"
 )
 
-func must[T any](value T, err error) T {
+func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
 	return value
 }
 
 func configuration() *sarama.Config {
+	return configurationOf(must(sarama.ParseKafkaVersion(os.Args[2])))
+}
+
+func configurationOf(release sarama.KafkaVersion) *sarama.Config {
 	config := sarama.NewConfig()
-	config.Version = must(sarama.ParseKafkaVersion(os.Args[2]))
+	config.Version = release
 	config.Producer.Return.Successes = true
 	config.Producer.Partitioner = sarama.NewManualPartitioner
 	config.Consumer.Return.Errors = true
@@ -34,6 +44,11 @@ func configuration() *sarama.Config {
 
 func main() {
 	log.SetFlags(0)
+	roles := map[string]func(arguments []string){"member": member, "transactor": transactor}
+	if role, isKnown := roles[os.Args[1]]; isKnown {
+		role(os.Args[2:])
+		return
+	}
 	servers, name := os.Args[1:2], os.Args[4]
 	if os.Args[3] == "describe" {
 		describe(servers, name)
