@@ -74,12 +74,13 @@ def rows_of(group, text):
 
 
 class Program:
-    """A class of java/. `on_line` is called with the words of each line that it prints."""
+    """A class of java/, or `command`. `on_line` is called with the words of each printed line."""
 
-    def __init__(self, log_path, on_line, *arguments):
+    def __init__(self, log_path, on_line, *arguments, command=None):
         self.log_path = log_path
+        words = [*(command or place.java_command()), *map(str, arguments)]
         with open(log_path, "wb") as log:
-            self.process = subprocess.Popen(place.java_command(*map(str, arguments)), text=True,
+            self.process = subprocess.Popen(words, text=True,
                                             stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                             stderr=log)
         self.reader = threading.Thread(target=self.read, args=(on_line,), daemon=True)

@@ -1,20 +1,16 @@
 """Share groups with unmodified clients: Java, librdkafka, Kafka's tools and Glasslog's commands.
 Each test has its own queue."""
 import json
-import queue
 import subprocess
 import time
 
 import pytest
-from confluent_kafka import AcknowledgeType, ShareConsumer
 
 from harness import place
 from harness.tools import CLASSES, SECONDS
-from queues import common
-from queues.common import DELIVERY_LIMIT, LOCK_SECONDS, rows_of, wait_until
-
-VALUES = list("abcd")
-
+from queues import common, workers
+from queues.common import LOCK_SECONDS, rows_of, wait_until
+from queues.workers import VALUES, acknowledge, exchange
 
 pytestmark = pytest.mark.manual
 
@@ -37,11 +33,10 @@ class Queue:
         self.servers = cluster.bootstrap()
         common.create_topic(cluster, name, 1)
         common.configure_group(cluster, name)
-        producer = common.new_producer(cluster, {"linger.ms": 1000})
-        producer.list_topics(name)
-        for value in VALUES:
-            producer.produce(name, value)
-        common.flush(producer)
+        workers.produce_batch(cluster, name, VALUES)
+
+    def worker(self, client):
+        return workers.connect(client, self.scratch, self.servers, self.name)
 
     def tool(self, *arguments):
         return self.tools.call("share-groups", "--bootstrap-server", self.servers, *arguments)[1]
@@ -62,87 +57,23 @@ class Queue:
         return done.stdout
 
 
-class JavaWorker(common.Program):
-    """Controls java/ShareClient.java."""
-
-    def __init__(self, jobs):
-        self.answers = queue.Queue()
-        super().__init__(jobs.scratch / f"{jobs.name}.log", self.answers.put, "ShareClient",
-                         jobs.servers, jobs.name, jobs.name)
-
-    def call(self, *words):
-        print(*words, sep="\t", file=self.process.stdin, flush=True)
-        wait_until(self.answers.qsize, f"{words} does not return", [self])
-        status, *fields = self.answers.get()
-        assert status == "ok", f"{words}: {' '.join(fields)}"
-        return fields
-
-    def poll(self, milliseconds=30_000):
-        """{offset: delivery count}"""
-        return dict(map(int, field.split(":")) for field in self.call("poll", f"ms={milliseconds}"))
-
-    def acknowledge(self, types):
-        """`types` is {offset: type}. Returns the error, or an empty string."""
-        return " ".join(self.call("acknowledge", *(f"{k}={v}" for k, v in types.items())))
-
-
-class LibrdkafkaWorker:
-    """Has the methods of JavaWorker."""
-
-    def __init__(self, consumer):
-        self.consumer, self.held = consumer, {}
-
-    def poll(self, milliseconds=30_000):
-        deadline = time.monotonic() + milliseconds / 1000
-        records = []
-        while not records and time.monotonic() < deadline:
-            records = list(self.consumer.poll(0.2))
-        assert not any(one.error() for one in records), str([r.error() for r in records])
-        self.held = {one.offset(): one for one in records}
-        return {one.offset(): one.delivery_count() for one in records}
-
-    def acknowledge(self, types):
-        for offset, kind in types.items():
-            self.consumer.acknowledge(self.held[offset], getattr(AcknowledgeType, kind))
-        return " ".join(str(error) for error in self.consumer.commit_sync().values() if error)
-
-
-def exchange(worker, counts, types):
-    found = worker.poll()
-    assert found == counts, f"the offsets and delivery counts are {found}, not {counts}"
-    error = worker.acknowledge(types)
-    assert not error, f"{types}: {error}"
-
-
-def acknowledge(jobs, worker):
-    """Only released records return, and only up to the delivery limit."""
-    exchange(worker, dict.fromkeys(range(4), 1),
-             {0: "ACCEPT", 1: "RELEASE", 2: "REJECT", 3: "RELEASE"})
-    exchange(worker, {1: 2, 3: 2}, {1: "RELEASE", 3: "ACCEPT"})
-    for count in range(3, DELIVERY_LIMIT + 1):
-        exchange(worker, {1: count}, {1: "RELEASE"})
-    found = worker.poll(1500)
-    assert not found, f"finished records were delivered again: {found}"
-    jobs.check_lag(0)
-
-
 def test_java_acknowledges(jobs):
-    with JavaWorker(jobs) as worker:
-        acknowledge(jobs, worker)
+    with jobs.worker("java") as worker:
+        acknowledge(worker)
+        jobs.check_lag(0)
         worker.stop()
 
 
 def test_librdkafka_acknowledges(jobs):
-    with ShareConsumer({"bootstrap.servers": jobs.servers, "group.id": jobs.name,
-                        "share.acknowledgement.mode": "explicit"}) as consumer:
-        consumer.subscribe([jobs.name])
-        acknowledge(jobs, LibrdkafkaWorker(consumer))
+    with jobs.worker("confluent") as worker:
+        acknowledge(worker)
+        jobs.check_lag(0)
 
 
 def test_java_renews_a_lock(jobs):
     """Renewed locks outlast the lock duration; other locks expire."""
     first = dict.fromkeys(range(4), 1)
-    with JavaWorker(jobs) as worker:
+    with jobs.worker("java") as worker:
         for _ in range(LOCK_SECONDS + 2):
             exchange(worker, first, dict.fromkeys(first, "RENEW"))
             time.sleep(1)
@@ -183,7 +114,7 @@ def test_kafka_share_groups_works(jobs):
         text = jobs.tool(*arguments)
         assert words in text, f"kafka-share-groups {' '.join(arguments)}: no '{words}' in {text}"
 
-    with JavaWorker(jobs) as worker:
+    with jobs.worker("java") as worker:
         exchange(worker, dict.fromkeys(range(4), 1),
                  {0: "ACCEPT", 1: "RELEASE", 2: "ACCEPT", 3: "RELEASE"})
         jobs.check_lag(2)
@@ -223,7 +154,7 @@ def test_our_commands_work(jobs):
     cli.check_consumes(name, name, "a", "--acknowledge", "reject")
     cli.check_consumes(name, name, "b")
     cli.check_lag(name, 2)
-    with JavaWorker(jobs) as worker:
+    with jobs.worker("java") as worker:
         exchange(worker, {2: 2, 3: 2}, {2: "ACCEPT", 3: "ACCEPT"})
         listed = cli.json("group", "list")
         assert {"group": name, "protocol": "share", "state": "Stable"} in listed, str(listed)
