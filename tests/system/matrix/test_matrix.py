@@ -1,0 +1,37 @@
+"""Every client with every feature that it has: table.py lists the cells, features.py the checks."""
+import re
+
+import pytest
+
+from harness import place
+from harness.loads.members import command_of
+from matrix import features, table
+
+CELLS = [pytest.param(client, feature, id=f"{client.name}-{feature.replace(' ', '_')}")
+         for client in table.CLIENTS
+         for feature, cell in zip(table.FEATURES, client.cells, strict=True)
+         if cell is table.TESTED]
+
+
+@pytest.mark.parametrize(("client", "feature"), CELLS)
+def test_the_feature_works(cluster, options, tmp_path, client, feature):
+    if client.tier == "soak" and not options.full:
+        pytest.skip("the clients for Go run in the tier soak")
+    command_of(client.program)  # It installs the client, or skips the test, before a broker starts.
+    check = getattr(features, f"check_{feature.lower().replace(' ', '_')}")
+    protocol = "SASL_PLAINTEXT" if feature == "SCRAM" else "PLAINTEXT"
+
+    check(features.Site(cluster, tmp_path, protocol), client.program)
+
+
+def test_the_table_describes_the_pinned_versions():
+    for client in table.CLIENTS:
+        path, prefix = client.pin
+        pinned = re.search(re.escape(prefix) + r"([\d.]+)", (place.HERE / path).read_text())[1]
+        assert pinned == client.version, f"check which features {client.name} {pinned} has"
+
+
+def test_the_document_has_the_table():
+    text = (place.ROOT / "docs" / "testing-groups.md").read_text()
+
+    assert table.markdown() in text, f"docs/testing-groups.md must contain:\n{table.markdown()}"
