@@ -8,7 +8,7 @@
 #   tests/system/setup.sh --with PART
 #
 # A PART takes minutes or needs another toolchain, so it is installed by the test that needs it:
-# java, kcat, kafkajs, confluent-js, franz-go, sarama, kafka-go, librdkafka-suite,
+# java, kcat, kafkajs, confluent-js, franz-go, franz-go-older, sarama, kafka-go, librdkafka-suite,
 # kafka-python-suite, kafka-store; and for zookeeper/: zookeeper, zookeeper-classes, kafka39, kazoo,
 # kazoo-suite.
 set -euo pipefail
@@ -134,6 +134,10 @@ install_binding() {
 
 install_franz_go() { cd "$here/members/go" && go build -buildvcs=false -o "$dir/franz-go" .; }
 
+install_franz_go_older() {
+    cd "$here/members/go" && go build -buildvcs=false -modfile=older.mod -o "$dir/franz-go-older" .
+}
+
 install_sarama() { cd "$here/members/sarama" && go build -buildvcs=false -o "$dir/sarama" .; }
 
 install_kafka_go() { cd "$here/members/kafka-go" && go build -buildvcs=false -o "$dir/kafka-go" .; }
@@ -188,6 +192,7 @@ if [ -n "$part" ]; then
     confluent-js) for step in npm_packages librdkafka binding; do once $step "$packages"; done ;;
     librdkafka-suite) for step in npm_packages librdkafka{,_suite}; do once $step "$packages"; done ;;
     franz-go) once franz_go "$here"/members/go/* ;;
+    franz-go-older) once franz_go_older "$here"/members/go/* ;;
     sarama) once sarama "$here"/members/sarama/* ;;
     kafka-go) once kafka_go "$here"/members/kafka-go/* ;;
     kafka-python-suite) once kafka_python_suite "$here/requirements.txt" ;;

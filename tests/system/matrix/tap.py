@@ -18,7 +18,8 @@ def schema():
 class Exchange:
     """A request and its response. The bodies are dicts with Kafka's field names."""
 
-    def __init__(self, request_frame, response_frame):
+    def __init__(self, connection, request_frame, response_frame):
+        self.connection = connection
         self.request_frame, self.response_frame = request_frame, response_frame
         self.key, self.version = struct.unpack_from(">hh", request_frame)
         self.api = schema().api(self.key)
@@ -72,12 +73,12 @@ class Tap:
             sender = threading.Thread(target=_forward, daemon=True, args=(
                 client, broker, lambda frame: requests.setdefault(frame[4:8], frame)))
             sender.start()
-            _forward(broker, client, lambda frame: self._record(requests.pop(frame[:4]), frame))
+            _forward(broker, client,
+                     lambda frame: self._record(Exchange(client, requests.pop(frame[:4]), frame)))
             sender.join()
 
-    def _record(self, request_frame, response_frame):
+    def _record(self, exchange):
         """Returns whether the client receives the response."""
-        exchange = Exchange(request_frame, response_frame)
         self.exchanges.append(exchange)
         if exchange.api != self._api_to_lose:
             return True

@@ -7,6 +7,7 @@ from harness import place
 from harness.loads.members import command_of
 from matrix import features, table
 
+ONLY_IN_SOAK = "the clients for Go run in the tier soak"
 CELLS = [pytest.param(client, feature, id=f"{client.name}-{feature.replace(' ', '_')}")
          for client in table.CLIENTS
          for feature, cell in zip(table.FEATURES, client.cells, strict=True)
@@ -16,12 +17,25 @@ CELLS = [pytest.param(client, feature, id=f"{client.name}-{feature.replace(' ', 
 @pytest.mark.parametrize(("client", "feature"), CELLS)
 def test_the_feature_works(cluster, options, tmp_path, client, feature):
     if client.tier == "soak" and not options.full:
-        pytest.skip("the clients for Go run in the tier soak")
+        pytest.skip(ONLY_IN_SOAK)
     command_of(client.program)  # It installs the client, or skips the test, before a broker starts.
     check = getattr(features, f"check_{feature.lower().replace(' ', '_')}")
     protocol = "SASL_PLAINTEXT" if feature == "SCRAM" else "PLAINTEXT"
 
     check(features.Site(cluster, tmp_path, protocol), client.program)
+
+
+def test_an_older_franz_go_acknowledges_on_a_second_connection(cluster, options, tmp_path):
+    """Release 1.22.0 does so; the release in the table uses the connection of ShareFetch."""
+    if not options.full:
+        pytest.skip(ONLY_IN_SOAK)
+    place.install("franz-go-older")
+    site = features.Site(cluster, tmp_path)
+
+    features.check_share_groups(site, "franz-go-older")
+
+    fetching = {one.connection for one in site.tap.of("ShareFetch")}
+    assert any(one.connection not in fetching for one in site.tap.of("ShareAcknowledge"))
 
 
 def test_the_table_describes_the_pinned_versions():
