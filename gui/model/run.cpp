@@ -3,6 +3,7 @@
 #include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/markers.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "gui/model/text/loss.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/text/verdict.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"

@@ -5,6 +5,7 @@ find_package(Qt6 REQUIRED COMPONENTS Test)
 glasslog_test(gui_test LABEL gui
     SOURCES scene/lesson_layout_test.cpp scene/map_and_lanes_test.cpp scene/drawing/palette_test.cpp scene/quorum_layout_test.cpp
         scene/logs/record_rows_test.cpp scene/logs/replicated_log_layout_test.cpp model/model_test.cpp
+        model/text/loss_test.cpp
         scene/zookeeper/failover_layout_test.cpp scene/zookeeper/zookeeper_layout_test.cpp
         session/attach_test.cpp session/ensemble_test.cpp session/merged_test.cpp session/session_test.cpp
         window/export_test.cpp window/lessons_test.cpp window/window_test.cpp

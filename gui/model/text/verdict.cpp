@@ -1,11 +1,8 @@
 #include "gui/model/text/verdict.hpp"
 
-#include "core/trace/query/explanation.hpp"
-
 #include <algorithm>
 #include <charconv>
 #include <optional>
-#include <ranges>
 
 namespace glasslog::gui {
 namespace {
@@ -136,31 +133,6 @@ std::string violation_text(const std::string& name, const std::string& text, Tra
     if (!is_loss) return name + ": " + text;
     return lost == 1 ? tr("1 acknowledged record was lost")
                      : tr("%1 acknowledged records were lost", lost);
-}
-
-Bilingual explain_loss(const Run& run) {
-    namespace kinds = trace::kinds;
-    const auto loss = run.loss();
-    if (!loss) return {};
-    const std::vector<trace::EventId> causes = trace::main_causes(run.timeline(), *loss);
-    for (const trace::EventId id : causes | std::views::reverse) {
-        const trace::Event& event = run.events()[*run.timeline().find(id)];
-        const trace::AnyKind kind = trace::decode(event);
-        const std::string name = run.all().node_name(event.node);
-        if (kind.is<kinds::LogTruncated>()) {
-            return tr_both(
-                "%1 sent its acknowledgement before the next leader had a copy. When %1 followed "
-                "that leader, it had to remove what only it had.",
-                name);
-        }
-        if (kind.is<kinds::LogOpened>() || kind.is<kinds::RecoveryCut>()) {
-            return tr_both(
-                "%1 sent its acknowledgement when the data was only in its memory. The data was "
-                "not on its disk when it started again.",
-                name);
-        }
-    }
-    return {};
 }
 
 std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr) {

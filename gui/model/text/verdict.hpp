@@ -19,7 +19,4 @@ std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr =
 // the run. Begins with "✕" for a failure; empty before the end of the run.
 std::string outcome_text(const Run& run, Translator tr);
 
-// For Run::loss_reason().
-Bilingual explain_loss(const Run& run);
-
 }  // namespace glasslog::gui

@@ -1,0 +1,13 @@
+#pragma once
+
+// Why acknowledged records were lost, in words for students.
+
+#include "gui/model/run.hpp"
+
+namespace glasslog::gui {
+
+// For Run::loss_reason(). It follows the copies of the first lost record through the trace, and is
+// empty if the trace does not show what has removed them.
+Bilingual explain_loss(const Run& run);
+
+}  // namespace glasslog::gui
