@@ -112,10 +112,11 @@ private:
         return found == view_.now.replicas->end() ? nullptr : &*found->second;
     }
 
-    // The last reported high watermark, also when the log was truncated since.
+    // The last reported high watermark, also when the log was truncated since. A follower
+    // receives it before it has written the records.
     Offset committed_of(const ReplicaPicture& its) const {
         const Offset said = node(its.node).quorum.committed;
-        return std::max(its.high_watermark, std::min(said, its.log_end));
+        return std::min(std::max(its.high_watermark, said), its.log_end);
     }
 
     bool votes_now(NodeId id) const { return std::ranges::count(electing_, id) > 0; }

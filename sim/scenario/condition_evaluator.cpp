@@ -305,7 +305,11 @@ std::int64_t ConditionEvaluator::of_member(const Call& call,
     const QuorumMemberValues values =
         found == members_.end() ? QuorumMemberValues() : found->second;
     if (call.function == "epoch") return values.epoch;
-    return call.function == "committed" ? values.committed : values.elections;
+    if (call.function == "elections") return values.elections;
+    // A follower receives the high watermark before it has written the records below it.
+    const auto log = partitions_.find("__cluster_metadata-0");
+    if (log == partitions_.end() || !log->second.replicas.contains(id)) return values.committed;
+    return std::min(values.committed, log->second.replicas.at(id).log_end);
 }
 
 std::int64_t ConditionEvaluator::of_broker(const std::string& function, NodeId broker) const {

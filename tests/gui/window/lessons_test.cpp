@@ -2,6 +2,7 @@
 
 #include "gui/model/text/verdict.hpp"
 #include "gui/scene/page_layout.hpp"
+#include "gui/scene/quorum_layout.hpp"
 #include "tests/gui/window/window_lab.hpp"
 
 #include <QDir>
@@ -393,6 +394,29 @@ TEST_F(LessonTest, ShowsTheFieldsOrTheSchemaIdOfEachRecord) {
 
     show_stop(4);
     EXPECT_THAT(words("logs"), HasSubstr("#1 10\n#1 20\n"));
+}
+
+TEST_F(LessonTest, TheRestartedControllerHasTheRecordsThatItMissed) {
+    open_lesson("controller-failover");
+
+    show_stop(4);
+
+    EXPECT_THAT(words("quorum"), Not(HasSubstr("behind")));
+}
+
+TEST_F(LessonTest, NoControllerIsCommittedBeyondItsLogEnd) {
+    open_lesson("controller-failover");
+    const auto is_beyond = [](const auto& entry) {
+        return entry.second->high_watermark > entry.second->log_end;
+    };
+    show_stop(3);
+
+    while (std::ranges::none_of(*session().now().replicas, is_beyond))
+        ASSERT_TRUE(session().step(Direction::forward, [](const trace::Event&) { return true; }));
+
+    const auto log = std::ranges::find_if(*session().now().replicas, is_beyond)->second;
+    EXPECT_THAT(layout_quorum(session().view({1200, 400})).words(),
+                HasSubstr(fmt::format("committed below {}", log->log_end)));
 }
 
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
