@@ -419,6 +419,32 @@ TEST_F(LessonTest, NoControllerIsCommittedBeyondItsLogEnd) {
                 HasSubstr(fmt::format("committed below {}", log->log_end)));
 }
 
+TEST_F(LessonTest, ARecoveredBrokerIsNotFencedAtTheAnswer) {
+    for (const char* name : {"process-crash", "power-loss"}) {
+        open_lesson(name);
+
+        show_stop(3);
+
+        EXPECT_THAT(words("map"), Not(HasSubstr("fenced"))) << name;
+    }
+}
+
+TEST_F(LessonTest, AProducerThatContinuesHasNoWarning) {
+    open_lesson("certificate");
+
+    show_stop(4);
+
+    EXPECT_THAT(words("map"), Not(HasSubstr("TLS fails")));
+}
+
+TEST_F(LessonTest, ARecordThatIsFinishedIsNotLocked) {
+    open_lesson("shared-order");
+
+    show_stop(2);
+
+    EXPECT_THAT(words("groups"), Not(HasSubstr("0 · 1x\nw1")));
+}
+
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
     open_lesson("leader-crash");
 
