@@ -81,7 +81,14 @@ std::vector<trace::MessagePicture> Session::moving() const {
     const Duration length = flight_length * speeds[speed_index()] / 1000;
     const bool is_real = run().header() && !run().header()->origin.machine.empty();
     if (is_real) return flights(run().timeline(), now_, time_, length);
+    // A class reads the picture of a stop beside its sentence, so both must be of the same instant.
+    const Stop* const stop = lesson().stop;
+    if (stop != nullptr && stop->time == time_) return {};
     auto slowed = slowed_flights(run().timeline(), now_, time_, std::min(length, slowed_max));
+    // A still picture would show a response on its way, and also its effect at the receiver.
+    std::erase_if(slowed, [this](const trace::MessagePicture& message) {
+        return !is_playing_ && message.is_response && !now_.in_flight->contains(message.key);
+    });
     const std::string& focus = run().head().focus;
     if (focus.empty() || focus == "quorum") return slowed;
     // The messages of the controllers would draw attention away from the partition.

@@ -445,6 +445,24 @@ TEST_F(LessonTest, ARecordThatIsFinishedIsNotLocked) {
     EXPECT_THAT(words("groups"), Not(HasSubstr("0 · 1x\nw1")));
 }
 
+TEST_F(LessonTest, AStopShowsOnlyMessagesThatAreOnTheirWay) {
+    open_lesson("restaurant");
+
+    show_stop(0);
+
+    EXPECT_THAT(words("map"), HasSubstr("farm\n1 acked"));
+    EXPECT_EQ(lines_with(canvas("map").scene(), "message:"), "");
+}
+
+TEST_F(LessonTest, APausedPictureShowsNoResponseThatHasArrived) {
+    open_lesson("restaurant");
+
+    show(session().run().stops().front().time + Duration::milliseconds(5));
+
+    for (const trace::MessagePicture& message : session().moving())
+        EXPECT_TRUE(!message.is_response || session().now().in_flight->contains(message.key));
+}
+
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
     open_lesson("leader-crash");
 
