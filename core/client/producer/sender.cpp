@@ -302,6 +302,11 @@ void Producer::Sender::send_request(NodeId leader, std::vector<Sent> sent) {
         }
         request.topic_data.back().partition_data.push_back(
             {.index = one.partition.partition, .records = Payload(one.batch->bytes)});
+        const bool is_first_time = one.batch->attempt_count == 1;
+        ++(is_first_time ? counters_.batch_count : counters_.retry_count);
+        if (!is_first_time) continue;
+        counters_.batch_bytes += one.batch->bytes.size();
+        // Readers of the trace add up these events, so a retry appears only as a message.
         trace::emit(runtime_.trace,
                     trace::kinds::RecordProduced{
                         .topic = one.partition.topic,
@@ -309,9 +314,6 @@ void Producer::Sender::send_request(NodeId leader, std::vector<Sent> sent) {
                         .records = static_cast<std::int32_t>(one.batch->records.size()),
                         .bytes = static_cast<std::int64_t>(one.batch->bytes.size()),
                         .sequence = one.batch->base_sequence.value()});
-        const bool is_first_time = one.batch->attempt_count == 1;
-        ++(is_first_time ? counters_.batch_count : counters_.retry_count);
-        if (is_first_time) counters_.batch_bytes += one.batch->bytes.size();
     }
     ++counters_.request_count;
     if (config_.acks == Acks::none) options.answer = rpc::AnswerKind::none;

@@ -463,6 +463,23 @@ TEST_F(LessonTest, APausedPictureShowsNoResponseThatHasArrived) {
         EXPECT_TRUE(!message.is_response || session().now().in_flight->contains(message.key));
 }
 
+// The "Try" of the first lesson.
+class CrashedPantryTest : public LessonTest {
+protected:
+    void SetUp() override {
+        open_lesson("restaurant");
+        show_stop(5);
+        show_stop(1);
+        session().act({"crash pantry for 4s"});
+        settle();
+        press("End");
+    }
+};
+
+TEST_F(CrashedPantryTest, ARetryDoesNotCountAsSent) {
+    EXPECT_THAT(words("map"), HasSubstr("farm\n8 acked\n8 sent"));
+}
+
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
     open_lesson("leader-crash");
 
