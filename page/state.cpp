@@ -38,7 +38,7 @@ std::string stop_json(const Session& session) {
         .value("number", lesson.number)
         .value("count", lesson.count)
         .text("text", session.tr(lesson.stop->text))
-        .text("suggestion", session.tr(lesson.stop->suggestion))
+        .text("suggestion", session.tr(session.suggestion()))
         .text("detail", gui::kind_in(id) == "hw" ? "log" + id.substr(2) : id)
         .done();
 }

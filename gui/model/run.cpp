@@ -118,6 +118,24 @@ bool Run::append(std::vector<trace::Event> events) {
     return true;
 }
 
+void Run::expect_nodes_of(const Run& other) {
+    const trace::Snapshot end = other.all();
+    for (const auto& [id, node] : *end.nodes) {
+        trace::NodePicture& expected = expected_nodes_.emplace_back();
+        expected.id = id;
+        expected.name = node->name;
+        expected.role = node->role;
+    }
+}
+
+trace::Snapshot Run::all() const {
+    trace::Snapshot end = timeline_.after(events().size());
+    for (const trace::NodePicture& node : expected_nodes_) {
+        if (!end.nodes->contains(node.id)) end.nodes.edit()[node.id].edit() = node;
+    }
+    return end;
+}
+
 Stop& Run::stop_at(Instant time) {
     const auto at = std::ranges::lower_bound(stops_, time, {}, &Stop::time);
     return at != stops_.end() && at->time == time ? *at : *stops_.insert(at, {.time = time});

@@ -80,6 +80,9 @@ public:
     // Returns false, and adds nothing, beyond Timeline::events_max.
     [[nodiscard]] bool append(std::vector<trace::Event> events);
 
+    // Gives the nodes of another run a place in all(), even if they never start in this one.
+    void expect_nodes_of(const Run& other);
+
     const std::optional<trace::TraceHeader>& header() const { return header_; }
 
     const Head& head() const { return head_; }
@@ -100,7 +103,7 @@ public:
 
     trace::Snapshot at(Instant time) const { return timeline_.after(timeline_.count_at(time)); }
 
-    trace::Snapshot all() const { return timeline_.after(events().size()); }
+    trace::Snapshot all() const;
 
     // Of the events before `time`.
     std::uint64_t hash_before(Instant time) const;
@@ -150,6 +153,7 @@ private:
     std::optional<trace::EventId> violation_;
     std::optional<trace::EventId> loss_;
     Bilingual loss_reason_;
+    std::vector<trace::NodePicture> expected_nodes_;
     std::map<NodeId, std::string> names_;    // of nodes that have started
     std::map<std::string, NodeId> leaders_;  // of partitions
 };

@@ -137,6 +137,7 @@ Pane* make_lesson(Host& host) {
              .state = session.lesson(),
              .answers = session.answers() ? *session.answers() : Answers(),
              .offers = session.offers(),
+             .suggestion = session.suggestion(),
              .verdict = session.result(),
              .reason = session.is_at_end() ? session.run().loss_reason() : Bilingual(),
              .is_solved = session.is_solved(),

@@ -75,10 +75,9 @@ bool LessonLayout::build() {
     add(tr(view_.head.task), {.color = Color::quorum, .pixels = smaller_, .is_bold = true});
     for (std::size_t i = 0; i < view_.offers.size(); ++i)
         draw_offer(i);
-    if (state.stop != nullptr && !state.stop->suggestion.en.empty()) {
-        add(tr("Try: %1", tr(state.stop->suggestion)) + " " +
-                tr("A right click shows the faults and settings of an object."),
-            plain);
+    if (!view_.suggestion.en.empty()) {
+        const std::string hint = tr("A right click shows the faults and settings of an object.");
+        add(tr("Try: %1", tr(view_.suggestion)) + (view_.is_changed ? "" : " " + hint), plain);
     }
     if (view_.is_solved || (view_.head.has_question && !view_.verdict.empty() && !view_.is_changed))
         add(tr(view_.head.about), {.color = Color::quorum, .pixels = smaller_});

@@ -14,6 +14,7 @@ struct LessonView {
     LessonState state;
     Answers answers;
     std::vector<std::string> offers;
+    Bilingual suggestion;
     std::string verdict;
     Bilingual reason;  // of the verdict
     bool is_solved = false;

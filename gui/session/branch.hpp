@@ -58,6 +58,8 @@ public:
     // Called before another branch is removed. removed: its index and its origin.
     void detach(std::size_t removed, const Origin& its_origin);
 
+    void expect_nodes_of(const Branch& other) { run_.expect_nodes_of(other.run_); }
+
     const Run& run() const { return run_; }
 
     // Without a given scenario, it is that of the header, once this has arrived.

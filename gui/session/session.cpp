@@ -111,6 +111,8 @@ void Session::finish_branching() {
             "Was that recorded by another version of Glasslog?");
         problem_ = {text, in_portuguese(text)};
     }
+    // A fault can end the story before the step that starts a node.
+    branches_[index].expect_nodes_of(branches_[root_of(index)]);
     const std::optional<std::size_t> compared = other_;
     const Bilingual problem = problem_;
     switch_to(index);
@@ -287,6 +289,17 @@ std::string Session::result() const {
         return tr("%1, also with %2", outcome_text(run(), tr), change);
     if (is_changed() || !*end.scenario->is_held) return outcome_text(run(), tr);
     return verdict_text(*end.scenario, tr);
+}
+
+Bilingual Session::suggestion() const {
+    const Stop* const stop = lesson().stop;
+    if (!is_changed()) return stop == nullptr ? Bilingual() : stop->suggestion;
+    const Branch& original = branches_[root_of(current_)];
+    Bilingual last;
+    for (const Stop& one : original.run().stops()) {
+        if (one.time <= original.seen && !one.suggestion.en.empty()) last = one.suggestion;
+    }
+    return last;
 }
 
 bool Session::is_solved() const {

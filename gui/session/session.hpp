@@ -208,6 +208,9 @@ public:
     // The messages at the time shown that are too fast to see at this speed; see flights.hpp.
     std::vector<trace::MessagePicture> moving() const;
 
+    // What the lesson suggests to try. It stays while the user tries it in a branch.
+    Bilingual suggestion() const;
+
     // Why the last branch or the source has failed; empty otherwise.
     std::string problem() const;
 

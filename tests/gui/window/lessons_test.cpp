@@ -480,6 +480,11 @@ TEST_F(CrashedPantryTest, ARetryDoesNotCountAsSent) {
     EXPECT_THAT(words("map"), HasSubstr("farm\n8 acked\n8 sent"));
 }
 
+TEST_F(CrashedPantryTest, TheTaskAndAllChefsStay) {
+    EXPECT_THAT(words("lesson"), HasSubstr("Try: Go back"));
+    EXPECT_THAT(words("map"), HasSubstr("salad-chef"));
+}
+
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
     open_lesson("leader-crash");
 
