@@ -1,8 +1,8 @@
 #include "gui/scene/page_layout.hpp"
 
-#include "gui/model/inspection.hpp"
 #include "gui/model/lesson.hpp"
 #include "gui/model/text/sentences.hpp"
+#include "gui/model/text/tasks.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/groups_layout.hpp"
 #include "gui/scene/lesson_layout.hpp"
@@ -68,23 +68,13 @@ void draw_blank(Scene& page, Point at, double right, const std::string& text) {
     page.line(begin, {right, begin.y}, Look::stroke(Color::outline));
 }
 
-// The first facts about the highlighted log or group, or else about the object of the run.
-std::vector<Fact> facts_to_find(const View& view, const Run& run) {
-    const std::vector<Replicas> partitions = partitions_in_order(view);
-    std::string id = partitions.empty() ? "" : log_id(partitions.front().front()->name);
-    if (!view.now.groups->empty()) id = "group:" + view.now.groups->begin()->first;
-    if (run.head().focus == "quorum" && !view.now.voters().empty())
-        id = node_id(view.now.voters().front());
-    for (const std::string& highlight : view.highlights | std::views::reverse) {
-        if (kind_in(highlight) == "log" || kind_in(highlight) == "group" ||
-            kind_in(highlight) == "znode")
-            id = highlight;
-    }
-    Inspection found = inspect(run, view.now, id, view.tr);
-    found.facts.resize(std::min(found.facts.size(), blanks_max));
-    for (Fact& fact : found.facts)
-        fact.name = found.title + ", " + fact.name;
-    return found.facts;
+bool can_be_read(const ReadingTask& task, const Scene& page) {
+    const std::optional<Box> box = page.box_of(task.id);
+    if (!box) return false;
+    return std::ranges::any_of(page.drawables(), [&](const Drawable& one) {
+        if (task.is_inside) return one.text == task.evidence && box->contains(one.box.center());
+        return (one.text + " ").find(task.evidence + " ") != std::string::npos;
+    });
 }
 
 // The pages of a hand-out, and the answers to their tasks.
@@ -143,15 +133,17 @@ void Handout::add_question(const Stop& stop, const Stop* reveal) {
 
 void Handout::add_blanks(Instant time) {
     View view = view_of(run_, time, handout_size, tr_);
-    const std::vector<Fact> facts = facts_to_find(view, run_);
+    std::vector<ReadingTask> tasks = reading_tasks(run_, view.now, view.highlights, tr_);
     view.highlights.clear();
     Scene& page = add_page(view);
+    std::erase_if(tasks, [&page](const ReadingTask& task) { return !can_be_read(task, page); });
+    if (tasks.empty()) return;
     double y = handout_size.height - task_height + 20;
     page.text_at({page_margin, y}, tr_("Read from the picture:"), question_letters);
-    for (const Fact& fact : facts) {
-        const std::string task = next_task() + fact.name + ":";
+    for (const ReadingTask& reading : tasks | std::views::take(blanks_max)) {
+        const std::string task = next_task() + reading.name + ":";
         draw_blank(page, {page_margin, y += 36}, handout_size.width * 0.7, task);
-        answers_.push_back(task + " " + fact.value);
+        answers_.push_back(task + " " + reading.answer);
     }
 }
 

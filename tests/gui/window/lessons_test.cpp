@@ -485,6 +485,21 @@ TEST_F(CrashedPantryTest, TheTaskAndAllChefsStay) {
     EXPECT_THAT(words("map"), HasSubstr("salad-chef"));
 }
 
+TEST_F(LessonTest, TheHandoutAsksOnlyWhatTheLessonTeachesAndThePictureShows) {
+    const auto answers_of = [this](const std::string& name) {
+        open_lesson(name);
+        return layout_handout(session().run(), {}, {}).back().words();
+    };
+
+    const std::string first = answers_of("restaurant");
+    for (const char* term : {"leader", "high watermark", "epoch", "log start"})
+        EXPECT_THAT(first, Not(HasSubstr(term)));
+    EXPECT_THAT(first, HasSubstr("group pizza, lag in tomatoes-0: 3\n"));
+    EXPECT_THAT(answers_of("high-watermark"), HasSubstr("orders-0, high watermark: 12\n"));
+    EXPECT_THAT(answers_of("controller-failover"), HasSubstr("active controller: c1\n"));
+    EXPECT_THAT(answers_of("compaction"), Not(HasSubstr("leader")));
+}
+
 TEST_F(LessonTest, TheToolBarFitsInPortuguese) {
     open_lesson("leader-crash");
 
