@@ -8,8 +8,7 @@
 
 namespace glasslog::gui {
 
-ClusterBrowser::ClusterBrowser(const runtime::Endpoint& address, const std::string& registry) {
-    const browser::Bootstrap bootstrap(address);
+ClusterBrowser::ClusterBrowser(const browser::Bootstrap& bootstrap, const std::string& registry) {
     setAccessibleName(QObject::tr("Cluster browser"));
     auto* const tabs = new QTabWidget;
     tabs->setDocumentMode(true);

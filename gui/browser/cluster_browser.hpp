@@ -2,7 +2,7 @@
 
 // Browses and administers any Kafka cluster through its public APIs; see docs/cluster-browser.md.
 
-#include "core/runtime/transport.hpp"
+#include "gui/browser/worker.hpp"
 
 #include <QWidget>
 
@@ -12,9 +12,8 @@ namespace glasslog::gui {
 // requests.
 class ClusterBrowser final : public QWidget {
 public:
-    // address: of any broker. registry: the URL of a schema registry; with it, the first tab is
-    // that of the messages.
-    explicit ClusterBrowser(const runtime::Endpoint& address, const std::string& registry = {});
+    // registry: the URL of a schema registry; with it, the first tab is that of the messages.
+    explicit ClusterBrowser(const browser::Bootstrap& bootstrap, const std::string& registry = {});
 
 protected:
     bool event(QEvent* event) override;

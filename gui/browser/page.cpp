@@ -1,5 +1,7 @@
 #include "gui/browser/page.hpp"
 
+#include "gui/browser/table.hpp"
+
 #include <QAbstractItemView>
 
 #include <algorithm>
@@ -75,6 +77,9 @@ Job Page::topic_listing(TopicChoice& choice) {
 Reply Page::failed_reading(const client::ClientError& error) {
     if (error.cause == client::Cause::closed) return {};
     return [this, error] {
+        for (QTableView* const view : findChildren<QTableView*>()) {
+            if (auto* const table = dynamic_cast<Table*>(view)) table->stop_loading();
+        }
         show_sentence(
             *problem_,
             QStringLiteral("✕ ") + explain(QObject::tr("Cannot read the cluster"), error));

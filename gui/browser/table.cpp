@@ -89,6 +89,11 @@ void Table::set_rows(Rows rows, const QString& if_empty) {
     show_rows();
 }
 
+void Table::stop_loading() {
+    if (if_empty_ == QObject::tr("Loading…")) if_empty_.clear();
+    viewport()->update();
+}
+
 void Table::show_rows() {
     Rows rows = rows_;
     const int column = horizontalHeader()->sortIndicatorSection();

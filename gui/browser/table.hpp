@@ -34,6 +34,9 @@ public:
     // chosen, the scroll position and the selected row; selects the first row if that one is gone.
     void set_rows(Rows rows, const QString& if_empty = {});
 
+    // Removes the sentence "Loading…", after the reading has failed.
+    void stop_loading();
+
     // False if no row has that key.
     bool select(const QString& key);
 

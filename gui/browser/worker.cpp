@@ -66,7 +66,8 @@ void Worker::run() {
         if (job && !link) link.emplace(*this);
         Reply reply = job ? job(*link) : Reply();
         if (job) bootstrap_.learn(link->view().brokers());
-        if (!job || is_cancelled_) link.reset();
+        // A link that has reached no broker has only the addresses that were known at its start.
+        if (!job || is_cancelled_ || link->view().brokers().empty()) link.reset();
         lock.lock();
         if (!job) continue;
         reply_ = std::move(reply);

@@ -27,8 +27,8 @@ using Result = Expected<T, client::ClientError>;
 using Reply = std::function<void()>;
 using Job = std::function<Reply(Link&)>;
 
-// The address that the user gave, and the brokers that any tab has seen since: new connections do
-// not depend on one broker. Copies share the list, also between threads.
+// The address that the user gave, and the brokers that the map or any tab has seen since: new
+// connections do not depend on one broker. Copies share the list, also between threads.
 class Bootstrap {
 public:
     explicit Bootstrap(runtime::Endpoint first) : first_(std::move(first)) {}

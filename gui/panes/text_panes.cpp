@@ -269,12 +269,19 @@ public:
 
     void refresh() override {
         const auto endpoint = parse_address(host_.cluster_address());
-        if (!endpoint || widget_->isHidden()) return;
+        if (!endpoint) return;
+        // The broker that the user has named may be down by now.
+        if (!bootstrap_) bootstrap_.emplace(*endpoint);
+        bootstrap_->learn(host_.session().branch().brokers());
+        if (widget_->isHidden()) return;
         widget_->hide();
-        auto* const browser = new ClusterBrowser(*endpoint, host_.schema_registry());
+        auto* const browser = new ClusterBrowser(*bootstrap_, host_.schema_registry());
         layout()->addWidget(browser);
         setFocusProxy(browser);
     }
+
+private:
+    std::optional<browser::Bootstrap> bootstrap_;
 };
 
 }  // namespace

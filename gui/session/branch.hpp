@@ -78,6 +78,10 @@ public:
     // A running cluster.
     bool is_live() const { return is_live_; }
 
+    std::map<NodeId, runtime::Endpoint> brokers() const {
+        return source_ ? source_->brokers() : std::map<NodeId, runtime::Endpoint>();
+    }
+
     bool is_sampled() const { return run_.is_sampled; }
 
     std::string name;  // empty: the original run

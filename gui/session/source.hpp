@@ -3,10 +3,12 @@
 // Where the events of a run come from. gui/sources implements it for the window, page/ for the
 // browser.
 
+#include "core/runtime/transport.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/file/writer.hpp"
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,6 +42,9 @@ public:
 
     // True for a running cluster: the window follows it.
     virtual bool is_live() const { return false; }
+
+    // The addresses that a running Kafka cluster has reported last.
+    virtual std::map<NodeId, runtime::Endpoint> brokers() const { return {}; }
 };
 
 // Starts to simulate the text of a scenario.

@@ -13,6 +13,7 @@
 #include <atomic>
 #include <charconv>
 #include <deque>
+#include <mutex>
 #include <set>
 
 namespace glasslog::gui {
@@ -72,6 +73,11 @@ public:
 
     bool is_live() const override { return true; }
 
+    std::map<NodeId, runtime::Endpoint> brokers() const override {
+        const std::lock_guard lock(brokers_mutex_);
+        return brokers_;
+    }
+
 protected:
     Piece read() override;
     void place(std::size_t file, trace::Event event, std::vector<trace::Event>& out) override;
@@ -113,6 +119,9 @@ private:
     std::vector<Feed> feeds_;
     std::size_t files_ = 1;
     std::size_t next_feed_ = 0;
+
+    mutable std::mutex brokers_mutex_;  // the thread of the window reads them
+    std::map<NodeId, runtime::Endpoint> brokers_;
 
     bool is_asking_ = false;
     Instant asked_;
@@ -165,6 +174,8 @@ void ClusterSource::connect_brokers() {
         if (!has_feed && !ended_.contains(node)) sampled_.insert(node);
     }
     is_sampled_ = !sampled_.empty();
+    const std::lock_guard lock(brokers_mutex_);
+    brokers_ = brokers;
 }
 
 void ClusterSource::ask_offsets_and_groups() {

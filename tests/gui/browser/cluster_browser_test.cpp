@@ -53,7 +53,7 @@ QByteArray numbered_lines(int count) {
 class ClusterBrowserTest : public ::testing::Test {
 protected:
     void open(const QString& tab) {
-        if (!browser_) browser_.emplace(broker_.endpoint());
+        if (!browser_) browser_.emplace(browser::Bootstrap(broker_.endpoint()));
         browser_->show();
         for (QTabWidget* const tabs : browser_->findChildren<QTabWidget*>()) {
             for (int i = 0; i < tabs->count(); ++i) {
@@ -312,7 +312,7 @@ TEST_F(ClusterBrowserTest, ShowsSchemaIdsAndDecodesWhenARegistryIsEntered) {
 }
 
 TEST_F(ClusterBrowserTest, SearchesInDecodedValues) {
-    browser_.emplace(broker_.endpoint(), create_avro_orders().toStdString());
+    browser_.emplace(browser::Bootstrap(broker_.endpoint()), create_avro_orders().toStdString());
     open("Messages");
 
     named<QLineEdit>("Search in keys, values and headers").setText("4711");
@@ -321,7 +321,8 @@ TEST_F(ClusterBrowserTest, SearchesInDecodedValues) {
 }
 
 TEST_F(ClusterBrowserTest, ListsMessagesWhenTheRegistryFails) {
-    browser_.emplace(broker_.endpoint(), create_avro_orders().toStdString() + "/elsewhere");
+    browser_.emplace(browser::Bootstrap(broker_.endpoint()),
+                     create_avro_orders().toStdString() + "/elsewhere");
 
     open("Messages");
 
@@ -331,7 +332,8 @@ TEST_F(ClusterBrowserTest, ListsMessagesWhenTheRegistryFails) {
 
 // The registry accepts the connection and never responds; its timeout is 5 s.
 TEST_F(ClusterBrowserTest, StopsWhileTheRegistryHangs) {
-    browser_.emplace(broker_.endpoint(), create_avro_orders().toStdString() + "/silent");
+    browser_.emplace(browser::Bootstrap(broker_.endpoint()),
+                     create_avro_orders().toStdString() + "/silent");
     open("Messages");
     ASSERT_TRUE(eventually([&] { return broker_.registry().canReadLine(); }));
 

@@ -2,10 +2,12 @@
 
 #include "gui/session/session.hpp"
 #include "gui/sources/cluster_source.hpp"
+#include "tests/gui/window/window_lab.hpp"
 
 #include <QElapsedTimer>
 #include <QProcess>
 #include <QRegularExpression>
+#include <QTableView>
 #include <QTemporaryDir>
 #include <gtest/gtest.h>
 
@@ -82,6 +84,71 @@ TEST_F(AttachTest, AKilledNodeHasAMarkOnTheTimeAxis) {
             return mark.text.en == "node 1 crashed";
         });
     }));
+}
+
+// A window that is attached to node 1 of three.
+class AttachedWindowTest : public WindowLab {
+protected:
+    // The nodes need a range of ports, so the system cannot choose them.
+    void SetUp() override {
+        for (int port = 21'000; port < 21'500 && address_.empty(); port += 10)
+            start_cluster(QString::number(port));
+        ASSERT_FALSE(address_.empty());
+        ASSERT_EQ(run("topic create orders --replication-factor 3 -b " + shown(address_)), 0);
+        window_ = std::make_unique<MainWindow>(std::move(*attach(address_)),
+                                               Input{.address = address_},
+                                               test_simulator());
+        window_->show();
+        ASSERT_TRUE(tick_until([this] { return session().run().all().replicas->size() >= 3; }));
+    }
+
+    void TearDown() override {
+        cluster_.terminate();
+        cluster_.waitForFinished();
+    }
+
+    void start_cluster(const QString& port) {
+        data_ = directory_.filePath(port);
+        cluster_.start(GLASSLOG_BINARY,
+                       {"up", "--json", "--port", port, "--stop-timeout", "1", "--data", data_});
+        QByteArray log;
+        while (!log.contains(R"("event":"ready")") && cluster_.waitForReadyRead(60'000))
+            log += cluster_.readAll();
+        if (cluster_.state() == QProcess::Running) address_ = "127.0.0.1:" + port.toStdString();
+    }
+
+    static int run(const QString& command) {
+        return QProcess::execute(GLASSLOG_BINARY, command.split(' '));
+    }
+
+    bool tick_until(const auto& is_done) {
+        return QTest::qWaitFor(
+            [&] {
+                window_->tick();
+                return is_done();
+            },
+            15'000);
+    }
+
+    bool lists_topic() {
+        const auto tables = window_->docks().pane("browser").findChildren<QTableView*>();
+        return std::ranges::any_of(tables, [](const QTableView* table) {
+            return table->model()->index(0, 0).data() == "orders";
+        });
+    }
+
+    QTemporaryDir directory_;
+    QString data_;
+    QProcess cluster_;
+    std::string address_;
+};
+
+TEST_F(AttachedWindowTest, TheBrowserUsesAnotherBrokerIfTheFirstOneIsDown) {
+    ASSERT_EQ(run("up --kill 1 --data " + data_), 0);
+
+    window_->action("only-browser")->trigger();
+
+    EXPECT_TRUE(tick_until([this] { return lists_topic(); }));
 }
 
 }  // namespace
