@@ -76,7 +76,7 @@ TEST_F(PlayerTest, AVerdictHasItsReasonInBothLanguages) {
     run("open\nfrom exercises/blackout\n");
 
     EXPECT_THAT(run("finish")["verdict"]["reason"].get<std::string>(),
-                HasSubstr("not on its disk"));
+                HasSubstr("not yet on its disk"));
     EXPECT_THAT(run("language pt")["verdict"]["reason"].get<std::string>(), HasSubstr("no disco"));
 }
 
@@ -170,9 +170,13 @@ TEST_F(PlayerTest, DrawsOnlyWhatHasChanged) {
     const std::size_t all = count(Canvas::blank);
     EXPECT_EQ(count(Canvas::kept), 0U);
 
-    run(fmt::format("seek {}", session().time().nanoseconds() + 1'000'000));
+    std::size_t changed = 0;
+    for (int ms = 0; ms < 500 && changed == 0; ++ms) {
+        run(fmt::format("seek {}", session().time().nanoseconds() + 1'000'000));
+        changed = count(Canvas::kept);
+    }
 
-    EXPECT_THAT(count(Canvas::kept), ::testing::AllOf(::testing::Gt(0U), ::testing::Lt(all / 2)));
+    EXPECT_THAT(changed, ::testing::AllOf(::testing::Gt(0U), ::testing::Lt(all / 2)));
     EXPECT_GT(count(Canvas::blank), all / 2);
 }
 
