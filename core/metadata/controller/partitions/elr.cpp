@@ -15,7 +15,11 @@ std::vector<NodeId> next_elr(const ElrStep& step) {
 
 std::vector<NodeId> next_last_known(const LastKnownStep& step) {
     if (step.leader_after != no_node) return {};
-    if (step.is_isr_empty && step.leader_before != no_node) return {step.leader_before};
+    if (!step.is_isr_empty) return step.last_known;
+    if (step.leader_before != no_node) return {step.leader_before};
+    // A partition that lost its leader before the feature was enabled has kept it in the ISR. If it
+    // were dropped here, no replica could ever be elected.
+    if (!step.isr_before.empty()) return {step.isr_before.front()};
     return step.last_known;
 }
 

@@ -32,6 +32,7 @@ struct LastKnownStep {
     NodeId leader_before = no_node;
     NodeId leader_after = no_node;
     bool is_isr_empty = false;  // after the change
+    std::vector<NodeId> isr_before = {};
 };
 
 std::vector<NodeId> next_last_known(const LastKnownStep& step);

@@ -178,7 +178,8 @@ private:
         after_.last_known_elr = next_last_known({.last_known = before_.last_known_elr,
                                                  .leader_before = before_.leader,
                                                  .leader_after = after_.leader,
-                                                 .is_isr_empty = after_.isr.empty()});
+                                                 .is_isr_empty = after_.isr.empty(),
+                                                 .isr_before = before_.isr});
         // A removed replica is deleted. It must not lead if it is added again, with an empty log.
         std::erase_if(after_.last_known_elr,
                       [&](NodeId node) { return !contains(after_.replicas, node); });

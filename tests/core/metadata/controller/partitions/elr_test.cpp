@@ -50,6 +50,10 @@ TEST(ElrTest, KeepsTheLastLeaderUntilTheNextElection) {
     EXPECT_THAT(next_last_known({nodes({2}), no_node, NodeId(1), false}), IsEmpty());
 }
 
+TEST(ElrTest, TakesTheLastLeaderFromTheIsrOfAPartitionThatPredatesTheFeature) {
+    EXPECT_THAT(next_last_known({{}, no_node, no_node, true, nodes({2})}), ElementsAre(NodeId(2)));
+}
+
 // A partition with three replicas, which commits, changes its ISR and crashes at random.
 struct Cluster {
     std::map<NodeId, int> log_end;
