@@ -93,8 +93,11 @@ public:
         fetchers_.apply(image);
         remote_metadata_.apply(image);
         replicas_.start(std::move(image), [this, done = std::move(done)]() mutable {
-            maintenance_.start();
-            remote_tasks_.start();
+            // After a stop, this work would change logs that are being closed.
+            if (!is_stopping_) {
+                maintenance_.start();
+                remote_tasks_.start();
+            }
             done();
         });
     }
@@ -115,6 +118,7 @@ public:
     }
 
     void stop(UniqueFunction<void(bool is_clean)> done) {
+        is_stopping_ = true;
         end_waits();
         fetchers_.stop();
         maintenance_.stop();
@@ -442,6 +446,7 @@ private:
     ShardListeners shards_{runtime_.executor};
     Turns appends_{runtime_};
     Turns searches_{runtime_};
+    bool is_stopping_ = false;
     runtime::Gate gate_;
 };
 
