@@ -123,6 +123,8 @@ void Applier::notify_batches(const storage::ReadResult& result) {
     for (std::size_t at = 0; at < bytes.size();) {
         const auto batch = protocol::BatchView::read(bytes.view().subspan(at));
         if (!batch) return failed_({.subject = log_.path(), .detail = "invalid batch in the log"});
+        // One changed bit can turn the Deny of an ACL into an Allow.
+        if (!batch->is_crc_right()) return failed_(log_.damage(batch->base_offset()));
         const std::size_t size = batch->size();
         if (batch->next_offset() > applied_) {
             applied_ = batch->next_offset();

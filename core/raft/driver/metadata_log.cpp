@@ -166,7 +166,15 @@ void MetadataLog::opened(Expected<storage::Loaded, IoError> loaded) {
     scan(log_.log_start());
 }
 
-// Reads the voter changes from the control records.
+IoError MetadataLog::damage(Offset batch) const {
+    return {.subject = path_,
+            .detail = fmt::format("the batch at offset {} is damaged: its CRC is wrong; restore "
+                                  "the data directory from a backup, or replace this node with an "
+                                  "empty one if a majority of the others is intact",
+                                  batch)};
+}
+
+// Checks each batch, and reads the voter changes from the control records.
 void MetadataLog::scan(Offset from) {
     if (from >= log_.log_end()) return finish_open();
     read({from, log_.log_end(), scan_bytes_max},
@@ -182,6 +190,7 @@ void MetadataLog::scan(Offset from) {
                  if (!batch) {
                      return fail_open({.subject = path_, .detail = "invalid batch in the log"});
                  }
+                 if (!batch->is_crc_right()) return fail_open(damage(batch->base_offset()));
                  if (!take_voters(*batch)) {
                      return fail_open(
                          {.subject = path_, .detail = "invalid control batch in the log"});

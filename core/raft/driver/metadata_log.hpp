@@ -75,6 +75,9 @@ public:
 
     const std::string& path() const { return path_; }
 
+    // The error for a stored batch, at this offset, whose CRC is wrong.
+    IoError damage(Offset batch) const;
+
     Offset log_start() const { return log_.log_start(); }
 
     // Can be called before open() has completed; the callback of open() is then dropped.
