@@ -18,6 +18,7 @@ bool fits_int64(const Json& value) {
 JsonMembers members_of(const Json& object) {
     JsonMembers members;
     for (const auto& [key, value] : object.get_ref<const Json::object_t&>()) {
+        members.keys.push_back(key);
         if (fits_int64(value)) members.integers[key] = value.get<std::int64_t>();
         if (value.is_string()) members.strings[key] = value.get<std::string>();
         if (value.is_object()) members.objects[key] = members_of(value);

@@ -19,8 +19,9 @@ std::string json_string(std::string_view text);
 std::string json_number(std::uint64_t bits);
 std::optional<std::uint64_t> parse_json_number(std::string_view text);
 
-// The members of a JSON object, by their type. Members of other types are skipped.
+// The members of a JSON object, by their type. Of other types only the key is kept.
 struct JsonMembers {
+    std::vector<std::string> keys;  // of all members
     std::map<std::string, std::int64_t> integers;
     std::map<std::string, std::string> strings;
     std::map<std::string, JsonMembers> objects;

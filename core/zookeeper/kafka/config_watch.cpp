@@ -16,15 +16,34 @@ constexpr Duration notification_lifetime = Duration::seconds(900);
 
 // The defaults could let retention delete records that such a setting was meant to keep.
 bool decides_on_deletion(std::string_view key) {
-    return key.find("retention") != key.npos || key.find("cleanup") != key.npos;
+    return key.find("retention") != key.npos || key.find("cleanup") != key.npos ||
+           key.find("compaction") != key.npos;
 }
 
+bool is_of_logs(const std::string& entity) {
+    return entity.starts_with("topics/") || entity.starts_with("brokers/");
+}
+
+// A znode without data is only the parent of others, as users/alice can be.
 bool is_readable(const std::string& entity, const Reply& znode) {
     if (znode.error != Error::ok) return false;
-    if (znode.data && !znode.data->empty() && !parse_json_object(*znode.data)) return false;
-    return std::ranges::none_of(parse_config(znode.data), [&](const auto& one) {
-        return decides_on_deletion(one.first) && !record_of({entity, one.first, one.second});
+    if (!is_of_logs(entity) && znode.data.value_or("").empty()) return true;
+    const auto members = parse_json_object(znode.data.value_or(""));
+    if (!members || !members->objects.contains("config")) return false;
+    const metadata::ConfigValues values = parse_config(znode.data);
+    return std::ranges::none_of(members->objects.at("config").keys, [&](const std::string& key) {
+        const auto value = values.find(key);
+        return decides_on_deletion(key) &&
+               (value == values.end() || !record_of({entity, key, value->second}));
     });
+}
+
+// Stands in for settings that this broker has never been able to read.
+metadata::ConfigValues keeping_all_records(const std::string& entity) {
+    const std::string prefix = entity.starts_with("brokers/") ? "log." : "";
+    return {{prefix + "cleanup.policy", "delete"},
+            {prefix + "retention.bytes", "-1"},
+            {prefix + "retention.ms", "-1"}};
 }
 
 }  // namespace
@@ -54,6 +73,10 @@ void ConfigWatch::list(std::vector<std::string> folders, Entities found, runtime
                    done = std::move(done)](const Replies& replies) mutable {
         std::vector<std::string> inner;
         for (std::size_t at = 0; at < folders.size(); ++at) {
+            const Error error = replies[at].error;
+            unreadable_.erase(folders[at] + "/");
+            if (error != Error::ok && error != Error::no_node)
+                unreadable_.insert(folders[at] + "/");
             for (const std::string& child : replies[at].names) {
                 found.insert(fmt::format("{}/{}", folders[at], child));
                 if (folders[at] == "users") inner.push_back(fmt::format("users/{}/clients", child));
@@ -121,6 +144,8 @@ void ConfigWatch::take(const std::string& entity,
     if (is_readable(entity, znode))
         return replace(entity, Stored{parse_config(znode.data), znode.stat.version}, records);
     unreadable_.insert(entity);
+    if (is_of_logs(entity) && !stored_.contains(entity))
+        replace(entity, Stored{keeping_all_records(entity), znode.stat.version}, records);
     if (znode.error == Error::ok) stored_[entity].version = znode.stat.version;
     trace::log(runtime_.trace,
                trace::LogLevel::error,

@@ -171,8 +171,11 @@ TEST(ZookeeperModeTest, RequestsThatCannotBeRemovedDoNotStopTheController) {
 TEST(ZookeeperModeTest, KeepsTheSettingsOfATopicWhoseZnodeIsGarbled) {
     ClusterLab lab(1);
     lab.create("t", {1});
-    for (const char* text :
-         {R"({"version":1,"config":{"max.message.bytes":"1"}})", R"({"config":{,}})"}) {
+    for (const char* text : {R"({"version":1,"config":{"max.message.bytes":"1"}})",
+                             R"({"config":{,}})",
+                             "",
+                             R"({"version":1})",
+                             R"({"config":{"cleanup.policy":["compact"]}})"}) {
         lab.znode(zookeeper::set_data("/config/topics/t", text));
         lab.znode(zookeeper::create("/config/changes/config_change_",
                                     R"({"version":2,"entity_path":"topics/t"})",
@@ -181,6 +184,19 @@ TEST(ZookeeperModeTest, KeepsTheSettingsOfATopicWhoseZnodeIsGarbled) {
 
         EXPECT_EQ(lab.produce(1, "t"), -1) << text;
     }
+}
+
+TEST(ZookeeperModeTest, KeepsAllRecordsOfANewTopicWhoseSettingsAreGarbled) {
+    ClusterLab lab(1);
+
+    lab.znode(zookeeper::create("/config/topics/t", R"({"config":{,}})"));
+    lab.znode(zookeeper::create("/brokers/topics/t", R"({"version":1,"partitions":{"0":[1]}})"));
+    lab.settle();
+
+    const metadata::ImagePtr image = lab.broker(1).image();
+    ASSERT_NE(image->find_topic("t"), nullptr);
+    EXPECT_THAT(image->configs_of({metadata::ConfigResourceType::topic, "t"}),
+                testing::Contains(testing::Pair("retention.ms", "-1")));
 }
 
 // With the defaults, retention would delete the records of a compacted topic.
