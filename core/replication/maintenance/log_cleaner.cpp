@@ -225,7 +225,10 @@ void LogCleaner::compacted(const PartitionId& id,
                                    outcome.error().text()));
         }
     }
-    compact_next();
+    if (replica == nullptr || !replica->may_compact() || !replica->settings().is_deleting)
+        return compact_next();
+    // Retention has skipped this log meanwhile, and the next pass may begin before its next check.
+    replica->apply_retention(hooks_.read_clock(), gate_.wrap([this] { compact_next(); }));
 }
 
 }  // namespace glasslog::replication

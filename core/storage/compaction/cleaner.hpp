@@ -52,6 +52,8 @@ public:
     void hold_reads(UniqueFunction<void()> drained);
     void release_reads();
 
+    bool is_running() const { return stage_ != Stage::idle; }
+
     bool is_swapping() const { return stage_ == Stage::swapping; }
 
     // True while other changes of the segment files must wait.

@@ -280,8 +280,9 @@ void PartitionLog::State::apply_retention(WallTime now,
         });
         return;
     }
-    // The next call deletes the segments.
-    if (cleaner_.is_swapping())
+    // A deletion would cancel the compaction, and one that takes longer than the interval of this
+    // check would never end. A later call deletes the segments.
+    if (cleaner_.is_running())
         return answer<RetentionResult>(std::move(done), RetentionResult{{}, log_start_});
     std::vector<SegmentSummary> all = summaries();
     // A timestamp in the future keeps a segment in the store, but not on the disk (KAFKA-20609).

@@ -296,6 +296,19 @@ TEST_F(CleanerTest, RetentionDeletesSegmentsAtAnyMomentOfAPass) {
     }
 }
 
+// Otherwise a pass that takes longer than the interval of retention would never end.
+TEST_F(CleanerTest, RetentionDoesNotCancelAPass) {
+    for (const char* word : {"a=1", "b=1", "b=2"})
+        segment({word});
+    lab_.begin_compaction();
+
+    lab_.log().advance_log_start(Offset(1));
+    lab_.log().apply_retention(lab_.request.now, Offset(3), [](const auto&) {});
+    lab_.lab().run();
+
+    EXPECT_EQ(lab_.text(), "2:b=2");
+}
+
 TEST_F(CleanerTest, KeepsToTheRateLimit) {
     segment({"a=1", "b=1", "c=1", "d=1", "e=1", "f=1"});
     lab_.request.limits.bytes_per_second_max = 100;
