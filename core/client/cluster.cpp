@@ -1,6 +1,7 @@
 #include "core/client/cluster.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "core/protocol/messages/api_versions.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -133,7 +134,29 @@ void Cluster::answered(Refresh& refresh,
     if (refresh.scope == Scope::all) view_.forget_topics();
     view_.apply(answer->response);
     if (refresh.is_stale) return ask(refresh, candidates().size());
+    // A client that has reached the wrong broker is refused again and again, and so refreshes
+    // often.
+    constexpr std::size_t refreshes_between_checks = 16;
+    if (++refresh_count_ % refreshes_between_checks == 0) check_identities();
     finish(refresh, {});
+}
+
+// Closes connections whose address has led to another broker, as with an outdated DNS entry.
+// Source: KIP-1242.
+void Cluster::check_identities() {
+    using Response = protocol::ApiVersionsResponse;
+    for (const auto& [node, endpoint] : view_.brokers()) {
+        if (!is_connected(node) || view_.cluster_id().empty()) continue;
+        rpc::Client& connection = connection_at(endpoint);
+        connection.send<Response>(
+            protocol::ApiVersionsRequest{"glasslog", "0.1", view_.cluster_id(), node},
+            {.timeout = config_.request_timeout, .version_min = protocol::Version(5)},
+            [&connection](const Expected<rpc::Answered<Response>, rpc::RpcError>& answer) {
+                if (answer &&
+                    answer->response.error_code == protocol::WireError::rebootstrap_required)
+                    connection.disconnect();
+            });
+    }
 }
 
 void Cluster::finish(Refresh& refresh, const Expected<void, ClientError>& result) {

@@ -103,6 +103,7 @@ private:
     void answered(Refresh& refresh,
                   std::size_t tries_left,
                   Expected<rpc::Answered<protocol::MetadataResponse>, rpc::RpcError> answer);
+    void check_identities();
     void finish(Refresh& refresh, const Expected<void, ClientError>& result);
 
     runtime::Runtime runtime_;
@@ -111,6 +112,7 @@ private:
     std::set<std::string> watched_;
     std::map<runtime::Endpoint, std::unique_ptr<rpc::Client>> connections_;
     std::size_t next_candidate_ = 0;
+    std::size_t refresh_count_ = 0;
     Refresh watched_refresh_{.scope = Scope::watched};
     Refresh full_refresh_{.scope = Scope::all};
     runtime::Gate gate_;

@@ -34,6 +34,7 @@ rpc::Client* BrokerChannel::find_client(const Image& image, NodeId broker) {
         rpc::ClientConfig config;
         config.client_id = options_.client_id;
         config.in_flight_count_max = 16;
+        config.expected = {image.cluster_id, broker};
         client = std::make_unique<rpc::Client>(runtime_, endpoint, config);
     }
     return client.get();

@@ -51,6 +51,7 @@ void Publisher::subscribe(ReactorId reactor, MetadataFeed feed) {
 }
 
 void Publisher::publish(Image image, bool is_traced) {
+    image.cluster_id = cluster_id_;
     const ImagePtr before = std::exchange(image_, std::make_shared<const Image>(std::move(image)));
     if (!is_traced) trace_change(runtime_.trace, *before, *image_);
     trace::emit(runtime_.trace, kinds::MetadataCommitted{image_->offset});

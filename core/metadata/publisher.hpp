@@ -24,6 +24,9 @@ public:
     // reactor is full.
     void subscribe(ReactorId reactor, MetadataFeed feed);
 
+    // For all later images.
+    void set_cluster_id(std::string id) { cluster_id_ = std::move(id); }
+
     // is_traced: the changes are already in the trace of an earlier incarnation.
     void publish(Image image, bool is_traced);
 
@@ -42,6 +45,7 @@ private:
     void deliver(Subscriber& subscriber);
 
     const runtime::Runtime& runtime_;
+    std::string cluster_id_;
     ImagePtr image_;
     std::vector<std::unique_ptr<Subscriber>> subscribers_;
 };

@@ -108,6 +108,7 @@ public:
                  runtime.executor,
                  quorum_log_,
                  {.waiting_requests_max = options_.waiting_requests_max}) {
+        publisher_.set_cluster_id(options_.quorum.cluster_id);
         // A request of a user must fit one batch, also below the metadata.version with
         // transactions.
         CHECK(options_.controller.records_per_request_max <= options_.batch.records_max);

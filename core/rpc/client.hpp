@@ -6,6 +6,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/base/expected.hpp"
+#include "core/base/ids.hpp"
 #include "core/base/payload.hpp"
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
@@ -41,6 +42,12 @@ struct RpcError {
     std::string text() const;
 };
 
+// The node that an address should lead to.
+struct PeerId {
+    std::string cluster_id;
+    NodeId node = no_node;
+};
+
 struct ClientConfig {
     std::string client_id = "glasslog";
     std::size_t in_flight_count_max = 5;    // sent and unanswered
@@ -51,6 +58,11 @@ struct ClientConfig {
     // Wait before connecting again after a failure. Doubles each time, with 20% of jitter.
     Duration reconnect_backoff = Duration::milliseconds(50);
     Duration reconnect_backoff_max = Duration::milliseconds(1000);
+
+    // With a cluster id, a connection to another broker fails as `unreachable`. An outdated DNS
+    // entry or a reused address would otherwise keep the client there for ever. Kafka checks the
+    // ids from 4.4 on. Source: KIP-1242.
+    PeerId expected = {};
 };
 
 // The versions in the response to ApiVersions.

@@ -106,8 +106,8 @@ void Client::Link::connected(Expected<std::unique_ptr<runtime::Connection>, IoEr
     connection_ = std::move(connection).value();
     frames_ = new_frames();
     state_ = State::negotiating;
-    // Version 5 only adds ids that are not sent here, and costs a round trip with Kafka 4.3.
-    negotiate(protocol::Version(4));
+    // Version 5 only adds the ids, and costs a round trip with Kafka 4.3.
+    negotiate(protocol::Version(config_.expected.cluster_id.empty() ? 4 : 5));
     read_on();
 }
 
@@ -115,6 +115,10 @@ void Client::Link::negotiate(protocol::Version version) {
     protocol::ApiVersionsRequest request;
     request.client_software_name = "glasslog";
     request.client_software_version = "0.1";
+    if (version >= protocol::Version(5)) {
+        request.cluster_id = config_.expected.cluster_id;
+        request.node_id = config_.expected.node;
+    }
     const protocol::RequestHeader header = next_header(protocol::ApiVersionsRequest::key, version);
     write(header,
           protocol::encode(request, version),
@@ -129,6 +133,12 @@ void Client::Link::negotiated(protocol::Version version, Expected<Reply, RpcErro
     if (is_version_refused(reply->body) && version != oldest) return negotiate(oldest);
     auto response = protocol::decode<protocol::ApiVersionsResponse>(reply->body, version);
     if (!response) return lose(RpcError{RpcFailure::garbage, response.error().text()});
+    if (response->error_code == protocol::WireError::rebootstrap_required) {
+        return lose(RpcError{RpcFailure::unreachable,
+                             fmt::format("{} leads to another node than broker {} of this cluster",
+                                         peer_.text(),
+                                         config_.expected.node)});
+    }
     PeerVersions versions;
     for (const auto& api : response->api_keys) {
         versions.insert_or_assign(api.api_key,

@@ -128,6 +128,8 @@ void ControllerChannel::send_to_broker(rpc::Client& client, Forwarded request) {
         gate_.wrap([this, request = std::move(request)](std::optional<Bytes> response) mutable {
             --sent_count_;
             if (!response) return wait(std::move(request));
+            if (request.needs_retry(*response, request.version))
+                check_controller(forwarding_, WireError::not_controller);
             complete(std::move(request), std::move(*response));
         }));
 }

@@ -24,6 +24,11 @@ Expected<CoordinatorAddress, ClientError> coordinator_in(const Found& found,
 Expected<void, ClientError> CoordinatorLink::check(protocol::WireError code,
                                                    const std::optional<std::string>& message) {
     if (code == protocol::WireError::none) return {};
+    // The address may have led to another broker, which would refuse this connection for ever.
+    constexpr std::size_t refusals_between_connects = 8;
+    if (code == protocol::WireError::not_coordinator && coordinator_ &&
+        ++refusal_count_ % refusals_between_connects == 0)
+        disconnect();
     if (code == protocol::WireError::not_coordinator ||
         code == protocol::WireError::coordinator_not_available) {
         discard_coordinator();
@@ -39,6 +44,13 @@ void CoordinatorLink::cancel_requests() {
     gate_.close();
     waiting_.clear();
     clear_in_order(connections_);
+}
+
+void CoordinatorLink::disconnect() {
+    cluster_.runtime().executor.post(gate_.wrap([this, endpoint = coordinator_->endpoint] {
+        const auto found = connections_.find(endpoint);
+        if (found != connections_.end()) found->second->disconnect();
+    }));
 }
 
 void CoordinatorLink::discard_coordinator() {

@@ -106,6 +106,7 @@ private:
     void connect(ClientDone<rpc::Client*> done);
     void find_coordinator();
     void finish_search(const Expected<CoordinatorAddress, ClientError>& found);
+    void disconnect();
     void discard_coordinator();
 
     Cluster& cluster_;
@@ -114,6 +115,7 @@ private:
     std::optional<CoordinatorAddress> coordinator_;
     bool is_confirmed_ = false;
     std::size_t search_count_ = 0;
+    std::size_t refusal_count_ = 0;                  // responses with NOT_COORDINATOR
     std::vector<ClientDone<rpc::Client*>> waiting_;  // for the response to FindCoordinator
     std::map<runtime::Endpoint, std::unique_ptr<rpc::Client>> connections_;
     runtime::Gate gate_;

@@ -123,6 +123,7 @@ struct Image {
     Offset offset = no_offset;            // of the last record that was applied
     LeaderEpoch epoch = no_leader_epoch;  // of that record's batch
     NodeId controller = no_node;          // the leader of the metadata log
+    std::string cluster_id;               // in published images; no record has it
 
     // nullptr if it does not exist. The result lives as long as this image.
     const Topic* find_topic(std::string_view name) const;

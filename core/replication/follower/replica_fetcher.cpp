@@ -47,6 +47,7 @@ ReplicaFetcher::ReplicaFetcher(const runtime::Runtime& runtime,
     config.client_id = fmt::format("broker-{}-fetcher-{}", peers_.self, runtime_.reactor);
     config.in_flight_count_max = in_flight_count_max + 1;
     config.reconnect_backoff = first_backoff;
+    config.expected = {peers_.cluster_id, peers_.leader};
     client_ = std::make_unique<rpc::Client>(runtime_, peers_.endpoint, config);
 }
 

@@ -38,6 +38,7 @@ public:
         NodeId self;
         BrokerEpoch epoch;  // of this broker
         Uuid incarnation;   // the same
+        std::string cluster_id;
     };
 
     // find: returns the replica of a partition, or nullptr.

@@ -110,12 +110,17 @@ ReplicaFetcher* ReplicaFetchers::fetcher_to(NodeId leader) {
         if (peers.endpoint == endpoint && peers.epoch == own->epoch) return known->second.get();
         retire(leader);
     }
-    auto fetcher = std::make_unique<ReplicaFetcher>(
-        runtime_,
-        ReplicaFetcher::Peers{leader, endpoint, self_, own->epoch, own->incarnation_id},
-        options_,
-        services_,
-        [this](const PartitionId& id) { return find_(id); });
+    auto fetcher =
+        std::make_unique<ReplicaFetcher>(runtime_,
+                                         ReplicaFetcher::Peers{leader,
+                                                               endpoint,
+                                                               self_,
+                                                               own->epoch,
+                                                               own->incarnation_id,
+                                                               image_->cluster_id},
+                                         options_,
+                                         services_,
+                                         [this](const PartitionId& id) { return find_(id); });
     return fetchers_.emplace(leader, std::move(fetcher)).first->second.get();
 }
 

@@ -30,6 +30,8 @@ public:
     void connect(UniqueFunction<void(std::string)> done) {
         auto connected = [this, done = std::move(done)](Expected<std::string, IoError> id) mutable {
             if (!id) return fail(std::move(id).error().detail);
+            options_.cluster_id = *id;
+            publisher_.set_cluster_id(*id);
             done(std::move(*id));
         };
         first_contact_.emplace(runtime_,

@@ -16,6 +16,7 @@ struct ModeOptions {
     std::string listener;  // inter.broker.listener.name
     bool deletes_topics = true;
     Rules rules;
+    std::string cluster_id = {};  // read from ZooKeeper at the start
 };
 
 }  // namespace glasslog::zookeeper::kafka

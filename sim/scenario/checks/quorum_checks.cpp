@@ -38,7 +38,8 @@ bool has_same_records(const metadata::Image& before, const metadata::Image& afte
                  next_producer_id,
                  offset,
                  epoch,
-                 controller] = after;
+                 controller,
+                 cluster_id] = after;
     const auto& [quotas, access_rules, scram_credentials, delegation_tokens] = security;
     return is_unchanged(before.brokers, brokers) && is_unchanged(before.topics, topics) &&
            is_unchanged(before.topics_by_id, by_id) && is_unchanged(before.configs, configs) &&

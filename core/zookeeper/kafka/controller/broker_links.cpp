@@ -182,6 +182,7 @@ BrokerLinks::Link* BrokerLinks::open(const metadata::Broker& broker) {
     }
     rpc::ClientConfig config;
     config.client_id = fmt::format("{}", options_.controller.node);
+    config.expected = {options_.cluster_id, broker.id};
     auto link = std::make_unique<Link>();
     link->epoch = broker.epoch;
     const runtime::Endpoint endpoint{listener->host, listener->port};
@@ -223,12 +224,27 @@ void BrokerLinks::send_first(NodeId broker) {
                 body,
                 {},
                 link.gate.wrap([this, broker](const auto& answer) {
+                    if (!answer) report_failure(broker, answer.error());
                     finish_first(
                         broker,
                         answer ? std::optional(answer->response.error_code) : std::nullopt);
                 }));
         },
         link.queue.front().body);
+}
+
+// Once for each series of failures.
+void BrokerLinks::report_failure(NodeId broker, const rpc::RpcError& error) const {
+    const Link& link = *links_.at(broker);
+    if (link.is_failing) return;
+    trace::log(runtime_.trace,
+               trace::LogLevel::warning,
+               "controller",
+               fmt::format("cannot reach broker {} at {}: {}; retrying. If the broker is running, "
+                           "correct its advertised.listeners",
+                           broker,
+                           link.client->peer().text(),
+                           error.text()));
 }
 
 // error: nullopt without a response. A rejected request is not repeated: it is for an earlier

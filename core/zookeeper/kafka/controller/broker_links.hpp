@@ -62,6 +62,7 @@ private:
     void drop(NodeId broker);
     void push(NodeId broker, Command command);
     void send_first(NodeId broker);
+    void report_failure(NodeId broker, const rpc::RpcError& error) const;
     void finish_first(NodeId broker, std::optional<protocol::WireError> error);
 
     const runtime::Runtime& runtime_;
