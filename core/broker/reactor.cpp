@@ -9,6 +9,7 @@
 #include "core/broker/handlers/fetch/follower_fetch.hpp"
 #include "core/broker/handlers/share/shares.hpp"
 #include "core/broker/metrics/activity.hpp"
+#include "core/broker/overlap.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/quotas/connection_limits.hpp"
 #include "core/broker/verifier.hpp"
@@ -219,6 +220,10 @@ void Reactor::handle(const rpc::ConnectionFacts& from, rpc::Request request) {
     if (is_ready_) return dispatch(*this, from, std::move(request));
     if (early_.size() >= early_count_max) return;  // drops the responder: the connection closes
     early_.push_back({from, std::move(request)});
+}
+
+bool Reactor::may_overlap(rpc::RequestKind unanswered, rpc::RequestKind next) const {
+    return broker::may_overlap(unanswered, next);
 }
 
 void Reactor::interrupt(const rpc::ConnectionFacts& from) {

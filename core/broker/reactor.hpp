@@ -73,6 +73,7 @@ public:
     bool admit(const rpc::ConnectionFacts& from) override;
     Duration accept_delay(const std::string& listener) override;
     void handle(const rpc::ConnectionFacts& from, rpc::Request request) override;
+    bool may_overlap(rpc::RequestKind unanswered, rpc::RequestKind next) const override;
     void interrupt(const rpc::ConnectionFacts& from) override;
     void closed(const rpc::ConnectionFacts& from) override;
 

@@ -72,11 +72,9 @@ Verifier::~Verifier() {
     clear_in_order(queues_);
 }
 
-void Verifier::verify(TransactionalWrite write, Done done) {
+void Verifier::verify(PendingWrite write, Done done) {
     if (waiting_count_ >= waiting_count_max) return done({.error = ask_again});
-    if (write.producer_id < ProducerId(0) || write.producer_epoch < ProducerEpoch(0))
-        return done({.error = WireError::invalid_producer_id_mapping});
-    const Key key{write.partition, write.producer_id};
+    const Key key{write.partition, write.connection};
     Queue& queue = queues_[key];
     queue.waiting.push_back({std::move(write), std::move(done)});
     ++waiting_count_;
@@ -87,7 +85,10 @@ void Verifier::verify(TransactionalWrite write, Done done) {
 // For the first write of a queue. Empty if the coordinator is asked.
 std::optional<VerifyReply> Verifier::begin(const Key& key) {
     Queue& queue = queues_.at(key);
-    const TransactionalWrite& write = queue.waiting.front().write;
+    const PendingWrite& write = queue.waiting.front().write;
+    if (!write.transactional_id) return VerifyReply{};
+    if (write.producer_id < ProducerId(0) || write.producer_epoch < ProducerEpoch(0))
+        return VerifyReply{.error = WireError::invalid_producer_id_mapping};
     const VerifyReply reply =
         reactor_.replicas().verify(write.partition,
                                    {.token = {},
@@ -128,8 +129,8 @@ void Verifier::ask_all() {
     std::map<std::tuple<std::string_view, ProducerId, ProducerEpoch, bool>, std::vector<Key>>
         requests;
     for (const Key& key : std::exchange(unsent_, {})) {
-        const TransactionalWrite& write = queues_.at(key).waiting.front().write;
-        requests[{as_text(write.transactional_id.view()),
+        const PendingWrite& write = queues_.at(key).waiting.front().write;
+        requests[{as_text(write.transactional_id->view()),
                   write.producer_id,
                   write.producer_epoch,
                   write.adds_partition}]
@@ -142,21 +143,23 @@ void Verifier::ask_all() {
 // keys: of one transaction.
 void Verifier::ask(std::vector<Key> keys) {
     const metadata::Image& image = reactor_.image();
-    const TransactionalWrite& write = queues_.at(keys.front()).waiting.front().write;
-    AddRequest::Transaction transaction{std::string(as_text(write.transactional_id.view())),
+    const PendingWrite& write = queues_.at(keys.front()).waiting.front().write;
+    AddRequest::Transaction transaction{std::string(as_text(write.transactional_id->view())),
                                         write.producer_id,
                                         write.producer_epoch,
                                         !write.adds_partition,
                                         {}};
     std::ranges::sort(keys);
     std::vector<std::string> names;  // by key
-    for (const auto& [partition, producer] : keys) {
+    for (const auto& [partition, connection] : keys) {
         const metadata::Topic* const topic = image.find_topic(partition.topic);
         names.push_back(topic == nullptr ? "" : topic->name);
         if (topic == nullptr) continue;
         if (transaction.topics.empty() || transaction.topics.back().name != topic->name)
             transaction.topics.push_back({topic->name, {}});
-        transaction.topics.back().partitions.push_back(partition.index);
+        auto& indexes = transaction.topics.back().partitions;
+        if (indexes.empty() || indexes.back() != partition.index)
+            indexes.push_back(partition.index);
     }
     const auto home = coordinator::find_transaction_home(image, transaction.transactional_id);
     auto done = [this, keys = std::move(keys), names = std::move(names)](

@@ -11,6 +11,7 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,11 +20,13 @@ namespace glasslog::broker {
 class Reactor;
 
 // A producer that is about to write to a partition.
-struct TransactionalWrite {
+struct PendingWrite {
     replication::PartitionId partition;
-    Bytes transactional_id;  // shared by the partitions of a request
-    ProducerId producer_id;
-    ProducerEpoch producer_epoch;
+    std::uint64_t connection = 0;
+    // Shared by the partitions of a request. A write without one only waits for its turn.
+    std::optional<Bytes> transactional_id = {};
+    ProducerId producer_id{-1};
+    ProducerEpoch producer_epoch{-1};
     Sequence base_sequence{0};
     bool adds_partition = false;  // transaction.version 2: the producer has not added it itself
 };
@@ -35,18 +38,24 @@ public:
     explicit Verifier(Reactor& reactor);
     ~Verifier();
 
-    // Calls `done` in the order of the calls for the same producer and partition; inside this call
-    // if the transaction is open in the partition and nothing waits. Errors: those of the
+    // Calls `done` in the order of the calls for the same connection and partition; inside this
+    // call if the transaction is open in the partition and nothing waits. Errors: those of the
     // partition; those of AddPartitionsToTxn, with INVALID_PRODUCER_EPOCH for PRODUCER_FENCED and
     // TRANSACTION_ABORTABLE for INVALID_TXN_STATE; COORDINATOR_LOAD_IN_PROGRESS if it is worth
     // asking again.
-    void verify(TransactionalWrite write, Done done);
+    void verify(PendingWrite write, Done done);
+
+    // If true, every further write of the connection to the partition must go through verify(), or
+    // it would overtake the waiting one.
+    bool is_waiting(const replication::PartitionId& partition, std::uint64_t connection) const {
+        return !queues_.empty() && queues_.contains({partition, connection});
+    }
 
 private:
-    using Key = std::pair<replication::PartitionId, ProducerId>;
+    using Key = std::pair<replication::PartitionId, std::uint64_t>;  // with the connection
 
     struct Waiting {
-        TransactionalWrite write;
+        PendingWrite write;
         Done done;
     };
 

@@ -28,9 +28,11 @@ bool FrameBuffer::copy_start(std::span<std::uint8_t> into) const {
 }
 
 std::optional<FrameBuffer::Start> FrameBuffer::peek() const {
-    std::uint8_t start[length_bytes + sizeof(std::int16_t)];
+    std::uint8_t start[length_bytes + 2 * sizeof(std::int16_t)];
     if (!copy_start(start)) return std::nullopt;
-    return Start{load_be<std::int32_t>(start), load_be<std::int16_t>(start + length_bytes)};
+    return Start{load_be<std::int32_t>(start),
+                 load_be<std::int16_t>(start + length_bytes),
+                 load_be<std::int16_t>(start + length_bytes + sizeof(std::int16_t))};
 }
 
 // The length of the next frame, when its four bytes have arrived.

@@ -29,6 +29,7 @@ public:
     struct Start {
         std::int32_t frame_bytes = 0;
         std::int16_t api_key = 0;
+        std::int16_t api_version = 0;
     };
 
     using Next = std::variant<NeedsMore, Bytes, BadFrameLength>;

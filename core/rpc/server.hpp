@@ -30,9 +30,8 @@ struct ServerLimits {
     std::size_t request_bytes_max = 100 * 1024 * 1024;  // socket.request.max.bytes
 
     // For each connection: requests that the handler has not answered. Further frames are not read.
-    // While a Fetch is unanswered, no further request is passed to the handler, because a Fetch may
-    // return megabytes; only the start of the next one is read. (Kafka handles only one request of
-    // a connection at a time.)
+    // Only requests that Handler::may_overlap permits are unanswered together. A Fetch overlaps
+    // with no later request, because it may return megabytes.
     std::size_t in_flight_count_max = 16;
 
     // For each connection: while more bytes of responses are unsent, no further request is read or
@@ -185,6 +184,12 @@ struct Request {
     Responder responder;
 };
 
+// What the first bytes of a request state. It is not validated.
+struct RequestKind {
+    protocol::ApiKey key;
+    protocol::Version version;
+};
+
 // Handles the requests of a reactor. Called for each frame with a valid header and a supported API,
 // for each connection in order. The version may be unsupported.
 class Handler {
@@ -198,6 +203,13 @@ public:
     virtual Duration accept_delay(const std::string& /*listener*/) { return {}; }
 
     virtual void handle(const ConnectionFacts& from, Request request) = 0;
+
+    // True if `next` may be handled while an earlier request of its connection is unanswered;
+    // otherwise it waits. A handler whose requests do not take effect inside handle() must override
+    // this. The relation must be transitive: only the oldest unanswered request is compared.
+    virtual bool may_overlap(RequestKind /*unanswered*/, RequestKind /*next*/) const {
+        return true;
+    }
 
     // While a Fetch of this connection is unanswered, another request arrives, or the peer has
     // closed the connection. The handler should not let the Fetch wait any longer. Called once.

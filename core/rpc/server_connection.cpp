@@ -173,7 +173,18 @@ bool ServerConnection::is_full() const {
     const std::size_t answer_bytes_max =
         context_.is_short_of_answers() ? free_bytes : context_.limits.response_queue_bytes_max;
     return slots_.size() >= context_.limits.in_flight_count_max || awaits_fetch() ||
-           waiting_bytes_ + unsent_bytes_ > answer_bytes_max;
+           waiting_bytes_ + unsent_bytes_ > answer_bytes_max || would_overtake();
+}
+
+// True if the next request could take effect before an unanswered one.
+bool ServerConnection::would_overtake() const {
+    if (slots_.empty()) return false;
+    const std::optional<FrameBuffer::Start> next = frames_.peek();
+    if (!next) return false;
+    const protocol::RequestHeader& oldest = slots_.front().header;
+    return !context_.handler.may_overlap(
+        {oldest.request_api_key, oldest.request_api_version},
+        {protocol::ApiKey{next->api_key}, protocol::Version(next->api_version)});
 }
 
 // No request is passed to the handler after an unanswered Fetch, so the Fetch is the last one.

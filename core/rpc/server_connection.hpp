@@ -140,6 +140,7 @@ private:
     void account_buffer();
     bool is_full() const;
     bool awaits_fetch() const;
+    bool would_overtake() const;
     void release_held();
     bool take_reserve();
     bool take_overdraft();

@@ -206,7 +206,7 @@ Version as_offset_commit(Version version) {
 }
 
 struct CommitPart {
-    TransactionalWrite write;
+    PendingWrite write;
     coordinator::Request request;
 };
 
@@ -273,6 +273,7 @@ void handle_txn_offset_commit(Reactor& reactor, CommitCall call) {
     parts.push_back(
         {owner_of(reactor, partition),
          {{.partition = partition,
+           .connection = call.connection,
            .transactional_id = Bytes::copy_of(as_bytes(body.transactional_id)),
            .producer_id = body.producer_id,
            .producer_epoch = body.producer_epoch,

@@ -66,6 +66,7 @@ std::int64_t stated_record_count(const Payload& records) {
 // transactional_id: of the request, if the batch is transactional.
 struct ProducePart {
     AppendRequest append;
+    std::uint64_t connection = 0;
     std::optional<Bytes> transactional_id;
 };
 
@@ -153,8 +154,10 @@ private:
         const bool is_in_transaction = is_transactional(part.records);
         if (is_in_transaction && !transactional_id_)
             transactional_id_ = Bytes::copy_of(as_bytes(*call_.body.transactional_id));
-        plan_.parts.push_back(
-            {owner, {std::move(part), is_in_transaction ? transactional_id_ : std::nullopt}});
+        plan_.parts.push_back({owner,
+                               {std::move(part),
+                                call_.connection,
+                                is_in_transaction ? transactional_id_ : std::nullopt}});
     }
 
     Reactor& reactor_;
@@ -190,17 +193,26 @@ AppendResult unverified(WireError error, Version version) {
             .message = "the transaction coordinator cannot verify the partition now"};
 }
 
+// A batch whose header cannot be read needs no verification, because the replica rejects it.
+PendingWrite write_of(const ProducePart& part) {
+    const AppendRequest& append = part.append;
+    if (!part.transactional_id) return {append.partition, part.connection};
+    const auto batch = protocol::BatchView::read(append.records.parts().front().view());
+    if (!batch) return {append.partition, part.connection};
+    return {.partition = append.partition,
+            .connection = part.connection,
+            .transactional_id = part.transactional_id,
+            .producer_id = batch->producer_id(),
+            .producer_epoch = batch->producer_epoch(),
+            .base_sequence = batch->base_sequence(),
+            .adds_partition = append.version >= adds_partitions_from};
+}
+
 void append_part(Reactor& there, ProducePart part, AnswerDone<AppendResult> done) {
     AppendRequest& append = part.append;
-    if (!part.transactional_id) return there.replicas().append(std::move(append), std::move(done));
-    const auto batch = protocol::BatchView::read(append.records.parts().front().view());
-    if (!batch) return there.replicas().append(std::move(append), std::move(done));  // rejects it
-    TransactionalWrite write{.partition = append.partition,
-                             .transactional_id = *part.transactional_id,
-                             .producer_id = batch->producer_id(),
-                             .producer_epoch = batch->producer_epoch(),
-                             .base_sequence = batch->base_sequence(),
-                             .adds_partition = append.version >= adds_partitions_from};
+    if (!part.transactional_id && !there.verifier().is_waiting(append.partition, part.connection))
+        return there.replicas().append(std::move(append), std::move(done));
+    PendingWrite write = write_of(part);
     there.verifier().verify(std::move(write),
                             [&there, request = std::move(append), done = std::move(done)](
                                 replication::VerifyReply reply) mutable {
