@@ -412,6 +412,8 @@ std::int64_t ConditionEvaluator::call(const Call& call,
     if (function->subject == Subject::creator) return of_topics(call.function, call.argument);
     if (function->subject == Subject::changer || function->subject == Subject::mover)
         return history_.changes(call.argument);
+    if (call.function == "pipelined") return history_.pipelined_reads(call.argument).count;
+    if (call.function == "stale-reads") return history_.pipelined_reads(call.argument).stale_count;
     if (function->subject == Subject::writer) return of_writer(call.function, call.argument);
     if (function->subject == Subject::resumer) return history_.stored(call.argument).position;
     if (function->subject == Subject::registry) return history_.refused_schemas(call.argument);

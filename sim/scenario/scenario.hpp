@@ -141,6 +141,11 @@ struct VotersLoad {
     Duration every = Duration::seconds(1);
 };
 
+// Sends a read right behind each write, on the same connection.
+struct PipelineLoad {
+    Duration every = Duration::seconds(1);
+};
+
 // Gives partitions of a topic other replicas, cancels such changes, and elects preferred leaders.
 struct ReassignLoad {
     Duration every = Duration::seconds(1);
@@ -159,6 +164,7 @@ struct LoadSpec {
                  TopicsLoad,
                  VotersLoad,
                  ReassignLoad,
+                 PipelineLoad,
                  SourceLoad,
                  JobLoad,
                  RegistryLoad,

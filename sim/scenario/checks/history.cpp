@@ -200,6 +200,17 @@ Checkpoint History::stored(const std::string& name) const {
     return found == checkpoints_.end() ? Checkpoint() : found->second;
 }
 
+void History::pipelined(const std::string& name, bool is_stale) {
+    ++pipelined_[name].count;
+    if (is_stale) ++pipelined_[name].stale_count;
+    notify();
+}
+
+History::PipelinedReads History::pipelined_reads(const std::string& name) const {
+    const auto found = pipelined_.find(name);
+    return found == pipelined_.end() ? PipelinedReads() : found->second;
+}
+
 void History::refused_schema(const std::string& name) {
     ++refusals_[name];
     notify();

@@ -149,6 +149,15 @@ public:
 
     std::int64_t changes(const std::string& name) const;
 
+    // --- who pipelines requests: reads that have succeeded behind a successful write
+    struct PipelinedReads {
+        std::int64_t count = 0;
+        std::int64_t stale_count = 0;  // those that lack the record
+    };
+
+    void pipelined(const std::string& name, bool is_stale);
+    PipelinedReads pipelined_reads(const std::string& name) const;
+
     // --- sources, jobs and registries
     void store(const std::string& name, Checkpoint checkpoint);
     Checkpoint stored(const std::string& name) const;
@@ -217,6 +226,7 @@ private:
     std::map<std::string, std::int64_t> changes_;
     std::map<std::string, Checkpoint> checkpoints_;
     std::map<std::string, std::int64_t> refusals_;
+    std::map<std::string, PipelinedReads> pipelined_;
     std::map<TopicPartition, std::vector<AuditedRecord>> log_;
     std::map<TopicPartition, std::vector<AuditedRecord>> visible_;
     TransactionHistory transactions_;

@@ -1,6 +1,7 @@
 // Creates the program of each kind of load; a part of ScenarioCluster.
 
 #include "core/base/overloaded.hpp"
+#include "sim/scenario/cluster/pipeline_program.hpp"
 #include "sim/scenario/cluster/reassign_program.hpp"
 #include "sim/scenario/cluster/scenario_cluster.hpp"
 #include "sim/scenario/ecosystem/job_program.hpp"
@@ -27,6 +28,7 @@ std::optional<Duration> request_timeout_of(const LoadSpec& load) {
                    [](const MemberLoad& work) { return Timeout(work.request_timeout); },
                    [](const WorkerLoad& work) { return Timeout(work.request_timeout); },
                    [](const ReassignLoad&) { return Timeout(Duration::seconds(2)); },
+                   [](const PipelineLoad&) { return Timeout(Duration::seconds(2)); },
                    [](const auto&) { return Timeout(); }},
         load.work);
 }
@@ -97,6 +99,9 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
             },
             [&](const WorkerLoad&) -> Made {
                 return std::make_unique<WorkerProgram>(runtime, cluster, load);
+            },
+            [&](const PipelineLoad&) -> Made {
+                return std::make_unique<PipelineProgram>(runtime, cluster, load, history_);
             },
             [&](const SourceLoad&) -> Made {
                 return std::make_unique<SourceProgram>(runtime, cluster, load, history_);

@@ -47,6 +47,8 @@ Expected<std::string, InputError> take_subject(TokenReader& line,
                 return {"a load that changes the voters", &words.changers};
             case Subject::mover:
                 return {"a load that reassigns replicas", &words.movers};
+            case Subject::pipeline:
+                return {"a load that pipelines requests", &words.pipelines};
             case Subject::resumer:
                 return {"a source or a job", &words.resumers};
             case Subject::registry:

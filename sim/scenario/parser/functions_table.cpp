@@ -71,6 +71,8 @@ const std::vector<ConditionFunction>& condition_functions() {
                                                      {"topics-lost", Subject::creator},
                                                      {"voters-changed", Subject::changer},
                                                      {"reassigned", Subject::mover},
+                                                     {"pipelined", Subject::pipeline},
+                                                     {"stale-reads", Subject::pipeline},
                                                      {"stored-position", Subject::resumer},
                                                      {"refused-schemas", Subject::registry},
                                                      {"led-by", Subject::server},

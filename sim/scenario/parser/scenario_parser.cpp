@@ -290,6 +290,7 @@ private:
                                        "topics",
                                        "voters",
                                        "reassign",
+                                       "pipeline",
                                        "source",
                                        "count",
                                        "registry"};
@@ -304,7 +305,7 @@ private:
                                             "controllers in the cluster line",
                                             "for example cluster brokers b1 controllers 3")};
         }
-        if (work != "produce" && work != "consume" && work != "reassign") {
+        if (work != "produce" && work != "consume" && work != "reassign" && work != "pipeline") {
             if (work == "topics") load.work = TRY(take_topics_load(line));
             if (work == "voters") load.work = VotersLoad{TRY(take_every(line))};
             if (work == "source") TRY(take_source(line, scenario_, load));
@@ -326,6 +327,8 @@ private:
             load.work = TRY(take_worker_load(line));
         } else if (work == "consume") {
             load.work = TRY(take_consume_load(line, scenario_));
+        } else if (work == "pipeline") {
+            load.work = PipelineLoad{TRY(take_every(line))};
         } else {
             load.work = ReassignLoad{TRY(take_every(line))};
         }

@@ -25,6 +25,7 @@ struct Vocabulary {
     std::vector<std::string> writers;   // producers and members with transactions
     std::vector<std::string> resumers;  // sources and jobs: they resume at a stored position
     std::vector<std::string> registries;
+    std::vector<std::string> pipelines;
     std::vector<std::string> sessions;  // loads with a ZooKeeper session
     std::vector<std::string> groups;
     std::vector<std::string> queues;  // share groups
@@ -69,6 +70,7 @@ enum class Subject : std::uint8_t {
     creator,
     changer,
     mover,
+    pipeline,
     resumer,
     registry,
     zookeeper_client,

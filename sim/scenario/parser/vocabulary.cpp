@@ -34,6 +34,7 @@ Vocabulary vocabulary_of(const Scenario& scenario) {
                               [&](const TopicsLoad&) { words.creators.push_back(load.client); },
                               [&](const VotersLoad&) { words.changers.push_back(load.client); },
                               [&](const ReassignLoad&) { words.movers.push_back(load.client); },
+                              [&](const PipelineLoad&) { words.pipelines.push_back(load.client); },
                               [&](const SourceLoad&) { words.resumers.push_back(load.client); },
                               [&](const JobLoad&) { words.resumers.push_back(load.client); },
                               [&](const RegistryLoad&) { words.registries.push_back(load.client); },
