@@ -39,8 +39,9 @@ bool is_served(const Config& config, ApiKey key, protocol::Version version) {
 }
 
 bool is_replication(const Route& to, Reactor& reactor, const rpc::ConnectionFacts& from) {
-    return to.key == protocol::FetchRequest::key &&
-           reactor.follower_sessions().find(from.id) != nullptr;
+    if (to.key != protocol::FetchRequest::key) return false;
+    const FollowerSession* const session = reactor.follower_sessions().find(from.id);
+    return session != nullptr && session->is_verified;
 }
 
 // Charges the time in which a request is decoded and its handler runs to request_percentage. The

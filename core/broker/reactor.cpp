@@ -7,6 +7,7 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
 #include "core/broker/handlers/fetch/follower_fetch.hpp"
+#include "core/broker/handlers/fetch/session_home.hpp"
 #include "core/broker/handlers/share/shares.hpp"
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/overlap.hpp"
@@ -78,7 +79,8 @@ Reactor::Reactor(const runtime::Runtime& runtime, const Config& config, ReactorT
     : runtime_(runtime),
       config_(config),
       table_(table),
-      consumer_sessions_(std::make_unique<ConsumerSessions>(session_limits_of(config))),
+      consumer_sessions_(std::make_unique<ConsumerSessions>(
+          session_limits_of(config), [this] { return draw_session_id(runtime_); })),
       quotas_(std::make_unique<ClientQuotas>(*this)),
       activity_(
           std::make_unique<Activity>(runtime.reactor == ReactorId(0) ? config.node_id : no_node)),
@@ -242,8 +244,8 @@ void Reactor::closed(const rpc::ConnectionFacts& from) {
         close_feeds(*this, *session);
         follower_sessions_.end(from.id);
     }
-    consumer_sessions_->end(from.id);
-    if (shares_) shares_->close_sessions(from.id);
+    consumer_sessions_->abandon(from.id);
+    if (shares_) shares_->closed(from.id);
     logins_.closed(from.id);
     if (watch_ != nullptr) watch_->closed(from.id);
 }

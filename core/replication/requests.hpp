@@ -158,6 +158,7 @@ struct FeedRequest {
     std::vector<PartitionId> forgotten;
     std::int32_t max_bytes = INT32_MAX;
     Duration max_wait;
+    std::int64_t min_bytes = 1;  // fewer bytes of records are returned only after max_wait
 };
 
 struct FeedResult {

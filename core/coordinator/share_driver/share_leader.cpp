@@ -93,30 +93,53 @@ void ShareLeader::begin(const Progress& stored) {
 // ----------------------------------------------------------------------------------------- reading
 
 void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
-    if (sessions_.try_emplace(demand.session, demand.member).second) check_stored();
+    const auto [session, is_new] = sessions_.try_emplace(demand.session, Session{demand.member});
+    const auto revision = std::exchange(session->second.revision, demand.revision);
+    if (is_new || revision != demand.revision) check_stored();
     readers_.push_back({std::move(demand), std::move(done)});
     read();
 }
 
 // The session of a former member can keep this leader while an operator changes or deletes the
-// offsets of the group; so can dead letters. Only a leader without other sessions waits for the
-// result, so that fetching goes on while the coordinator fails over.
+// offsets of the group; so can dead letters. A member that joins afterwards must not get records of
+// the former state, so nothing is delivered until a check that began after its arrival succeeds.
 void ShareLeader::check_stored() {
     if (!partition_) return;
-    if (sessions_.size() == 1) awaits_check_ = true;
-    if (std::exchange(is_checking_, true)) return;
-    surroundings_.channel.send(
-        {StateRequest::Kind::summary, key_},
-        gate_.wrap([this](const StateResult& stored) {
-            is_checking_ = false;
-            if (stored.error == WireError::none && stored.state_epoch != state_epoch_)
-                fail(WireError::not_leader_or_follower);
-            if (std::exchange(awaits_check_, false)) surroundings_.on_change(key_);
-        }));
+    if (std::exchange(is_checking_, true)) {
+        checks_again_ = true;
+        return;
+    }
+    send_check();
+}
+
+void ShareLeader::send_check() {
+    checks_again_ = false;
+    surroundings_.channel.send({StateRequest::Kind::summary, key_},
+                               gate_.wrap([this](const StateResult& stored) { checked(stored); }));
+}
+
+void ShareLeader::checked(const StateResult& stored) {
+    constexpr Duration retry_backoff = Duration::milliseconds(100);
+    const runtime::Runtime& runtime = surroundings_.runtime;
+    if (stored.error != WireError::none) {
+        check_timer_ =
+            runtime.executor.at(runtime.clock.now() + retry_backoff, [this] { send_check(); });
+        return;
+    }
+    // A group that was deleted and created again can have the same epoch, but has no start yet.
+    const bool has_lost_start = stored.progress.start == no_offset &&
+                                surroundings_.options.rules.share != ShareMistake::start_unwritten;
+    if (stored.state_epoch != state_epoch_ || has_lost_start) {
+        fail(WireError::not_leader_or_follower);
+    } else if (checks_again_) {
+        return send_check();
+    }
+    is_checking_ = false;
+    surroundings_.on_change(key_);
 }
 
 std::optional<Offset> ShareLeader::next_offset() const {
-    return partition_ && !awaits_check_ ? partition_->next_offset() : std::nullopt;
+    return partition_ && !is_checking_ ? partition_->next_offset() : std::nullopt;
 }
 
 void ShareLeader::read() {
@@ -309,7 +332,7 @@ void ShareLeader::report(SessionId actor) {
                                        range.last,
                                        std::string(name(record.delivery.state)),
                                        record.delivery.count,
-                                       member == sessions_.end() ? "" : member->second,
+                                       member == sessions_.end() ? "" : member->second.member,
                                        is_locked ? (record.lock_end - now).milliseconds() : 0,
                                        partition_->state().start});
     }

@@ -33,6 +33,7 @@ struct Demand {
     std::int64_t record_count_max = 0;
     std::int64_t bytes_max = 0;
     bool is_strict = false;
+    std::uint64_t revision = 0;  // changes when the session adds a partition, as after a rejoin
 };
 
 // records: whole batches, which can also have records that are not acquired.
@@ -92,9 +93,16 @@ private:
         UniqueFunction<void(Fetched)> done;
     };
 
+    struct Session {
+        std::string member;
+        std::uint64_t revision = 0;
+    };
+
     void choose_start();
     void begin(const Progress& stored);
     void check_stored();
+    void send_check();
+    void checked(const StateResult& stored);
     void read();
     Fetched offer(const Demand& demand, OffsetRange asked, const replication::ReadResult& result);
     void settle();
@@ -113,11 +121,12 @@ private:
     std::int32_t state_epoch_ = -1;
     protocol::WireError error_ = protocol::WireError::none;
     std::optional<SharePartition> partition_;
-    SharePartition::State observed_;             // after the last step, if there is an observer
-    std::map<SessionId, std::string> sessions_;  // with their member ids
-    std::deque<Reader> readers_;                 // one for each request that is being handled
-    bool is_checking_ = false;
-    bool awaits_check_ = false;  // nothing is delivered meanwhile
+    SharePartition::State observed_;  // after the last step, if there is an observer
+    std::map<SessionId, Session> sessions_;
+    std::deque<Reader> readers_;  // one for each request that is being handled
+    bool is_checking_ = false;    // nothing is delivered meanwhile
+    bool checks_again_ = false;
+    runtime::Timer check_timer_;
     bool is_reading_ = false;
     std::int64_t record_bytes_ = 1024;     // the average in the last read
     Offset stalled_at_ = no_offset;        // a read below this end of the log has returned nothing

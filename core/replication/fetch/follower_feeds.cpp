@@ -1,6 +1,7 @@
 #include "core/replication/fetch/follower_feeds.hpp"
 
 #include "core/base/check.hpp"
+#include "core/protocol/batch/record_batch.hpp"
 #include "core/replication/partition/isr.hpp"
 
 #include <algorithm>
@@ -16,6 +17,16 @@ constexpr Duration rejoin_interval = Duration::seconds(1);
 
 bool is_news(const ReadResult& result) {
     return result.error != WireError::none || result.diverging || !result.records.empty();
+}
+
+// The offset after the last batch.
+Offset end_of(const Payload& records) {
+    const Bytes bytes = records.flatten();
+    Offset end = no_offset;
+    for (ByteView rest = bytes.view(); const auto batch = protocol::BatchView::read(rest);
+         rest = rest.subspan(batch->size()))
+        end = batch->next_offset();
+    return end;
 }
 
 }  // namespace
@@ -38,6 +49,7 @@ void FollowerFeeds::start(FeedRequest request, Answer<std::vector<FeedResult>> d
     CHECK(!feed.done, "a connection has one Fetch at a time");
     feed.follower = request.follower;
     feed.max_bytes = request.max_bytes;
+    feed.min_bytes = std::min<std::int64_t>(request.min_bytes, request.max_bytes / 2);
     feed.done = std::move(done);
     feed.is_over = request.max_wait <= Duration();
     feed.wants_all = request.is_first;
@@ -120,6 +132,7 @@ void FollowerFeeds::forget(FeedId id, Feed& feed, const PartitionId& partition) 
     if (feed.entries.erase(partition) == 0) return;
     feed.quiet.erase(partition);
     feed.outside.erase(partition);
+    feed.held.erase(partition);
     const auto readers = readers_.find(partition);
     std::erase(readers->second, id);
     if (readers->second.empty()) readers_.erase(readers);
@@ -148,6 +161,7 @@ void FollowerFeeds::on_readable(const Replica& replica) {
 }
 
 void FollowerFeeds::wait_quietly(FeedId id, Feed& feed) {
+    if (feed.min_bytes > 1) return;  // the follower prefers fewer responses
     if (feed.quiet.empty() || !feed.done || feed.quiet_timer.is_armed()) return;
     feed.quiet_timer = runtime_.executor.at(runtime_.clock.now() + quiet_wait,
                                             gate_.wrap([this, id] { interrupt(id); }));
@@ -174,6 +188,7 @@ void FollowerFeeds::serve(FeedId id) {
     if (at == feeds_.end()) return;
     Feed& feed = at->second;
     if (!feed.done || feed.is_reading) return;
+    if (feed.is_over || !feed.due.empty()) release_held(feed);
     if (!feed.due.empty()) return read_due(id, feed);
     if (feed.is_over) return answer(feed);
     wait_quietly(id, feed);
@@ -230,6 +245,12 @@ void FollowerFeeds::take(FeedId id,
     if (at == feeds_.end() || !at->second.is_reading) return;
     Feed& feed = at->second;
     feed.is_reading = false;
+    if (should_hold(feed, results)) {
+        for (const PartitionId& partition : read) {
+            if (feed.entries.contains(partition)) feed.held.insert(partition);
+        }
+        return serve(id);
+    }
     std::vector<PartitionId> without_room;
     for (std::size_t i = 0; i < read.size(); ++i) {
         const auto entry = feed.entries.find(read[i]);
@@ -242,6 +263,23 @@ void FollowerFeeds::take(FeedId id,
     if (feed.results.empty()) return serve(id);
     put_first(feed, without_room);
     answer(feed);
+}
+
+// True if the results are fewer bytes than replica.fetch.min.bytes, and waiting can add to them.
+bool FollowerFeeds::should_hold(const Feed& feed, const std::vector<ReadResult>& results) const {
+    if (feed.min_bytes <= 1 || feed.is_over || feed.wants_all) return false;
+    std::int64_t bytes = 0;
+    for (const ReadResult& result : results) {
+        if (result.error != WireError::none || result.diverging) return false;
+        if (!result.records.empty() && end_of(result.records) < result.seen.upto) return false;
+        bytes += static_cast<std::int64_t>(result.records.size());
+    }
+    return bytes > 0 && bytes < feed.min_bytes;
+}
+
+void FollowerFeeds::release_held(Feed& feed) {
+    for (const PartitionId& id : std::exchange(feed.held, {}))
+        make_due(feed, id, feed.entries.at(id));
 }
 
 // Only the first partition of a response can exceed the limits, so each must get its turn.

@@ -64,7 +64,9 @@ private:
         std::deque<PartitionId> due;    // must be read: another offset, or new records
         std::set<PartitionId> quiet;    // only the high watermark or the log start may be new
         std::set<PartitionId> outside;  // the follower may be missing in their ISR
+        std::set<PartitionId> held;     // were read, but had too few bytes for a response
         std::int32_t max_bytes = 0;
+        std::int64_t min_bytes = 1;
         Answer<std::vector<FeedResult>> done;  // of the waiting request
         std::vector<FeedResult> results;
         bool is_reading = false;
@@ -86,6 +88,8 @@ private:
     void serve(FeedId id);
     void read_due(FeedId id, Feed& feed);
     void take(FeedId id, const std::vector<PartitionId>& read, std::vector<ReadResult> results);
+    bool should_hold(const Feed& feed, const std::vector<ReadResult>& results) const;
+    void release_held(Feed& feed);
     void keep(Feed& feed, const PartitionId& id, ReadResult result);
     void answer(Feed& feed);
     void forget(FeedId id, Feed& feed, const PartitionId& partition);

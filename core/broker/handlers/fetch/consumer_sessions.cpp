@@ -9,9 +9,12 @@ using protocol::FetchRequest;
 using protocol::FetchResponse;
 using protocol::WireError;
 
-// Ids and epochs of sessions are positive.
-std::int32_t next_positive(std::int32_t number) {
-    return number == INT32_MAX ? 1 : number + 1;
+std::int32_t epoch_after(std::int32_t epoch) {
+    return epoch == INT32_MAX ? 1 : epoch + 1;
+}
+
+bool has_topic_ids(protocol::Version version) {
+    return version >= protocol::Version(13);
 }
 
 // True if the request alone is within the limits. Each partition stores the name of its topic, so a
@@ -103,54 +106,77 @@ std::size_t SessionPartitions::bytes_of(const Key& key) {
     return node_bytes + key.topic.size();
 }
 
-WireError ConsumerSessions::expand(std::uint64_t connection,
+WireError ConsumerSessions::expand(const SessionUser& user,
                                    FetchRequest& request,
                                    protocol::Version version,
                                    Instant now) {
-    const bool by_id = version >= protocol::Version(13);
     if (!is_incremental(request)) {
-        end(connection);
-        request.session_id = 0;
-        if (request.session_epoch == 0 && make_room(0, now)) {
-            last_id_ = next_positive(last_id_);
-            const Session fresh{.id = last_id_, .has_topic_ids = by_id, .used_at = now};
-            if (store(connection, fresh, request)) request.session_id = fresh.id;
-        }
+        request.session_id = request.session_epoch == 0 ? open(user, request, version, now) : 0;
         return WireError::none;
     }
-    const auto found = sessions_.find(connection);
-    if (found == sessions_.end() || found->second.id != request.session_id)
+    const std::int32_t id = request.session_id;
+    const auto found = sessions_.find(id);
+    if (found == sessions_.end() || found->second.principal != user.principal)
         return WireError::fetch_session_id_not_found;
     if (found->second.next_epoch != request.session_epoch)
         return WireError::invalid_fetch_session_epoch;
-    if (found->second.has_topic_ids != by_id) return WireError::fetch_session_topic_id_error;
+    if (found->second.has_topic_ids != has_topic_ids(version))
+        return WireError::fetch_session_topic_id_error;
 
-    Session session = extract(connection);
-    session.next_epoch = next_positive(session.next_epoch);
+    Session session = extract(id);
+    session.next_epoch = epoch_after(session.next_epoch);
     session.used_at = now;
-    if (!store(connection, std::move(session), request))
-        return WireError::fetch_session_id_not_found;
-    request.topics = sessions_.at(connection).partitions.list();
-    if (request.topics.empty()) end(connection);
+    if (!store(std::move(session), request)) return WireError::fetch_session_id_not_found;
+    request.topics = sessions_.at(id).partitions.list();
+    if (request.topics.empty()) extract(id);
     return WireError::none;
 }
 
-void ConsumerSessions::reduce(std::uint64_t connection, FetchResponse& response) {
-    const auto found = sessions_.find(connection);
-    if (found == sessions_.end() || found->second.id != response.session_id) {
-        response.session_id = 0;
-        return;
-    }
-    found->second.partitions.keep_changes(response.responses);
+std::int32_t ConsumerSessions::open(const SessionUser& user,
+                                    const FetchRequest& request,
+                                    protocol::Version version,
+                                    Instant now) {
+    abandon(user.connection);  // so that one connection does not fill the cache
+    const std::int32_t id = draw_id_();
+    if (sessions_.contains(id) || !make_room(0, now)) return 0;
+    Session session{.id = id,
+                    .principal = std::string(user.principal),
+                    .has_topic_ids = has_topic_ids(version),
+                    .used_at = now};
+    if (!store(std::move(session), request)) return 0;
+    latest_[user.connection] = id;
+    return id;
 }
 
-void ConsumerSessions::end(std::uint64_t connection) {
-    if (sessions_.contains(connection)) extract(connection);
+void ConsumerSessions::reduce(std::int32_t epoch, FetchResponse& response) {
+    const auto found = sessions_.find(response.session_id);
+    if (found == sessions_.end()) {
+        response.session_id = 0;
+    } else if (found->second.next_epoch == epoch_after(epoch)) {
+        found->second.partitions.keep_changes(response.responses);
+    } else {
+        // The consumer has given up this request. If its changes counted as sent, the consumer
+        // would never receive them.
+        response = {.error_code = WireError::invalid_fetch_session_epoch};
+    }
+}
+
+void ConsumerSessions::end(std::int32_t id, std::string_view principal) {
+    const auto found = sessions_.find(id);
+    if (found != sessions_.end() && found->second.principal == principal) extract(id);
+}
+
+void ConsumerSessions::abandon(std::uint64_t connection) {
+    const auto latest = latest_.extract(connection);
+    const auto found = latest ? sessions_.find(latest.mapped()) : sessions_.end();
+    if (found == sessions_.end()) return;
+    by_use_.erase({std::exchange(found->second.used_at, std::nullopt), found->first});
+    by_use_.emplace(std::nullopt, found->first);
 }
 
 std::size_t ConsumerSessions::partition_count() const {
     std::size_t count = 0;
-    for (const auto& [connection, session] : sessions_)
+    for (const auto& [id, session] : sessions_)
         count += session.partitions.size();
     return count;
 }
@@ -159,31 +185,31 @@ bool ConsumerSessions::make_room(std::size_t bytes, Instant now) {
     while (size() >= limits_.session_count_max ||
            memory_bytes_ + bytes > limits_.memory_bytes_max) {
         if (by_use_.empty()) return false;
-        const auto [used_at, connection] = *by_use_.begin();
-        if (now - used_at <= limits_.evictable_after) return false;
-        end(connection);
-        ++eviction_count_;
+        const auto [used_at, id] = *by_use_.begin();
+        if (used_at && now - *used_at <= limits_.evictable_after) return false;
+        extract(id);
+        if (used_at)
+            ++eviction_count_;  // evicting an abandoned session is no sign of a small cache
     }
     return true;
 }
 
-bool ConsumerSessions::store(std::uint64_t connection,
-                             Session session,
-                             const FetchRequest& request) {
+bool ConsumerSessions::store(Session session, const FetchRequest& request) {
     if (!may_be_stored(request, limits_)) return false;
     session.partitions.update(request);
     if (session.partitions.size() > limits_.partition_count_max) return false;
-    if (!make_room(session.partitions.memory_bytes(), session.used_at)) return false;
+    if (!make_room(session.partitions.memory_bytes(), *session.used_at)) return false;
     memory_bytes_ += session.partitions.memory_bytes();
-    by_use_.emplace(session.used_at, connection);
-    sessions_.emplace(connection, std::move(session));
+    const std::int32_t id = session.id;
+    by_use_.emplace(session.used_at, id);
+    sessions_.emplace(id, std::move(session));
     return true;
 }
 
-ConsumerSessions::Session ConsumerSessions::extract(std::uint64_t connection) {
-    Session session = std::move(sessions_.at(connection));
-    sessions_.erase(connection);
-    by_use_.erase({session.used_at, connection});
+ConsumerSessions::Session ConsumerSessions::extract(std::int32_t id) {
+    Session session = std::move(sessions_.at(id));
+    sessions_.erase(id);
+    by_use_.erase({session.used_at, id});
     memory_bytes_ -= session.partitions.memory_bytes();
     return session;
 }

@@ -1,15 +1,16 @@
 #pragma once
 
-// ConsumerSessions: the fetch sessions of the consumers that are connected to one reactor. A
-// session stores the partitions of a consumer, so that requests and responses name only those that
-// have changed. It belongs to its connection, which has one Fetch in progress at a time: reactors
-// share nothing, and no client can use the session of another. Source: KIP-227.
+// ConsumerSessions: the fetch sessions that were opened on one reactor. A session stores the
+// partitions of a consumer, so that requests and responses name only those that have changed. Its
+// user can continue it on any connection (session_home.hpp). Source: KIP-227.
 
 #include "core/base/time.hpp"
+#include "core/base/unique_function.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -73,27 +74,38 @@ struct SessionLimits {
     Duration evictable_after = Duration::seconds(120);  // without a request
 };
 
+// The sender of a Fetch.
+struct SessionUser {
+    std::uint64_t connection = 0;
+    std::string_view principal;  // only the one that has opened a session can use it
+};
+
 class ConsumerSessions {
 public:
-    explicit ConsumerSessions(const SessionLimits& limits) : limits_(limits) {}
+    // draw_id: returns a positive number for a new session.
+    ConsumerSessions(const SessionLimits& limits, UniqueFunction<std::int32_t()> draw_id)
+        : limits_(limits), draw_id_(std::move(draw_id)) {}
 
-    // Called for each Fetch before it reads: begins, continues or ends the session of the
-    // connection. Afterwards request.topics has all partitions to read, and request.session_id is
-    // that of the session, or 0. Errors, for incremental requests: there is no such session, or it
-    // has outgrown a limit; the epoch is not the next one; the request changes between topic names
-    // and topic ids.
-    protocol::WireError expand(std::uint64_t connection,
+    // Called for each Fetch before it reads: begins or continues a session. Afterwards
+    // request.topics has all partitions to read, and request.session_id is that of the session,
+    // or 0. Errors, for incremental requests: there is no such session, or it has outgrown a limit;
+    // the epoch is not the next one; the request changes between topic names and topic ids.
+    protocol::WireError expand(const SessionUser& user,
                                protocol::FetchRequest& request,
                                protocol::Version version,
                                Instant now);
 
-    // Called for the response to each request that expand() has accepted, with the session id of
-    // the request. Removes the partitions that have not changed; or sets the id to 0, if the
-    // session does not exist.
-    void reduce(std::uint64_t connection, protocol::FetchResponse& response);
+    // Called for the response to each request that expand() has accepted, with the session id and
+    // the epoch of the request. Removes the partitions that have not changed. If the session has
+    // ended, sets the id to 0. If a later request has continued it, the response becomes an error.
+    void reduce(std::int32_t epoch, protocol::FetchResponse& response);
 
-    // No effect if the connection has no session.
-    void end(std::uint64_t connection);
+    // No effect if the principal has no such session.
+    void end(std::int32_t id, std::string_view principal);
+
+    // Few clients continue a session after their connection has closed. So the latest session that
+    // this connection has opened is the first to be evicted, unless it is used again.
+    void abandon(std::uint64_t connection);
 
     std::size_t size() const { return sessions_.size(); }
 
@@ -104,24 +116,32 @@ public:
 private:
     struct Session {
         std::int32_t id = 0;
+        std::string principal;
         std::int32_t next_epoch = 1;
         bool has_topic_ids = false;
-        Instant used_at;
-        SessionPartitions partitions;
+        std::optional<Instant> used_at;  // empty while it is abandoned
+        SessionPartitions partitions = {};
     };
+
+    // Returns the id of the new session, or 0.
+    std::int32_t open(const SessionUser& user,
+                      const protocol::FetchRequest& request,
+                      protocol::Version version,
+                      Instant now);
 
     // Evicts unused sessions until one more of this size fits. False if it does not.
     bool make_room(std::size_t bytes, Instant now);
 
     // Applies the request to a session that is not in the cache, and inserts it if it fits.
-    bool store(std::uint64_t connection, Session session, const protocol::FetchRequest& request);
-    Session extract(std::uint64_t connection);
+    bool store(Session session, const protocol::FetchRequest& request);
+    Session extract(std::int32_t id);
 
     SessionLimits limits_;
-    std::map<std::uint64_t, Session> sessions_;           // by connection
-    std::set<std::pair<Instant, std::uint64_t>> by_use_;  // used_at and connection
+    UniqueFunction<std::int32_t()> draw_id_;
+    std::map<std::int32_t, Session> sessions_;
+    std::set<std::pair<std::optional<Instant>, std::int32_t>> by_use_;  // used_at and id
+    std::map<std::uint64_t, std::int32_t> latest_;  // the id, by the connection that opened it
     std::size_t memory_bytes_ = 0;
-    std::int32_t last_id_ = 0;
     std::int64_t eviction_count_ = 0;
 };
 

@@ -7,6 +7,7 @@
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
 #include "core/broker/handlers/fetch/fetched_batches.hpp"
 #include "core/broker/handlers/fetch/follower_fetch.hpp"
+#include "core/broker/handlers/fetch/session_home.hpp"
 #include "core/broker/handlers/leader_hints.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/metrics/activity.hpp"
@@ -292,9 +293,7 @@ public:
         if (call_.version >= fetch_hints_from) add_leader_hints();
         if (plan_.groups.size() > 1 && bytes_ > 0) cut_to_limits();
         count_bytes();
-        plan_.response.session_id = call_.body.session_id;
-        reactor_.consumer_sessions().reduce(call_.connection, plan_.response);
-        call_.answer(plan_.response);
+        answer_in_session(reactor_, std::move(call_), std::move(plan_.response));
     }
 
     const std::map<ReactorId, Group>& groups() const { return plan_.groups; }
@@ -348,7 +347,7 @@ private:
     // Adds the last read to the metrics, and to the quota of a consumer.
     void count_bytes() {
         if (bytes_ == 0) return;
-        if (follower_of(call_).value() >= 0) return reactor_.activity().count_replicated(bytes_);
+        if (is_from_broker(reactor_, call_)) return reactor_.activity().count_replicated(bytes_);
         for (const auto& [owner, group] : plan_.groups) {
             for (std::size_t i = 0; i < group.reads.size(); ++i) {
                 const TopicTraffic traffic{.fetched_bytes = brought_[group.places[i]]};
@@ -547,7 +546,7 @@ void limit_to_quota(Reactor& reactor, Call<FetchRequest>& call) {
     if (delay == Duration()) return;
     call.responder.throttle(delay);
     call.body.topics.clear();
-    if (!is_incremental(call.body)) reactor.consumer_sessions().end(call.connection);
+    if (!is_incremental(call.body)) end_session(reactor, call);
 }
 
 // As in Kafka, each partition reports it, with the error of a topic.
@@ -562,6 +561,14 @@ FetchResponse denied_replication(const FetchRequest& request) {
     return response;
 }
 
+void read_partitions(Reactor& reactor, Call<FetchRequest>&& call) {
+    if (!is_from_broker(reactor, call)) limit_to_quota(reactor, call);
+    FetchPlan plan = FetchPlanner(reactor, call).make();
+    auto fetch = std::make_unique<FetchCall>(reactor, std::move(call), std::move(plan));
+    if (fetch->groups().empty()) return fetch->answer();
+    read_all(std::move(fetch));
+}
+
 void handle_fetch(Reactor& reactor, Call<FetchRequest> call) {
     const bool is_follower = follower_of(call).value() >= 0;
     if (is_follower && !call.access.require(AclOperation::cluster_action, AclResource::cluster()))
@@ -569,15 +576,9 @@ void handle_fetch(Reactor& reactor, Call<FetchRequest> call) {
     if (is_follower && call.version >= fetch_with_topic_ids) {
         return fetch_as_follower(reactor, std::move(call));
     }
-    const Instant now = reactor.runtime().clock.now();
-    const WireError error =
-        reactor.consumer_sessions().expand(call.connection, call.body, call.version, now);
-    if (error != WireError::none) return call.answer(FetchResponse{.error_code = error});
-    if (!is_follower) limit_to_quota(reactor, call);
-    FetchPlan plan = FetchPlanner(reactor, call).make();
-    auto fetch = std::make_unique<FetchCall>(reactor, std::move(call), std::move(plan));
-    if (fetch->groups().empty()) return fetch->answer();
-    read_all(std::move(fetch));
+    if (auto* session = reactor.follower_sessions().find(call.connection))
+        session->is_verified = false;
+    expand_in_session(reactor, std::move(call), read_partitions);
 }
 
 }  // namespace

@@ -74,11 +74,15 @@ public:
             }
         }
         const auto wait = Duration::milliseconds(std::max(call_.body.max_wait_ms, 0));
+        // If enough arrives in total, at least one reactor gets its share.
+        const auto count = std::max<std::int64_t>(std::ssize(parts), 1);
+        const std::int64_t min_bytes = (call_.body.min_bytes + count - 1) / count;
         for (auto& [owner, part] : parts) {
             part.feed = session_.feed;
             part.follower = follower(reactor_, call_);
             part.is_first = is_first;
             part.max_bytes = static_cast<std::int32_t>(bytes_max());
+            part.min_bytes = min_bytes;
             part.max_wait = results_.empty() ? wait : Duration();
         }
         if (results_.empty()) release_request(reactor_, call_);
@@ -202,10 +206,14 @@ NodeId verified_follower_of(Reactor& reactor, const Call<FetchRequest>& call) {
     return is_genuine ? named : reactor.config().node_id;
 }
 
+bool is_from_broker(Reactor& reactor, const Call<FetchRequest>& call) {
+    const NodeId node = verified_follower_of(reactor, call);
+    return node.value() >= 0 && node != reactor.config().node_id;
+}
+
 std::size_t answer_bytes_left(Reactor& reactor, const Call<FetchRequest>& call) {
     const rpc::Server& server = reactor.server();
-    const NodeId node = verified_follower_of(reactor, call);
-    if (node.value() >= 0 && node != reactor.config().node_id) return server.answer_bytes_left();
+    if (is_from_broker(reactor, call)) return server.answer_bytes_left();
     return std::min(server.answer_bytes_left(), server.memory_bytes_left());
 }
 
@@ -254,6 +262,7 @@ void fetch_as_follower(Reactor& reactor, Call<FetchRequest> call) {
         if (error != WireError::none) return refuse(call, error);
     }
     FollowerSession& session = *sessions.find(connection);
+    session.is_verified = is_from_broker(reactor, call);
     for (const FetchRequest::Topic& topic : call.body.topics) {
         for (const FetchRequest::Partition& asked : topic.partitions)
             session.owners.insert(replication::reactor_of({topic.topic_id, asked.partition},

@@ -18,6 +18,9 @@ NodeId follower_of(const Call<protocol::FetchRequest>& call);
 // sender. No partition has its leader as a follower, so each one rejects such a Fetch.
 NodeId verified_follower_of(Reactor& reactor, const Call<protocol::FetchRequest>& call);
 
+// False for a consumer, also if it names a replica id.
+bool is_from_broker(Reactor& reactor, const Call<protocol::FetchRequest>& call);
+
 // The memory for the records of a Fetch. Waiting Produce requests do not reduce it for a follower,
 // because they wait for its Fetch.
 std::size_t answer_bytes_left(Reactor& reactor, const Call<protocol::FetchRequest>& call);

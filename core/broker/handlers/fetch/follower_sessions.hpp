@@ -18,6 +18,7 @@ struct FollowerSession {
     std::int32_t next_epoch = 1;
     replication::FeedId feed;
     std::set<ReactorId> owners;  // of its partitions
+    bool is_verified = false;    // the last Fetch of the connection came from a broker
 };
 
 class FollowerSessions {

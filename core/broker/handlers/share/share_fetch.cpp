@@ -20,38 +20,70 @@ using protocol::ShareFetchResponse;
 using protocol::WireError;
 using replication::PartitionId;
 using ShareFetchCall = Call<protocol::ShareFetchRequest>;
+using ShareAcknowledgeCall = Call<protocol::ShareAcknowledgeRequest>;
 using AcknowledgeErrors = std::map<PartitionId, WireError>;
 
-// Special session epochs.
-constexpr std::int32_t opens_session = 0;
-constexpr std::int32_t closes_session = -1;
-
-constexpr std::size_t session_partitions_max = 10'000;
 constexpr std::size_t session_name_bytes_max = 1024;  // of its group id, and of its member id
 constexpr Duration share_wait_max = Duration::seconds(300);
 
-template <typename Body>
-ShareSession::Key session_key(const Call<Body>& call) {
-    return {call.connection, call.body.group_id.value_or(""), call.body.member_id.value_or("")};
+std::optional<std::string> share_error_text(WireError error) {
+    if (error == WireError::invalid_record_state)
+        return "This member does not hold the lock of the record; it may have expired.";
+    if (error == WireError::invalid_request)
+        return "The request is malformed, or acknowledges offsets that were not delivered.";
+    if (error == WireError::share_session_not_found)
+        return "This member has no share session; open one with epoch 0.";
+    if (error == WireError::invalid_share_session_epoch)
+        return "The epoch is not the next one of the share session.";
+    if (error == WireError::share_session_limit_reached)
+        return "The broker has too many share sessions, or these have too many partitions.";
+    return std::nullopt;
 }
 
-bool has_valid_names(const ShareSession::Key& key) {
+template <typename Body>
+void refuse_share(Call<Body>& call, WireError error) {
+    call.answer({.error_code = error, .error_message = share_error_text(error)});
+}
+
+template <typename Body>
+ShareMember member_of(const Call<Body>& call) {
+    return {call.body.group_id.value_or(""), call.body.member_id.value_or("")};
+}
+
+bool has_valid_names(const ShareMember& member) {
     const auto is_valid = [](const std::string& name) {
         return !name.empty() && name.size() <= session_name_bytes_max;
     };
-    return is_valid(key.group) && is_valid(key.member);
+    return is_valid(member.group) && is_valid(member.id);
 }
 
-// Counts the request in its session.
-Expected<ShareSession*, WireError> continue_session(Reactor& reactor,
-                                                    const ShareSession::Key& key,
-                                                    std::int32_t epoch) {
-    ShareSession* const session = reactor.shares().find_session(key);
-    if (session == nullptr) return Unexpected{WireError::share_session_not_found};
-    if (epoch == closes_session) return session;
-    if (epoch != session->next_epoch) return Unexpected{WireError::invalid_share_session_epoch};
-    session->next_epoch = epoch == INT32_MAX ? 1 : epoch + 1;
-    return session;
+template <typename Body>
+ShareVisit visit_of(const Reactor& reactor, const Call<Body>& call) {
+    return {member_of(call),
+            {reactor.runtime().reactor, call.connection},
+            call.body.share_session_epoch};
+}
+
+// Responds with the error of the session, or calls `proceed` with the ticket.
+template <typename Body>
+void visit_session(Reactor& reactor,
+                   ShareVisit visit,
+                   Call<Body> call,
+                   void (*proceed)(Reactor&, Call<Body>, ShareTicket)) {
+    reactor.shares().visit_session(
+        std::move(visit),
+        [&reactor, proceed, call = std::move(call)](Shares::Visited ticket) mutable {
+            if (!ticket) return refuse_share(call, ticket.error());
+            proceed(reactor, std::move(call), std::move(*ticket));
+        });
+}
+
+// A last request closes its session only after its acknowledgements have taken effect. Otherwise
+// the release of its locks could reach a leader first, and accepted records would come back.
+template <typename Body>
+void close_if_last(Reactor& reactor, const Call<Body>& call, ShareOpening opening) {
+    if (call.body.share_session_epoch == closes_session)
+        reactor.shares().close_session(member_of(call), opening);
 }
 
 WireError share_partition_error(const Reactor& reactor,
@@ -124,7 +156,7 @@ void acknowledge_at_leader(Reactor& there, AcknowledgePart part, AnswerDone<Wire
 template <typename Body>
 bool acknowledge_all(Reactor& reactor,
                      const Call<Body>& call,
-                     const ShareSession& session,
+                     coordinator::share::SessionId session,
                      AnswerDone<AcknowledgeErrors> done) {
     AcknowledgeErrors errors;
     std::vector<PartitionId> sent;
@@ -140,9 +172,8 @@ bool acknowledge_all(Reactor& reactor,
             errors[id] = error;
             if (error != WireError::none) continue;
             sent.push_back(id);
-            parts.push_back(
-                {replication::reactor_of(id, reactor.runtime().reactor_count),
-                 {{*call.body.group_id, id.topic, index}, session.id, std::move(*all)}});
+            parts.push_back({replication::reactor_of(id, reactor.runtime().reactor_count),
+                             {{*call.body.group_id, id.topic, index}, session, std::move(*all)}});
         }
     }
     return scatter<AcknowledgePart, WireError>(
@@ -158,34 +189,35 @@ bool acknowledge_all(Reactor& reactor,
         });
 }
 
-void handle_share_acknowledge(Reactor& reactor, Call<protocol::ShareAcknowledgeRequest> call) {
-    const ShareSession::Key key = session_key(call);
-    const std::int32_t epoch = call.body.share_session_epoch;
+void acknowledge_in_session(Reactor& reactor, ShareAcknowledgeCall call, ShareTicket ticket) {
+    auto kept = std::make_unique<ShareAcknowledgeCall>(std::move(call));
+    const ShareAcknowledgeCall& asked = *kept;
+    auto respond = [&reactor, opening = ticket.opening, call = std::move(kept)](
+                       const AcknowledgeErrors& errors) {
+        protocol::ShareAcknowledgeResponse response{.acquisition_lock_timeout_ms =
+                                                        lock_ms(reactor, *call->body.group_id)};
+        LeaderHints hints(reactor.image(), call->listener, response);
+        for (const auto& [id, error] : errors) {
+            auto& entry = entry_for(response, id);
+            entry.error_code = error;
+            entry.error_message = share_error_text(error);
+            hints.add(id.topic, id.index, entry);
+        }
+        close_if_last(reactor, *call, opening);
+        call->answer(response);
+    };
+    acknowledge_all(reactor, asked, ticket.session, std::move(respond));
+}
+
+void handle_share_acknowledge(Reactor& reactor, ShareAcknowledgeCall call) {
+    ShareVisit visit = visit_of(reactor, call);
     if (!has_share_groups(reactor))
         return call.answer(
             {.error_code = WireError::unsupported_version, .error_message = share_groups_disabled});
-    if (!has_valid_names(key)) return call.answer({.error_code = WireError::invalid_request});
-    if (epoch == opens_session)
-        return call.answer({.error_code = WireError::invalid_share_session_epoch});
-    const auto session = continue_session(reactor, key, epoch);
-    if (!session) return call.answer({.error_code = session.error()});
-    auto kept = std::make_unique<Call<protocol::ShareAcknowledgeRequest>>(std::move(call));
-    const auto& asked = *kept;
-    acknowledge_all(reactor,
-                    asked,
-                    **session,
-                    [&reactor, call = std::move(kept)](const AcknowledgeErrors& errors) {
-                        protocol::ShareAcknowledgeResponse response{
-                            .acquisition_lock_timeout_ms = lock_ms(reactor, *call->body.group_id)};
-                        LeaderHints hints(reactor.image(), call->listener, response);
-                        for (const auto& [id, error] : errors) {
-                            auto& entry = entry_for(response, id);
-                            entry.error_code = error;
-                            hints.add(id.topic, id.index, entry);
-                        }
-                        call->answer(response);
-                    });
-    if (epoch == closes_session) reactor.shares().close_session(key);
+    if (!has_valid_names(visit.member)) return refuse_share(call, WireError::invalid_request);
+    if (visit.epoch == opens_session)
+        return refuse_share(call, WireError::invalid_share_session_epoch);
+    visit_session(reactor, std::move(visit), std::move(call), acknowledge_in_session);
 }
 
 // ---------------------------------------------------------------------------------------- fetching
@@ -195,29 +227,32 @@ void handle_share_acknowledge(Reactor& reactor, Call<protocol::ShareAcknowledgeR
 // member after it has called the next step.
 class ShareFetch final {
 public:
-    ShareFetch(Reactor& reactor, ShareFetchCall call, const ShareSession& session)
+    ShareFetch(Reactor& reactor, ShareFetchCall call, ShareTicket ticket)
         : reactor_(reactor),
           call_(std::move(call)),
-          key_(session_key(call_)),
-          session_id_(session.id),
+          member_(member_of(call_)),
+          ticket_(std::move(ticket)),
           deadline_(reactor.runtime().clock.now() +
                     std::min(Duration::milliseconds(call_.body.max_wait_ms), share_wait_max)) {}
 
     ~ShareFetch() { reactor_.release_fetch_bytes(reserved_bytes_); }
 
-    static void start(Reactor& reactor, ShareFetchCall call, const ShareSession& session) {
-        auto owned = std::make_unique<ShareFetch>(reactor, std::move(call), session);
+    static void start(Reactor& reactor, ShareFetchCall call, ShareTicket ticket) {
+        auto owned = std::make_unique<ShareFetch>(reactor, std::move(call), std::move(ticket));
         ShareFetch& fetch = *owned;
         fetch.entry_ = reactor.parked().park<bool>(1, [kept = std::move(owned)](bool) {});
-        fetch.begin(session);
+        fetch.begin();
     }
 
 private:
-    void begin(const ShareSession& session) {
+    void begin() {
+        reactor_.shares().watch(ticket_.opening, entry_, gate_.wrap([this] { cancel(); }));
+        is_cancelled_ = !reactor_.is_connected(call_.connection);
+        if (!is_cancelled_) reactor_.on_close(call_.connection, gate_.wrap([this] { cancel(); }));
         auto done = [this](AcknowledgeErrors errors) { note_acknowledged(std::move(errors)); };
-        if (!acknowledge_all(reactor_, call_, session, gate_.wrap(done))) return destroy();
+        if (!acknowledge_all(reactor_, call_, ticket_.session, gate_.wrap(done))) return destroy();
         if (call_.body.share_session_epoch == opens_session) {
-            for (const PartitionId& id : session.partitions)
+            for (const PartitionId& id : ticket_.partitions)
                 fetched_[id];  // the first response lists all
         }
         call_.body.topics = decltype(call_.body.topics)();  // `= {}` would keep the capacity
@@ -241,12 +276,15 @@ private:
         reactor_.parked().resume(waiting_, true);
     }
 
-    void destroy() { reactor_.parked().resume(entry_, true); }
+    // After the end of its session or its connection, the request acquires no further records.
+    void cancel() {
+        is_cancelled_ = true;
+        reactor_.parked().resume(waiting_, true);
+    }
 
-    // Null after the session has ended.
-    ShareSession* session() const {
-        ShareSession* const found = reactor_.shares().find_session(key_);
-        return found != nullptr && found->id == session_id_ ? found : nullptr;
+    void destroy() {
+        reactor_.shares().unwatch(ticket_.opening, entry_);
+        reactor_.parked().resume(entry_, true);
     }
 
     ReactorId owner_of(const PartitionId& id) const {
@@ -255,19 +293,18 @@ private:
 
     // Each round begins at another partition, so that none starves.
     void begin_round() {
-        ShareSession* const own = session();
-        if (own == nullptr || own->partitions.empty()) return end_fetching();
+        if (is_cancelled_ || ticket_.partitions.empty()) return end_fetching();
         round_.clear();
-        for (const PartitionId& id : own->partitions) {
+        for (const PartitionId& id : ticket_.partitions) {
             const WireError error = share_partition_error(reactor_, call_.access, id);
             if (error == WireError::none) round_.push_back(id);
             if (error != WireError::none) take(id, {error});
         }
         if (!round_.empty())
-            std::rotate(round_.begin(),
-                        round_.begin() + static_cast<std::ptrdiff_t>(own->turn++ % round_.size()),
-                        round_.end());
-        own->used.insert(round_.begin(), round_.end());
+            std::rotate(
+                round_.begin(),
+                round_.begin() + static_cast<std::ptrdiff_t>(ticket_.turn++ % round_.size()),
+                round_.end());
         // At most half of the free memory, as for a Fetch.
         const rpc::Server& server = reactor_.server();
         const std::size_t left = std::min(server.answer_bytes_left(), server.memory_bytes_left());
@@ -283,16 +320,17 @@ private:
     }
 
     void acquire_from(std::size_t next) {
-        if (next == round_.size() || records_left_ <= 0 || bytes_left_ <= 0 || session() == nullptr)
+        if (next == round_.size() || records_left_ <= 0 || bytes_left_ <= 0 || is_cancelled_)
             return end_round();
         const PartitionId id = round_[next];
         const bool is_strict = call_.body.share_acquire_mode == 1;
-        auto work = [key = ShareKey{key_.group, id.topic, id.index},
-                     demand = coordinator::share::Demand{session_id_,
-                                                         key_.member,
+        auto work = [key = ShareKey{member_.group, id.topic, id.index},
+                     demand = coordinator::share::Demand{ticket_.session,
+                                                         member_.id,
                                                          records_left_,
                                                          bytes_left_,
-                                                         is_strict}](
+                                                         is_strict,
+                                                         ticket_.revision}](
                         Reactor& there,
                         AnswerDone<coordinator::share::Fetched> reply) {
             there.shares().leaders().acquire(key, demand, std::move(reply));
@@ -318,19 +356,18 @@ private:
 
     void end_round() {
         reactor_.release_fetch_bytes(std::exchange(reserved_bytes_, 0));
-        ShareSession* const own = session();
-        if (has_result_ || own == nullptr || reactor_.is_stopping() ||
+        if (has_result_ || is_cancelled_ || reactor_.is_stopping() ||
             reactor_.runtime().clock.now() >= deadline_)
             return end_fetching();
-        wait(*own);
+        wait();
     }
 
-    // The first of the reactors, the timer and the end of the session resumes the token.
-    void wait(ShareSession& own) {
+    // The first of the reactors, the timer and cancel() resumes the token.
+    void wait() {
         const replication::WaitId id = reactor_.next_wait_id();
         std::map<ReactorId, std::vector<ShareKey>> keys;
         for (const PartitionId& partition : round_)
-            keys[owner_of(partition)].push_back({key_.group, partition.topic, partition.index});
+            keys[owner_of(partition)].push_back({member_.group, partition.topic, partition.index});
         std::vector<ReactorId> owners;
         for (const auto& [owner, unused] : keys)
             owners.push_back(owner);
@@ -343,7 +380,7 @@ private:
                     });
                 begin_round();
             }));
-        own.waiting = waiting_ = token;
+        waiting_ = token;
         timer_ = reactor_.runtime().executor.at(deadline_, [&home = reactor_, token] {
             home.parked().resume(token, true);
         });
@@ -369,13 +406,15 @@ private:
     void respond() {
         for (const auto& [id, error] : *acknowledged_)
             fetched_[id];
-        ShareFetchResponse response{.acquisition_lock_timeout_ms = lock_ms(reactor_, key_.group)};
+        ShareFetchResponse response{.acquisition_lock_timeout_ms =
+                                        lock_ms(reactor_, member_.group)};
         LeaderHints hints(reactor_.image(), call_.listener, response);
         std::int64_t bytes = 0;
         for (auto& [id, fetched] : fetched_) {
             ShareFetchResponse::Partition& entry = entry_for(response, id);
             entry.error_code = fetched.error;
             if (acknowledged_->contains(id)) entry.acknowledge_error_code = acknowledged_->at(id);
+            entry.acknowledge_error_message = share_error_text(entry.acknowledge_error_code);
             hints.add(id.topic, id.index, entry);
             for (const auto& [range, count] : fetched.acquired)
                 entry.acquired_records.push_back({range.first, range.last, count});
@@ -387,14 +426,15 @@ private:
         if (bytes > 0)
             call_.responder.throttle(
                 reactor_.quotas().charge(QuotaKind::fetched_bytes, call_.quota_client(), bytes));
+        close_if_last(reactor_, call_, ticket_.opening);
         call_.answer(response);
         destroy();
     }
 
     Reactor& reactor_;
     ShareFetchCall call_;
-    ShareSession::Key key_;
-    coordinator::share::SessionId session_id_;
+    ShareMember member_;
+    ShareTicket ticket_;
     Instant deadline_;
     std::vector<PartitionId> round_;
     std::int64_t records_left_ = 0;
@@ -404,6 +444,7 @@ private:
     std::optional<AcknowledgeErrors> acknowledged_;
     bool has_result_ = false;  // records or an error
     bool has_fetched_ = false;
+    bool is_cancelled_ = false;
     std::uint64_t entry_ = 0;    // the token of its owner in Parked
     std::uint64_t waiting_ = 0;  // the token of its wait
     runtime::Timer timer_;
@@ -424,42 +465,36 @@ bool is_well_formed(const protocol::ShareFetchRequest& request) {
                                      request.max_bytes == 0 && request.max_records == 0);
 }
 
-// Returns false if the session would have too many partitions.
-bool update_partitions(ShareSession& session, const protocol::ShareFetchRequest& request) {
+// Returns false if a list has more partitions than a session may have.
+bool list_changes(const protocol::ShareFetchRequest& request, ShareVisit& visit) {
     for (const auto& topic : request.topics) {
         for (const auto& partition : topic.partitions) {
-            session.partitions.insert({topic.topic_id, partition.partition_index});
-            if (session.partitions.size() > session_partitions_max) return false;
+            visit.added.insert({topic.topic_id, partition.partition_index});
+            if (visit.added.size() > session_partitions_max) return false;
         }
     }
     for (const auto& topic : request.forgotten_topics_data) {
-        for (const PartitionIndex index : topic.partitions)
-            session.partitions.erase({topic.topic_id, index});
+        for (const PartitionIndex index : topic.partitions) {
+            visit.forgotten.insert({topic.topic_id, index});
+            if (visit.forgotten.size() > session_partitions_max) return false;
+        }
     }
-    return session.used.size() <= session_partitions_max;
+    return true;
 }
 
 void handle_share_fetch(Reactor& reactor, ShareFetchCall call) {
-    const ShareSession::Key key = session_key(call);
-    const std::int32_t epoch = call.body.share_session_epoch;
+    ShareVisit visit = visit_of(reactor, call);
+    visit.is_fetch = true;
     if (!has_share_groups(reactor))
         return call.answer(
             {.error_code = WireError::unsupported_version, .error_message = share_groups_disabled});
-    if (!has_valid_names(key) || !is_well_formed(call.body))
-        return call.answer({.error_code = WireError::invalid_request});
+    if (!has_valid_names(visit.member) || !is_well_formed(call.body))
+        return refuse_share(call, WireError::invalid_request);
+    if (!list_changes(call.body, visit))
+        return refuse_share(call, WireError::share_session_limit_reached);
     if (!reactor.is_connected(call.connection))
         return;  // it has waited for the start of the broker
-    const auto found = epoch == opens_session ? reactor.shares().open_session(key)
-                                              : continue_session(reactor, key, epoch);
-    if (!found) return call.answer({.error_code = found.error()});
-    const std::size_t count = found.value() == nullptr ? 0 : (*found)->partitions.size();
-    if (*found == nullptr || !update_partitions(**found, call.body) ||
-        ((*found)->partitions.size() > count && reactor.shares().is_full())) {
-        reactor.shares().close_session(key);
-        return call.answer({.error_code = WireError::share_session_limit_reached});
-    }
-    ShareFetch::start(reactor, std::move(call), **found);
-    if (epoch == closes_session) reactor.shares().close_session(key);
+    visit_session(reactor, std::move(visit), std::move(call), ShareFetch::start);
 }
 
 }  // namespace

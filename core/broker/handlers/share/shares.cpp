@@ -1,11 +1,15 @@
 #include "core/broker/handlers/share/shares.hpp"
 
 #include "core/broker/handlers/auto_create.hpp"
-#include "core/broker/quotas/connection_limits.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/image/features.hpp"
 
 namespace glasslog::broker {
+namespace {
+
+constexpr ReactorId reactor_of_sessions{0};
+
+}  // namespace
 
 Shares::Shares(Reactor& reactor)
     : reactor_(reactor),
@@ -20,8 +24,8 @@ Shares::Shares(Reactor& reactor)
                 reactor.config().properties,
                 reactor.config().replication_listener,
                 [&reactor](const std::string& name) { create_dead_letter_topic(reactor, name); }}),
-      leaders_(reactor.runtime(), reactor.replicas(), channel_, letters_, reactor.config().groups) {
-}
+      leaders_(reactor.runtime(), reactor.replicas(), channel_, letters_, reactor.config().groups),
+      sessions_(static_cast<std::size_t>(reactor.config().groups.share.session_count_max)) {}
 
 void Shares::apply(const metadata::ImagePtr& image) {
     coordinators_.apply(image);
@@ -35,52 +39,69 @@ void Shares::stop() {
     coordinators_.stop();
 }
 
-ShareSession* Shares::open_session(const ShareSession::Key& key) {
-    close_session(key);
-    const Config& config = reactor_.config();
-    if (sessions_.size() >= share_of_reactor(config, config.groups.share.session_count_max))
-        return nullptr;
-    const coordinator::share::SessionId id(reactor_.next_wait_id().value());
-    return &sessions_.emplace(key, ShareSession{id}).first->second;
+void Shares::visit_session(ShareVisit visit, UniqueFunction<void(Visited)> done) {
+    if (visit.epoch == opens_session) openers_.insert(visit.from.id);
+    auto work = [visit = std::move(visit)](Reactor& there, AnswerDone<Visited> reply) {
+        Visited visited = there.shares().sessions_.visit(visit);
+        there.shares().announce_endings();
+        reply(std::move(visited));
+    };
+    reactor_.ask<Visited>(reactor_of_sessions, std::move(work), std::move(done));
 }
 
-ShareSession* Shares::find_session(const ShareSession::Key& key) {
-    const auto found = sessions_.find(key);
-    return found == sessions_.end() ? nullptr : &found->second;
+void Shares::close_session(ShareMember member, ShareOpening opening) {
+    change_sessions([member = std::move(member), opening](ShareSessions& sessions) {
+        sessions.close(member, opening);
+    });
 }
 
-void Shares::close_session(const ShareSession::Key& key) {
-    const auto closed = sessions_.extract(key);
-    if (closed.empty()) return;
-    const ShareSession& session = closed.mapped();
-    std::map<ReactorId, std::vector<replication::PartitionId>> by_owner;
-    for (const replication::PartitionId& partition : session.used)
-        by_owner[replication::reactor_of(partition, reactor_.runtime().reactor_count)].push_back(
-            partition);
-    for (auto& [owner, own] : by_owner) {
-        reactor_.tell(owner,
-                      [group = closed.key().group, id = session.id, partitions = std::move(own)](
-                          Reactor& there) {
-                          for (const auto& [topic, index] : partitions)
-                              there.shares().leaders().end_session({group, topic, index}, id);
-                      });
+void Shares::closed(std::uint64_t connection) {
+    if (openers_.erase(connection) == 0) return;
+    const ShareConnection opener{reactor_.runtime().reactor, connection};
+    change_sessions([opener](ShareSessions& sessions) { sessions.close_all(opener); });
+}
+
+// Takes effect before a later visit_session() of this reactor.
+void Shares::change_sessions(UniqueFunction<void(ShareSessions&)> change) {
+    auto work = [change = std::move(change)](Reactor& there) mutable {
+        change(there.shares().sessions_);
+        there.shares().announce_endings();
+    };
+    if (reactor_.runtime().reactor == reactor_of_sessions) return work(reactor_);
+    reactor_.tell(reactor_of_sessions, std::move(work));
+}
+
+void Shares::announce_endings() {
+    for (const ShareEnding& ending : sessions_.take_endings()) {
+        for (const ReactorId fetcher : ending.fetchers)
+            reactor_.tell(fetcher, [ending](Reactor& there) { there.shares().end_here(ending); });
     }
-    reactor_.parked().resume(session.waiting, true);
 }
 
-void Shares::close_sessions(std::uint64_t connection) {
-    for (auto next = sessions_.lower_bound({connection});
-         next != sessions_.end() && next->first.connection == connection;)
-        close_session(ShareSession::Key((next++)->first));
+// Each reactor that has fetched releases the locks itself, because its messages to a leader arrive
+// in order. Otherwise a fetch that is under way could acquire records after the release, and nobody
+// would get them until their locks expire.
+void Shares::end_here(const ShareEnding& ending) {
+    for (auto next = watchers_.lower_bound({ending.opening, 0});
+         next != watchers_.end() && next->first.first == ending.opening;
+         next = watchers_.lower_bound({ending.opening, 0}))
+        watchers_.extract(next).mapped()();
+    std::map<ReactorId, std::vector<coordinator::share::ShareKey>> by_owner;
+    for (const replication::PartitionId& partition : ending.released) {
+        const ReactorId owner =
+            replication::reactor_of(partition, reactor_.runtime().reactor_count);
+        by_owner[owner].push_back({ending.group, partition.topic, partition.index});
+    }
+    for (auto& [owner, own] : by_owner) {
+        reactor_.tell(owner, [session = ending.session, keys = std::move(own)](Reactor& there) {
+            for (const coordinator::share::ShareKey& key : keys)
+                there.shares().leaders().end_session(key, session);
+        });
+    }
 }
 
-bool Shares::is_full() const {
-    constexpr std::int64_t entry_count_max = 1'000'000;  // of all reactors: about 64 MiB
-    std::size_t count = 0;
-    for (const auto& [key, session] : sessions_)
-        count +=
-            session.partitions.size() + std::max(session.partitions.size(), session.used.size());
-    return count > share_of_reactor(reactor_.config(), entry_count_max);
+void Shares::watch(ShareOpening opening, std::uint64_t fetch, UniqueFunction<void()> ended) {
+    watchers_.emplace(std::pair(opening, fetch), std::move(ended));
 }
 
 bool has_share_groups(const Reactor& reactor) {

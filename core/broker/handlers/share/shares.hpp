@@ -1,33 +1,15 @@
 #pragma once
 
-// Shares: what one reactor has for share groups: the sessions of its connections, the partitions
-// that it leads, and its share coordinators.
+// Shares: what one reactor has for share groups: the partitions that it leads, its share
+// coordinators, and the fetches of its connections. Reactor 0 also has the sessions of the broker.
 
+#include "core/broker/handlers/share/share_sessions.hpp"
 #include "core/coordinator/share_driver/share_leaders.hpp"
 #include "core/coordinator/share_driver/state_service.hpp"
 
 namespace glasslog::broker {
 
 class Reactor;
-
-// The requests of one member on one connection. It ends with the connection, and releases the
-// records that it has acquired. Source: KIP-932.
-struct ShareSession {
-    struct Key {
-        std::uint64_t connection = 0;
-        std::string group;
-        std::string member;
-
-        friend auto operator<=>(const Key&, const Key&) = default;
-    };
-
-    coordinator::share::SessionId id;
-    std::int32_t next_epoch = 1;
-    std::set<replication::PartitionId> partitions = {};  // that it fetches
-    std::set<replication::PartitionId> used = {};  // also forgotten ones, which can have locks
-    std::size_t turn = 0;                          // the first partition of the next fetch
-    std::uint64_t waiting = 0;                     // the token in Parked of a waiting fetch
-};
 
 class Shares {
 public:
@@ -37,14 +19,20 @@ public:
     void apply(const metadata::ImagePtr& image);
     void stop();
 
-    // Replaces an earlier session. Null at group.share.max.share.sessions.
-    ShareSession* open_session(const ShareSession::Key& key);
-    ShareSession* find_session(const ShareSession::Key& key);
-    void close_session(const ShareSession::Key& key);
-    void close_sessions(std::uint64_t connection);
+    using Visited = Expected<ShareTicket, protocol::WireError>;
 
-    // True if all sessions together have too many partitions.
-    bool is_full() const;
+    // ShareSessions::visit, from any reactor. If this one is overloaded, `done` is destroyed.
+    void visit_session(ShareVisit visit, UniqueFunction<void(Visited)> done);
+    void close_session(ShareMember member, ShareOpening opening);
+
+    // A connection of this reactor has closed.
+    void closed(std::uint64_t connection);
+
+    // Until unwatch(), calls `ended` when the session ends or is opened again. `fetch` is any
+    // number that no other fetch of this reactor has.
+    void watch(ShareOpening opening, std::uint64_t fetch, UniqueFunction<void()> ended);
+
+    void unwatch(ShareOpening opening, std::uint64_t fetch) { watchers_.erase({opening, fetch}); }
 
     coordinator::share::StateService& coordinators() { return coordinators_; }
 
@@ -53,12 +41,18 @@ public:
     coordinator::share::ShareLeaders& leaders() { return leaders_; }
 
 private:
+    void change_sessions(UniqueFunction<void(ShareSessions&)> change);
+    void announce_endings();
+    void end_here(const ShareEnding& ending);
+
     Reactor& reactor_;
     coordinator::share::StateService coordinators_;
     coordinator::share::StateChannel channel_;
     coordinator::share::LetterWriter letters_;
     coordinator::share::ShareLeaders leaders_;
-    std::map<ShareSession::Key, ShareSession> sessions_;
+    ShareSessions sessions_;
+    std::set<std::uint64_t> openers_;  // the connections that have opened a session
+    std::map<std::pair<ShareOpening, std::uint64_t>, UniqueFunction<void()>> watchers_;
 };
 
 // False until the feature share.version is 1.

@@ -27,18 +27,23 @@ protected:
 
     WireError expand(std::uint64_t connection, FetchRequest request, std::int16_t version = 12) {
         expanded_ = std::move(request);
-        return sessions_.expand(connection, expanded_, protocol::Version(version), now_);
+        return sessions_.expand({connection, principal_},
+                                expanded_,
+                                protocol::Version(version),
+                                now_);
     }
 
     bool is_sent(std::int32_t id, const FetchResponse::Partition& result) {
         FetchResponse response{.session_id = id,
                                .responses = {{.topic = "t", .partitions = {result}}}};
-        sessions_.reduce(1, response);
+        sessions_.reduce(0, response);
         return !response.responses.empty();
     }
 
     ConsumerSessions sessions_{
-        {.session_count_max = 2, .partition_count_max = 3, .memory_bytes_max = 1'100}};
+        {.session_count_max = 2, .partition_count_max = 3, .memory_bytes_max = 1'100},
+        [id = 0]() mutable { return ++id; }};
+    std::string principal_ = "User:ana";
     FetchRequest expanded_;
     Instant now_;
 };
@@ -46,11 +51,47 @@ protected:
 TEST_F(ConsumerSessionsTest, RejectsWrongRequestsAndKeepsTheSession) {
     const std::int32_t id = open(1);
 
-    EXPECT_EQ(expand(2, in_session(id, 1)), WireError::fetch_session_id_not_found);
     EXPECT_EQ(expand(1, in_session(id + 1, 1)), WireError::fetch_session_id_not_found);
     EXPECT_EQ(expand(1, in_session(id, 2)), WireError::invalid_fetch_session_epoch);
     EXPECT_EQ(expand(1, in_session(id, 1), 13), WireError::fetch_session_topic_id_error);
     EXPECT_EQ(expand(1, in_session(id, 1)), WireError::none);
+}
+
+TEST_F(ConsumerSessionsTest, AnotherPrincipalCanNeitherUseNorEndASession) {
+    const std::int32_t id = open(1);
+    principal_ = "User:eve";
+
+    sessions_.end(id, principal_);
+
+    EXPECT_EQ(expand(1, in_session(id, 1)), WireError::fetch_session_id_not_found);
+    EXPECT_EQ(sessions_.size(), 1U);
+}
+
+TEST_F(ConsumerSessionsTest, AResponseThatWasGivenUpDoesNotCountAsSent) {
+    const std::int32_t id = open(1);
+    ASSERT_EQ(expand(2, in_session(id, 1)), WireError::none);
+    FetchResponse late{.session_id = id, .responses = {{.topic = "t", .partitions = {{}}}}};
+    FetchResponse current = late;
+
+    sessions_.reduce(0, late);
+    sessions_.reduce(1, current);
+
+    EXPECT_EQ(late.error_code, WireError::invalid_fetch_session_epoch);
+    EXPECT_EQ(current.responses.size(), 1U);
+}
+
+TEST_F(ConsumerSessionsTest, EvictsAnAbandonedSessionAtOnceUnlessItWasContinued) {
+    const std::int32_t continued = open(1);
+    const std::int32_t abandoned = open(2);
+    sessions_.abandon(1);
+    sessions_.abandon(2);
+    ASSERT_EQ(expand(3, in_session(continued, 1)), WireError::none);
+
+    EXPECT_NE(open(4), 0);
+    EXPECT_EQ(open(5), 0);
+
+    EXPECT_EQ(expand(3, in_session(abandoned, 1)), WireError::fetch_session_id_not_found);
+    EXPECT_EQ(expand(3, in_session(continued, 2)), WireError::none);
 }
 
 TEST_F(ConsumerSessionsTest, RejectsARepeatedEpoch) {
@@ -148,14 +189,24 @@ TEST(FetchInASessionTest, GivesEachPartitionItsTurnInSmallResponses) {
     }
 }
 
-TEST(FetchInASessionTest, EndsTheSessionWithItsConnection) {
-    BrokerLab lab(1, {{"connections.max.idle.ms", "1000"}});
-    lab.ask<FetchResponse>(lab.connect(), in_session(0, 0, {0}));
-    ASSERT_EQ(lab.reactor().consumer_sessions().size(), 1U);
+TEST(FetchInASessionTest, ContinuesAndEndsOnOtherConnectionsOfAnyReactor) {
+    BrokerLab lab(4);
+    rpc::Client& first = lab.connect();
+    lab.create(first, "t", 2);
+    const std::int32_t id = lab.ask<FetchResponse>(first, in_session(0, 0, {0, 1}))->session_id;
+    first.disconnect();
 
-    lab.run_for(Duration::seconds(3));
+    for (std::int32_t epoch = 1; epoch <= 12; ++epoch) {
+        rpc::Client& next = lab.connect();
+        if (epoch == 12) lab.produce(next, "t", 1, 100);
+        const auto response = lab.ask<FetchResponse>(next, in_session(id, epoch)).value();
+        EXPECT_EQ(response.session_id, id);
+        EXPECT_EQ(response.responses.size(), epoch == 12 ? 1U : 0U);
+    }
+    lab.ask<FetchResponse>(lab.connect(), in_session(id, -1, {0}));
 
-    EXPECT_EQ(lab.reactor().consumer_sessions().size(), 0U);
+    EXPECT_EQ(lab.ask<FetchResponse>(first, in_session(id, 13))->error_code,
+              WireError::fetch_session_id_not_found);
 }
 
 }  // namespace

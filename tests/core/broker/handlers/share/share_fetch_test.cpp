@@ -26,11 +26,10 @@ protected:
         return lab.ask<typename Request::Response>(connection, request).value();
     }
 
-    void rewind() {
+    void rewind(Offset to = Offset(0)) {
         const auto set = ask(
             admin,
-            protocol::AlterShareGroupOffsetsRequest{"g",
-                                                    {{"jobs", {{PartitionIndex(0), Offset(0)}}}}});
+            protocol::AlterShareGroupOffsetsRequest{"g", {{"jobs", {{PartitionIndex(0), to}}}}});
         EXPECT_EQ(set.responses.at(0).partitions.at(0).error_code, WireError::none);
     }
 
@@ -43,6 +42,21 @@ protected:
             request.topics[0].partitions[0].acknowledgement_batches.push_back(
                 {Offset(0), Offset(*accepted), {1}});
         return request;
+    }
+
+    static ShareFetchRequest of_another(ShareFetchRequest request) {
+        request.member_id = "another";
+        return request;
+    }
+
+    // Accepts one record on a new connection.
+    WireError accept(std::int32_t epoch, std::int64_t offset) {
+        protocol::ShareAcknowledgeRequest request{"g", "m", epoch};
+        request.topics.push_back(
+            {jobs, {{PartitionIndex(0), {{Offset(offset), Offset(offset), {1}}}}}});
+        const auto response = ask(lab.connect(), request);
+        if (response.error_code != WireError::none) return response.error_code;
+        return response.responses.at(0).partitions.at(0).error_code;
     }
 
     static std::int64_t acquired_count(const ShareFetchResponse& response) {
@@ -62,10 +76,65 @@ protected:
     Uuid jobs;
 };
 
+TEST_F(ShareFetchTest, AMemberAcknowledgesOnOtherConnectionsWhileItsFetchWaits) {
+    ASSERT_EQ(acquired_count(ask(worker, share_fetch(0))), 3);
+    ShareFetchRequest patient = share_fetch(1);
+    patient.max_wait_ms = 20'000;
+    const auto waiting = lab.begin<ShareFetchResponse>(worker, patient);
+    lab.run_for(Duration::seconds(1));
+
+    for (const std::int32_t offset : {0, 1, 2})
+        EXPECT_EQ(accept(2 + offset, offset), WireError::none);
+
+    EXPECT_FALSE(waiting->is_over);
+    worker.disconnect();
+    EXPECT_EQ(acquired_count(ask(lab.connect(), of_another(share_fetch(0)))), 0);
+}
+
+TEST_F(ShareFetchTest, ASessionEndsOnlyWithTheConnectionThatOpenedIt) {
+    ask(worker, share_fetch(0));
+    rpc::Client& guest = lab.connect();
+    ASSERT_EQ(ask(guest, share_fetch(1)).error_code, WireError::none);
+    guest.disconnect();
+    lab.run_for(Duration::seconds(1));
+    ASSERT_EQ(accept(2, 0), WireError::none);
+
+    worker.disconnect();
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(accept(3, 1), WireError::share_session_not_found);
+    EXPECT_EQ(acquired_count(ask(lab.connect(), of_another(share_fetch(0)))), 2);
+}
+
+TEST_F(ShareFetchTest, AMemberKeepsItsLocksWhenItOpensItsSessionOnAnotherConnection) {
+    ask(worker, share_fetch(0));
+
+    EXPECT_EQ(acquired_count(ask(lab.connect(), share_fetch(0))), 0);
+    worker.disconnect();
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(accept(1, 0), WireError::none);
+}
+
+TEST_F(ShareFetchTest, ALastRequestOnAnotherConnectionAcknowledgesAndEndsTheWaitingFetch) {
+    ask(worker, share_fetch(0));
+    ShareFetchRequest patient = share_fetch(1);
+    patient.max_wait_ms = 20'000;
+    const auto waiting = lab.begin<ShareFetchResponse>(worker, patient);
+    lab.run_for(Duration::seconds(1));
+
+    EXPECT_EQ(accept(-1, 0), WireError::none);
+
+    ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }, Duration::seconds(1)));
+    EXPECT_EQ(acquired_count(*waiting->response), 0);
+    EXPECT_EQ(acquired_count(ask(lab.connect(), of_another(share_fetch(0)))), 2);
+}
+
 // KAFKA-19227.
 TEST_F(ShareFetchTest, AWaitingFetchGetsANewRecordAfterOthersHaveMadeRoom) {
     ask(worker, share_fetch(0));
     ShareFetchRequest patient = share_fetch(0);
+    patient.member_id = "patient";
     patient.max_wait_ms = 20'000;
     const auto waiting = lab.begin<ShareFetchResponse>(lab.connect(), patient);
     lab.run_for(Duration::seconds(1));
@@ -104,10 +173,33 @@ TEST_F(ShareFetchTest, TheSessionOfAFormerMemberDoesNotDefeatAReset) {
     rewind();
 
     rpc::Client& next = lab.connect();
-    std::int64_t count = acquired_count(ask(next, share_fetch(0)));
+    std::int64_t count = acquired_count(ask(next, of_another(share_fetch(0))));
     lab.run_for(Duration::seconds(1));
-    count += acquired_count(ask(next, share_fetch(1)));
+    count += acquired_count(ask(next, of_another(share_fetch(1))));
     EXPECT_EQ(count, 3);
+}
+
+TEST_F(ShareFetchTest, TheFirstFetchAfterAResetGetsNoRecordOfTheFormerState) {
+    ShareFetchRequest one = share_fetch(0);
+    one.max_records = 1;
+    ASSERT_EQ(acquired_count(ask(worker, one)), 1);
+
+    rewind(Offset(3));
+
+    EXPECT_EQ(acquired_count(ask(lab.connect(), of_another(share_fetch(0)))), 0);
+}
+
+TEST_F(ShareFetchTest, AMemberThatReturnsInItsSessionGetsNoRecordOfTheFormerState) {
+    ShareFetchRequest one = share_fetch(0);
+    one.max_records = 1;
+    ask(worker, one);
+    ShareFetchRequest leaving = share_fetch(1, 0);
+    leaving.forgotten_topics_data.push_back({jobs, {PartitionIndex(0)}});
+    ask(worker, leaving);
+
+    rewind(Offset(3));
+
+    EXPECT_EQ(acquired_count(ask(worker, share_fetch(2))), 0);
 }
 
 TEST_F(ShareFetchTest, AWaitingFetchDoesNotKeepTheMemoryOfItsRequest) {
@@ -148,7 +240,7 @@ TEST_F(ShareFetchTest, LimitsThePartitionsOfAllSessionsTogether) {
     wide.max_records = 0;
     WireError error = WireError::none;
 
-    for (int member = 0; member < 30 && error == WireError::none; ++member) {
+    for (int member = 0; member < 60 && error == WireError::none; ++member) {
         wide.member_id = std::to_string(member);
         error = ask(worker, wide).error_code;
     }

@@ -1,0 +1,102 @@
+#include "core/broker/handlers/fetch/session_home.hpp"
+
+#include "core/broker/handlers/fetch/consumer_sessions.hpp"
+#include "core/broker/reactor.hpp"
+
+namespace glasslog::broker {
+namespace {
+
+using protocol::FetchRequest;
+using protocol::FetchResponse;
+using protocol::WireError;
+
+// Without a session there is nothing to visit, so every reactor is its home.
+ReactorId home_of_session(const runtime::Runtime& runtime, std::int32_t id) {
+    return id <= 0 ? runtime.reactor : ReactorId(id % runtime.reactor_count);
+}
+
+void expand_elsewhere(Reactor& reactor,
+                      ReactorId home,
+                      Call<FetchRequest>&& call,
+                      ReadPartitions read) {
+    using Expanded = Expected<FetchRequest, WireError>;
+    auto expand = [request = std::move(call.body),
+                   version = call.version,
+                   principal = call.access.requester().principal](
+                      Reactor& there,
+                      AnswerDone<Expanded> reply) mutable {
+        const Instant now = there.runtime().clock.now();
+        const WireError error =
+            there.consumer_sessions().expand({.principal = principal}, request, version, now);
+        if (error != WireError::none) return reply(Unexpected{error});
+        reply(std::move(request));
+    };
+    reactor.ask<Expanded>(home,
+                          std::move(expand),
+                          [&reactor, read, call = std::move(call)](Expanded expanded) mutable {
+                              if (!expanded) return call.answer({.error_code = expanded.error()});
+                              call.body = std::move(*expanded);
+                              read(reactor, std::move(call));
+                          });
+}
+
+}  // namespace
+
+std::int32_t draw_session_id(const runtime::Runtime& runtime) {
+    const std::int32_t count = runtime.reactor_count;
+    const std::uint64_t bits = runtime.random.draw("fetch-session", "");
+    const auto multiple = static_cast<std::int32_t>(bits % std::uint64_t(INT32_MAX / count - 1));
+    return (multiple + 1) * count + runtime.reactor.value();
+}
+
+void expand_in_session(Reactor& reactor, Call<FetchRequest>&& call, ReadPartitions read) {
+    const runtime::Runtime& runtime = reactor.runtime();
+    if (!reactor.is_connected(call.connection))
+        return;  // it has waited for the start of the broker
+    const ReactorId home = home_of_session(runtime, call.body.session_id);
+    if (!is_incremental(call.body)) {
+        end_session(reactor, call);
+    } else if (home != runtime.reactor) {
+        return expand_elsewhere(reactor, home, std::move(call), read);
+    }
+    const SessionUser user{call.connection, call.access.requester().principal};
+    const WireError error =
+        reactor.consumer_sessions().expand(user, call.body, call.version, runtime.clock.now());
+    if (error != WireError::none) return call.answer({.error_code = error});
+    read(reactor, std::move(call));
+}
+
+void answer_in_session(Reactor& reactor, Call<FetchRequest>&& call, FetchResponse&& response) {
+    response.session_id = call.body.session_id;
+    const std::int32_t epoch = call.body.session_epoch;
+    const ReactorId home = home_of_session(reactor.runtime(), response.session_id);
+    if (home == reactor.runtime().reactor) {
+        reactor.consumer_sessions().reduce(epoch, response);
+        return call.answer(response);
+    }
+    auto reduce = [epoch, whole = std::move(response)](Reactor& there,
+                                                       AnswerDone<FetchResponse> reply) mutable {
+        there.consumer_sessions().reduce(epoch, whole);
+        reply(std::move(whole));
+    };
+    reactor.ask<FetchResponse>(
+        home,
+        std::move(reduce),
+        [call = std::move(call)](const FetchResponse& reduced) mutable { call.answer(reduced); });
+}
+
+void end_session(Reactor& reactor, const Call<FetchRequest>& call) {
+    const std::int32_t id = call.body.session_id;
+    if (id == 0) return;
+    // If the reactor is overloaded, the session remains until it is evicted.
+    reactor.ask<bool>(
+        home_of_session(reactor.runtime(), id),
+        [id, principal = call.access.requester().principal](Reactor& there,
+                                                            AnswerDone<bool> reply) {
+            there.consumer_sessions().end(id, principal);
+            reply(true);
+        },
+        [](bool) {});
+}
+
+}  // namespace glasslog::broker
