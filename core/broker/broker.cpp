@@ -9,8 +9,8 @@
 #include "core/broker/config/node_options.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/broker/start_watch.hpp"
 #include "core/metadata/image/directories.hpp"
-#include "core/metadata/image/features.hpp"
 #include "core/replication/directories/directory_set.hpp"
 #include "core/replication/follower/fetch_proof.hpp"
 #include "core/trace/log.hpp"
@@ -49,6 +49,7 @@ public:
     void start(UniqueFunction<void(Expected<Started, IoError>)> done) {
         started_ = std::move(done);
         if (!config_.zookeeper) return open_directory(std::nullopt);
+        start_watch_.enter(StartStep::zookeeper);
         zookeeper_.emplace(runtimes_.front(),
                            zookeeper_options(config_, rules_),
                            [this](IoError error) { fail(std::move(error)); });
@@ -60,6 +61,7 @@ public:
         if (is_stopping_) return;
         is_stopping_ = true;
         stopped_ = std::move(done);
+        start_watch_.end();
         log(trace::LogLevel::info, "stopping");
         if (zookeeper_) return leave_zookeeper();
         // In a controlled shutdown the controller first moves the leadership of partitions to
@@ -125,6 +127,7 @@ private:
 
     // cluster_id: in ZooKeeper mode.
     void open_directory(std::optional<std::string> cluster_id) {
+        start_watch_.enter(StartStep::logs);
         const storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
         directories_.open(how,
                           gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
@@ -211,6 +214,8 @@ private:
         });
         service_->start(gate_.wrap([this](Expected<void, IoError> started) {
             if (!started) return fail(std::move(started).error());
+            start_watch_.set_metadata(*service_);
+            start_watch_.enter(StartStep::controller);
             if (config_.fences_fast) {
                 watch_ = std::make_unique<BrokerWatch>(runtimes_.front(), *service_);
             }
@@ -221,16 +226,6 @@ private:
             if (config_.roles.is_broker) return join_cluster();
             become_started();
         }));
-    }
-
-    std::vector<protocol::RegisteredFeature> features() const {
-        std::vector<protocol::RegisteredFeature> all;
-        for (auto [name, levels] : metadata::supported_features()) {
-            if (name == metadata::metadata_version)
-                levels.last = std::min(levels.last, rules_.metadata_version_max);
-            all.push_back({std::string(name), levels.first, levels.last});
-        }
-        return all;
     }
 
     // Ends a node that cannot be a member of its cluster, during its start or later.
@@ -255,7 +250,7 @@ private:
             request.listeners.push_back(
                 {listener.bind.name, advertised.host, advertised.port, protocol_number(listener)});
         }
-        request.features = features();
+        request.features = registered_features(rules_);
         controller_registrar_ = std::make_unique<ControllerRegistrar>(
             runtimes_.front(),
             *channel_,
@@ -296,6 +291,7 @@ private:
 
     void load_from_zookeeper() {
         if (is_stopping_) return;
+        start_watch_.enter(StartStep::zookeeper);
         const auto locate = [this]() -> std::optional<runtime::Endpoint> {
             const metadata::ImagePtr now = image();
             const metadata::Broker* const controller = now->find_broker(now->controller);
@@ -323,7 +319,12 @@ private:
 
     // The controller sends UpdateMetadata to a broker that serves, and then the start is complete.
     void join_zookeeper() {
-        zookeeper_->join({.on_registered = [this] { serve(); },
+        start_watch_.enter(StartStep::zookeeper_id);
+        zookeeper_->join({.on_registered =
+                              [this] {
+                                  start_watch_.enter(StartStep::update_metadata);
+                                  serve();
+                              },
                           .on_metadata =
                               [this] {
                                   channel_->controller_changed();
@@ -355,7 +356,7 @@ private:
                                          advertised.port,
                                          protocol_number(config_.listeners[i])});
         }
-        request.features = features();
+        request.features = registered_features(rules_);
         if (const auto rack = config_.properties.find("broker.rack");
             rack != config_.properties.end()) {
             request.rack = rack->second;
@@ -369,7 +370,8 @@ private:
             return;
         }
         if (stage == LifeStage::recovery) {
-            warn_of_ignored_min_isr();
+            if (auto warning = ignored_min_isr_warning(config_, *image()))
+                log(trace::LogLevel::warning, std::move(*warning));
             assignments_.emplace(runtimes_.front(),
                                  *channel_,
                                  *registrar_,
@@ -384,23 +386,8 @@ private:
         become_started();
     }
 
-    // With eligible leader replicas, controllers and brokers must use the same value (KIP-966).
-    void warn_of_ignored_min_isr() {
-        const std::string key = "min.insync.replicas";
-        const metadata::ImagePtr image = service_->image();
-        const auto& cluster = image->configs_of({metadata::ConfigResourceType::broker, ""});
-        if (!cluster.contains(key) || !config_.properties.contains(key)) return;
-        if (cluster.at(key) == config_.properties.at(key)) return;
-        log(trace::LogLevel::warning,
-            fmt::format("{0}={1} of this broker is ignored, because the cluster has the value {2}; "
-                        "change it with: kafka-configs --alter --entity-type brokers "
-                        "--entity-default --add-config {0}={1}",
-                        key,
-                        config_.properties.at(key),
-                        cluster.at(key)));
-    }
-
     void open_logs() {
+        start_watch_.enter(StartStep::logs);
         opening_left_ = table_.reactors.size();
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             reactor0().tell(ReactorId(static_cast<std::int32_t>(i)),
@@ -441,7 +428,9 @@ private:
             there.tell(first_reactor, [this, intact = std::move(intact)](Reactor&) {
                 if (assignments_) assignments_->note_intact(intact);
                 if (--opening_left_ > 0 || is_stopping_) return;
-                zookeeper_ ? join_zookeeper() : registrar_->logs_ready();
+                if (zookeeper_) return join_zookeeper();
+                start_watch_.enter(StartStep::controller);
+                registrar_->logs_ready();
             });
         });
     }
@@ -486,6 +475,7 @@ private:
 
     void become_started() {
         if (is_stopping_ || !started_) return;
+        if (config_.roles.is_broker) start_watch_.end();  // a controller still needs a leader
         for (const auto* group : {&result_.listening, &result_.controllers_listening}) {
             for (const runtime::Endpoint& endpoint : *group)
                 log(trace::LogLevel::info, fmt::format("listening on {}", endpoint.text()));
@@ -541,6 +531,7 @@ private:
     std::unique_ptr<IsrChanges> isr_changes_;
     std::optional<DirectoryAssignments> assignments_;
     std::optional<ControlledShutdown> shutdown_;
+    StartWatch start_watch_{runtimes_.front(), config_};
     Started result_;
     std::size_t listening_left_ = 0;
     std::size_t opening_left_ = 0;

@@ -2,6 +2,7 @@
 
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/configs/values.hpp"
+#include "core/metadata/image/features.hpp"
 
 #include <algorithm>
 #include <string_view>
@@ -160,6 +161,31 @@ zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const Brok
     options.deletes_topics = config.delete_topics;
     options.rules = rules.zookeeper_mode;
     return options;
+}
+
+std::vector<protocol::RegisteredFeature> registered_features(const BrokerRules& rules) {
+    std::vector<protocol::RegisteredFeature> all;
+    for (auto [name, levels] : metadata::supported_features()) {
+        if (name == metadata::metadata_version)
+            levels.last = std::min(levels.last, rules.metadata_version_max);
+        all.push_back({std::string(name), levels.first, levels.last});
+    }
+    return all;
+}
+
+std::optional<std::string> ignored_min_isr_warning(const Config& config,
+                                                   const metadata::Image& image) {
+    const std::string key = "min.insync.replicas";
+    const auto& cluster = image.configs_of({metadata::ConfigResourceType::broker, ""});
+    if (!cluster.contains(key) || !config.properties.contains(key)) return std::nullopt;
+    if (cluster.at(key) == config.properties.at(key)) return std::nullopt;
+    return fmt::format(
+        "{0}={1} of this broker is ignored, because the cluster has the value {2}; "
+        "change it with: kafka-configs --alter --entity-type brokers "
+        "--entity-default --add-config {0}={1}",
+        key,
+        config.properties.at(key),
+        cluster.at(key));
 }
 
 std::vector<std::string> log_directories(const Config& config) {

@@ -24,6 +24,14 @@ metadata::ServiceOptions service_options(const Config& config,
 // Requires config.zookeeper.
 zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const BrokerRules& rules);
 
+// The levels that this node supports, for its registration.
+std::vector<protocol::RegisteredFeature> registered_features(const BrokerRules& rules);
+
+// With eligible leader replicas, controllers and brokers must use the same min.insync.replicas
+// (KIP-966). Empty unless the file of this broker has another value than the cluster.
+std::optional<std::string> ignored_min_isr_warning(const Config& config,
+                                                   const metadata::Image& image);
+
 // All of log.dirs.
 std::vector<std::string> log_directories(const Config& config);
 

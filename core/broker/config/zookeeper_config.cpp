@@ -55,8 +55,19 @@ Expected<void, InputError> check_combination(const std::string& where, const Con
     return {};
 }
 
+// Kafka listens on all addresses by default. Glasslog does so only if the file shows that other
+// machines are meant to connect, because the port is not protected.
+std::string default_host(const Config& config) {
+    const std::string advertised = value_or(config,
+                                            "advertised.listeners",
+                                            value_or(config, "advertised.host.name", "localhost"));
+    const bool is_local = advertised.find("localhost") != std::string::npos ||
+                          advertised.find("127.0.0.1") != std::string::npos;
+    return is_local ? "127.0.0.1" : "0.0.0.0";
+}
+
 void translate_old_address(Config& config) {
-    const std::string host = value_or(config, "host.name", "127.0.0.1");
+    const std::string host = value_or(config, "host.name", default_host(config));
     const std::string port = value_or(config, "port", "9092");
     if (!config.properties.try_emplace("listeners", fmt::format("PLAINTEXT://{}:{}", host, port))
              .second)

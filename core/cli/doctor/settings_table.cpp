@@ -36,7 +36,10 @@ constexpr DescribedSetting zookeeper_setting_rows[] = {
     {"reserved.broker.max.id",
      "Generated ids are above it, and configured ones must not be.",
      "1000"},
-    {"host.name", "The host of the listener, if listeners is not set.", "127.0.0.1"},
+    {"host.name",
+     "The host of the listener, if listeners is not set. If another host is advertised, the "
+     "default is all addresses.",
+     "127.0.0.1"},
     {"port", "Its port.", "9092"},
     {"advertised.host.name", "The host that clients get, if listeners is not set.", "host.name"},
     {"advertised.port", "The port that clients get.", "port"},

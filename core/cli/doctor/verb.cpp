@@ -5,6 +5,7 @@
 #include "core/cli/broker/node_flags.hpp"
 #include "core/cli/broker/store_settings.hpp"
 #include "core/cli/doctor/checks.hpp"
+#include "core/cli/doctor/reach.hpp"
 #include "core/cli/json.hpp"
 #include "core/cli/messages.hpp"
 #include "core/cli/security/node_security.hpp"
@@ -38,6 +39,7 @@ void examine_ports(const broker::Config& config, Diagnoses& out) {
         out.push_back({error ? Severity::failure : Severity::ok, "ports", text});
     }
     diagnose_advertised(config, out);
+    examine_reach(config, out);
 }
 
 void examine_disk(const broker::Config& config, Diagnoses& out) {

@@ -173,11 +173,11 @@ void announce_ensemble(const zookeeper::Config& config, runtime::Trace& trace) {
             participants.push_back(runtime::Endpoint{server.host, server.quorum_port}.text());
     }
     if (participants.size() < 2) return;
-    trace::log(
-        trace,
-        trace::LogLevel::info,
-        "zookeeper",
-        fmt::format("waiting for a majority of the servers {}", fmt::join(participants, ", ")));
+    trace::log(trace,
+               trace::LogLevel::info,
+               "zookeeper",
+               fmt::format("waiting for a majority of the servers {} (server.N)",
+                           fmt::join(participants, ", ")));
 }
 
 // Returns why the server has failed, if it has.
