@@ -200,6 +200,7 @@ bool Reactor::admit(const rpc::ConnectionFacts& from) {
         is_controllers(from.listener) ? std::nullopt : admit_within_limits(*this, from);
     if (!exceeded) {
         close_tasks_.try_emplace(from.id);
+        count_connection(from.peer.host, 1);
         return true;
     }
     trace::log(runtime_.trace,
@@ -209,6 +210,23 @@ bool Reactor::admit(const rpc::ConnectionFacts& from) {
                            from.peer.text(),
                            *exceeded));
     return false;
+}
+
+// The kernel spreads connections unevenly, so a share of the limit for each reactor would reject
+// clients that are within it.
+void Reactor::count_connection(const std::string& host, std::int64_t change) {
+    const auto count = [host, change](Reactor& there) {
+        if ((there.connection_counts_[host] += change) == 0) there.connection_counts_.erase(host);
+    };
+    count(*this);
+    for (std::int32_t other = 0; other < runtime_.reactor_count; ++other) {
+        if (ReactorId(other) != runtime_.reactor) tell(ReactorId(other), count);
+    }
+}
+
+std::int64_t Reactor::connection_count_from(const std::string& host) const {
+    const auto found = connection_counts_.find(host);
+    return found == connection_counts_.end() ? 0 : found->second;
 }
 
 Duration Reactor::accept_delay(const std::string& listener) {
@@ -239,6 +257,7 @@ void Reactor::on_close(std::uint64_t connection, UniqueFunction<void()> task) {
 }
 
 void Reactor::closed(const rpc::ConnectionFacts& from) {
+    if (is_connected(from.id)) count_connection(from.peer.host, -1);
     if (auto task = close_tasks_.extract(from.id); task && task.mapped()) task.mapped()();
     if (const FollowerSession* const session = follower_sessions_.find(from.id)) {
         close_feeds(*this, *session);

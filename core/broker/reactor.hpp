@@ -116,6 +116,9 @@ public:
 
     bool is_connected(std::uint64_t connection) const { return close_tasks_.contains(connection); }
 
+    // Of all reactors. Those of the others are counted a moment later.
+    std::int64_t connection_count_from(const std::string& host) const;
+
     const runtime::Runtime& runtime() const { return runtime_; }
 
     const Config& config() const { return config_; }
@@ -211,6 +214,8 @@ private:
     bool is_controllers(const std::string& listener) const;
     void handle_as_controller(const rpc::ConnectionFacts& from, rpc::Request request);
 
+    void count_connection(const std::string& host, std::int64_t change);
+
     // Counts and logs a dropped request. Returns false.
     bool overloaded();
     void flush_outbox();
@@ -226,6 +231,7 @@ private:
     std::unique_ptr<Activity> activity_;
     Parked parked_;
     std::map<std::uint64_t, UniqueFunction<void()>> close_tasks_;  // of all open connections
+    std::map<std::string, std::int64_t> connection_counts_;        // by host
     FollowerSessions follower_sessions_;
     metadata::ImagePtr image_;
     std::optional<metadata::Authorizer> authorizer_;

@@ -76,7 +76,6 @@ public:
 
     std::size_t connection_count() const { return connections_.size(); }
 
-    std::size_t connection_count_from(const std::string& host) const;
     bool is_protected(const std::string& listener) const;
 
     std::size_t member_count() const { return member_count_; }
@@ -115,7 +114,6 @@ private:
     void finish_stop();
 
     std::map<std::uint64_t, std::unique_ptr<ServerConnection>> connections_;
-    std::map<std::string, std::size_t> counts_by_host_;
     std::map<std::string, std::size_t> members_by_listener_;
     std::size_t member_count_ = 0;
     std::uint64_t last_number_ = 0;
@@ -200,7 +198,6 @@ bool Server::Reactor::take(std::unique_ptr<runtime::Connection> connection) {
     const ConnectionFacts& facts = added.facts();
     const bool is_crowded = facts.is_stranger && strangers.size() >= limits.stranger_count_max;
     if (is_crowded) close_stranger();
-    ++counts_by_host_[facts.peer.host];
     connections_.emplace(number, std::move(taken));
     facts.is_stranger ? strangers.add(facts.peer.host, number) : logged_in(number);
     added.resume();
@@ -262,11 +259,6 @@ bool Server::Reactor::is_protected(const std::string& listener) const {
     return std::ranges::count(limits.protected_listeners, listener) > 0;
 }
 
-std::size_t Server::Reactor::connection_count_from(const std::string& host) const {
-    const auto found = counts_by_host_.find(host);
-    return found == counts_by_host_.end() ? 0 : found->second;
-}
-
 std::size_t Server::Reactor::member_count_at(const std::string& listener) const {
     const auto found = members_by_listener_.find(listener);
     return found == members_by_listener_.end() ? 0 : found->second;
@@ -278,7 +270,6 @@ void Server::Reactor::gone(std::uint64_t number) {
         if (const auto at = connections_.find(number); at != connections_.end()) {
             const ConnectionFacts& facts = at->second->facts();
             handler.closed(facts);
-            if (--counts_by_host_[facts.peer.host] == 0) counts_by_host_.erase(facts.peer.host);
             if (!facts.is_stranger) {
                 --member_count_;
                 --members_by_listener_[facts.listener];
@@ -466,10 +457,6 @@ void Server::discharge(Responder& responder) {
 
 bool Server::is_protected(const std::string& listener) const {
     return reactor_->is_protected(listener);
-}
-
-std::size_t Server::connection_count_from(const std::string& host) const {
-    return reactor_->connection_count_from(host);
 }
 
 std::size_t Server::connection_count() const {

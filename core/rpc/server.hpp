@@ -244,7 +244,6 @@ public:
 
     bool is_protected(const std::string& listener) const;
     std::size_t connection_count() const;
-    std::size_t connection_count_from(const std::string& host) const;
 
     // Connections that are not strangers: all, and those of one listener.
     std::size_t member_count() const;

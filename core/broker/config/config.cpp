@@ -35,7 +35,7 @@ struct FlagOption {
 
 constexpr std::array numbers{
     NumberOption{"socket.request.max.bytes", &Config::request_bytes_max, 1, INT32_MAX},
-    NumberOption{"max.connections.per.ip", &Config::connections_per_ip_max, 1, INT32_MAX},
+    NumberOption{"max.connections.per.ip", &Config::connections_per_ip_max, 0, INT32_MAX},
     NumberOption{"max.connections", &Config::connection_count_max, 0, INT32_MAX},
     NumberOption{"queued.max.request.bytes", &Config::queued_request_bytes_max, -1, INT64_MAX},
     NumberOption{"quota.window.num", &Config::quota_window_count, 1, 10'000},
@@ -159,7 +159,17 @@ Expected<std::int64_t, InputError> number_in(const std::string& where,
 // Checks all settings of Kafka, including defaults of topics: an invalid default must not be
 // reported only when a topic uses it.
 Expected<void, InputError> check_known_keys(const std::string& where, const Config& config) {
+    const auto overrides = config.properties.find("max.connections.per.ip.overrides");
+    const bool has_overrides = overrides != config.properties.end() && !overrides->second.empty();
+    if (config.connections_per_ip_max == 0 && !has_overrides) {
+        return Unexpected{InputError{where,
+                                     "max.connections.per.ip=0 admits nobody",
+                                     {},
+                                     "list the addresses in max.connections.per.ip.overrides"}};
+    }
     for (const auto& [key, value] : config.properties) {
+        if (const auto refusal = metadata::placeholder_complaint(config.properties, key))
+            return Unexpected{InputError{where, *refusal, {}, {}}};
         if (const auto refusal = metadata::protection_complaint(key, value))
             return Unexpected{InputError{where, *refusal, {}, {}}};
         const metadata::ConfigDefinition* definition = metadata::find_broker_config(key);

@@ -35,13 +35,21 @@ std::string key_of_listener(std::string listener, std::string_view key) {
     return fmt::format("listener.name.{}.{}", listener, key);
 }
 
-std::optional<std::int32_t> override_for(const Reactor& reactor, const std::string& host) {
-    const auto overrides = metadata::parse_connection_overrides(
-        connection_setting(reactor, "max.connections.per.ip.overrides"));
-    if (!overrides || overrides->empty()) return std::nullopt;
+std::optional<std::string> exceeded_by_host(const Reactor& reactor, const std::string& host) {
+    const std::string key = "max.connections.per.ip";
+    const std::string overrides_key = key + ".overrides";
+    const auto overrides =
+        metadata::parse_connection_overrides(connection_setting(reactor, overrides_key))
+            .value_or(metadata::ConnectionOverrides());
     const auto address = parse_ip_address(host);
-    const auto found = overrides->find(address ? ip_address_text(*address) : host);
-    return found == overrides->end() ? std::nullopt : std::optional(found->second);
+    const auto own = overrides.find(address ? ip_address_text(*address) : host);
+    const std::int64_t count = reactor.connection_count_from(host);
+    if (own != overrides.end())
+        return count >= own->second ? std::optional(overrides_key) : std::nullopt;
+    // Kafka's way to admit only the listed addresses.
+    const bool admits_nobody = !overrides.empty() && connection_setting(reactor, key) == "0";
+    return admits_nobody || count >= connection_limit(reactor, key) ? std::optional(key)
+                                                                    : std::nullopt;
 }
 
 }  // namespace
@@ -60,13 +68,7 @@ std::optional<std::string> admit_within_limits(Reactor& reactor, const rpc::Conn
         return "max.connections";
     const std::string of_listener = key_of_listener(from.listener, "max.connections");
     if (has_reached(server.member_count_at(from.listener), of_listener)) return of_listener;
-    const std::size_t host_count = server.connection_count_from(from.peer.host);
-    if (const auto limit = override_for(reactor, from.peer.host)) {
-        if (host_count >= share_of_reactor(reactor.config(), *limit))
-            return "max.connections.per.ip.overrides";
-    } else if (has_reached(host_count, "max.connections.per.ip")) {
-        return "max.connections.per.ip";
-    }
+    if (auto exceeded = exceeded_by_host(reactor, from.peer.host)) return exceeded;
     if (reactor.quotas().delay(QuotaKind::connections, {from.peer.host}) > Duration())
         return "its quota connection_creation_rate";
     reactor.quotas().charge(QuotaKind::connections, {from.peer.host}, 1);

@@ -27,13 +27,16 @@ constexpr Protection protection_rows[] = {
      "map certificates to users with ssl.principal.mapping.rules"},
 };
 
-const Protection* find_protection(std::string_view key) {
+std::string_view without_listener(std::string_view key) {
     constexpr std::string_view prefix = "listener.name.";
-    if (key.starts_with(prefix)) {
-        key.remove_prefix(prefix.size());
-        key.remove_prefix(key.find('.') + 1);
-    }
-    const auto* const row = std::ranges::find(protection_rows, key, &Protection::key);
+    if (!key.starts_with(prefix)) return key;
+    key.remove_prefix(prefix.size());
+    return key.substr(key.find('.') + 1);
+}
+
+const Protection* find_protection(std::string_view key) {
+    const auto* const row =
+        std::ranges::find(protection_rows, without_listener(key), &Protection::key);
     return row == std::end(protection_rows) ? nullptr : row;
 }
 
@@ -67,6 +70,29 @@ std::optional<std::string> protection_complaint(const std::string& key, std::str
                        key,
                        protection->consequence,
                        protection->alternative);
+}
+
+std::optional<std::string> placeholder_complaint(const std::map<std::string, std::string>& file,
+                                                 const std::string& key) {
+    const auto providers = file.find("config.providers");
+    if (providers == file.end() || providers->second.empty()) return std::nullopt;
+    if (file.at(key).find("${") == std::string::npos) return std::nullopt;
+    return fmt::format(
+        "{:.200} uses config.providers, which is not supported; write the value into the file",
+        key);
+}
+
+std::optional<std::string> dynamic_complaint(std::string_view key) {
+    constexpr std::string_view static_keys[] = {"connections.max.reauth.ms",
+                                                "listener.security.protocol.map",
+                                                "listeners",
+                                                "sasl.enabled.mechanisms",
+                                                "sasl.mechanism.inter.broker.protocol",
+                                                "ssl.principal.mapping.rules"};
+    if (std::ranges::count(static_keys, without_listener(key)) == 0) return std::nullopt;
+    return fmt::format(
+        "{:.200} cannot change while the broker runs; set it in server.properties, and restart",
+        key);
 }
 
 }  // namespace glasslog::metadata

@@ -30,4 +30,14 @@ std::optional<ConnectionOverrides> parse_connection_overrides(std::string_view v
 // The default value and an empty one are accepted.
 std::optional<std::string> protection_complaint(const std::string& key, std::string_view value);
 
+// An error message if the value of `key` has a placeholder of config.providers (KIP-297). The
+// placeholder itself would become the value, and so perhaps a secret that everybody can guess.
+std::optional<std::string> placeholder_complaint(const std::map<std::string, std::string>& file,
+                                                 const std::string& key);
+
+// An error message for a broker setting that Kafka changes at run time, and Glasslog reads only
+// from its file. An operator who closes a listener or disables a mechanism must not be led to rely
+// on it.
+std::optional<std::string> dynamic_complaint(std::string_view key);
+
 }  // namespace glasslog::metadata

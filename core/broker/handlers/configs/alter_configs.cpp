@@ -9,6 +9,7 @@
 #include "core/broker/reactor.hpp"
 #include "core/metadata/configs/protections.hpp"
 #include "core/metadata/configs/thread_pools.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/protocol/messages/configs/incremental_alter_configs.hpp"
 
 #include <fmt/format.h>
@@ -53,6 +54,19 @@ std::optional<std::string> tls_complaint_of(const Reactor& reactor, const auto& 
     return changes_tls && complaint ? complaint(values) : std::nullopt;
 }
 
+// The largest value stands for "no further limit", as in Kafka.
+std::optional<std::string> connection_complaint(const Config& config,
+                                                std::string_view key,
+                                                std::string_view value) {
+    const std::int64_t count = metadata::parse_integer(value).value_or(0);
+    if (key != "max.connections" || count <= config.connection_count_max || count >= INT32_MAX)
+        return std::nullopt;
+    return fmt::format(
+        "max.connections cannot exceed {} while the broker runs; raise it in "
+        "server.properties, and restart",
+        config.connection_count_max);
+}
+
 std::optional<std::string> complaint_of(const Reactor& reactor, const auto& resource) {
     if (resource.resource_type != ConfigResourceType::broker) return std::nullopt;
     const metadata::ConfigLayers layers{reactor.image(),
@@ -73,6 +87,9 @@ std::optional<std::string> complaint_of(const Reactor& reactor, const auto& reso
         }
         if (!change.value) continue;
         if (auto sentence = metadata::protection_complaint(change.name, *change.value))
+            return sentence;
+        if (auto sentence = metadata::dynamic_complaint(change.name)) return sentence;
+        if (auto sentence = connection_complaint(reactor.config(), change.name, *change.value))
             return sentence;
         if (auto sentence = metadata::pool_complaint(layers, change.name, *change.value))
             return sentence;

@@ -1,10 +1,13 @@
 // DescribeConfigs and ListConfigResources, from the image of this reactor.
 
+#include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/controller/topics/topic_name.hpp"
 #include "core/protocol/messages/configs/describe_configs.hpp"
 #include "core/protocol/messages/configs/list_config_resources.hpp"
+
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -88,6 +91,52 @@ Entries entries_of(const metadata::ConfigLayers& layers,
                                           static_cast<int>(resource.resource_type))}};
 }
 
+// The settings whose default differs from Kafka's, or whose value the start can lower.
+Properties values_in_effect(const Reactor& reactor) {
+    const Config& config = reactor.config();
+    std::vector<std::string> listeners;
+    for (const ListenerAddress& one : config.listeners)
+        listeners.push_back(fmt::format("{}://{}", one.bind.name, one.bind.endpoint.text()));
+    const auto text = [](auto value) { return fmt::format("{}", value); };
+    const auto& transactions = config.transactions.topic;
+    const auto& shares = config.groups.share.state;
+    return {{"broker.id", text(config.node_id)},
+            {"controller.quorum.fetch.max.bytes", text(config.quorum.fetch_bytes_max)},
+            {"controller.quorum.fetch.snapshot.max.bytes", text(config.quorum.snapshot_bytes_max)},
+            {"listeners", fmt::format("{}", fmt::join(listeners, ","))},
+            {"log.dir", config.log_directory},
+            {"max.connections", text(config.connection_count_max)},
+            {"node.id", text(config.node_id)},
+            {"offsets.topic.replication.factor", text(offsets_replication_factor(reactor))},
+            {"queued.max.request.bytes", text(config.queued_request_bytes_max)},
+            {"sasl.enabled.mechanisms", ""},
+            {"sasl.mechanism.controller.protocol", ""},
+            {"sasl.mechanism.inter.broker.protocol", ""},
+            {"sasl.server.max.receive.size", text(config.security.login_bytes_max)},
+            {"share.coordinator.state.topic.min.isr", text(shares.min_isr)},
+            {"share.coordinator.state.topic.replication.factor", text(shares.replication_factor)},
+            {"transaction.state.log.min.isr", text(transactions.min_isr)},
+            {"transaction.state.log.replication.factor", text(transactions.replication_factor)}};
+}
+
+// An operator plans by the described values, so they must be the ones that this broker uses.
+void show_values_in_effect(const Reactor& reactor, std::vector<ConfigEntry>& entries) {
+    using protocol::ConfigSource;
+    constexpr std::string_view lowered_keys[] = {"max.connections",
+                                                 "queued.max.request.bytes",
+                                                 "sasl.server.max.receive.size"};
+    const Properties values = values_in_effect(reactor);
+    for (ConfigEntry& entry : entries) {
+        const auto value = values.find(entry.name);
+        const bool is_lowered = entry.source == ConfigSource::static_broker &&
+                                std::ranges::count(lowered_keys, entry.name) > 0;
+        if (value == values.end() || !(entry.source == ConfigSource::default_value || is_lowered))
+            continue;
+        entry.value = value->second;
+        if (!entry.synonyms.empty()) entry.synonyms.front().value = value->second;
+    }
+}
+
 // The requested settings of a resource. An absent or empty list requests all.
 class WantedKeys {
 public:
@@ -144,6 +193,8 @@ void handle_describe_configs(Reactor& reactor, Call<DescribeConfigsRequest> call
             out.error_message = std::move(entries.error().message);
             continue;
         }
+        if (resource.resource_type == ConfigResourceType::broker)
+            show_values_in_effect(reactor, *entries);
         const WantedKeys wanted(resource);
         for (ConfigEntry& entry : *entries) {
             if (!wanted.contains(entry.name)) continue;

@@ -168,6 +168,26 @@ TEST(DynamicConnectionLimitTest, ClosesFurtherConnections) {
     }
 }
 
+TEST(ConnectionLimitTest, CountsTheConnectionsOfAnAddressOnAllReactors) {
+    BrokerLab lab(4, {{"max.connections.per.ip", "5"}});
+
+    for (std::size_t count = 1; count <= 10; ++count) {
+        lab.begin<protocol::MetadataResponse>(lab.connect(), protocol::MetadataRequest());
+        lab.run_for(Duration::milliseconds(30));
+
+        EXPECT_EQ(lab.connections(), std::min<std::size_t>(count, 5));
+    }
+}
+
+TEST_F(ClientQuotasTest, AFetchWithAReplicaIdExemptsNoLaterFetch) {
+    set("request_percentage", 10);
+    send(protocol::FetchRequest{.replica_id = NodeId(9)}, 13);
+
+    use(QuotaKind::request_microseconds, 3'000'000);
+
+    EXPECT_EQ(send(protocol::FetchRequest()).throttle_time_ms, 1'000);
+}
+
 TEST_F(ClientQuotasTest, AFetchWithAReplicaIdExemptsNoOtherRequest) {
     set("request_percentage", 10);
     send(protocol::FetchRequest{.replica_id = NodeId(9)}, 13);

@@ -41,8 +41,7 @@ constexpr const char* rejected_introduction = R"(
 ## Rejected
 
 These settings protect a cluster of Kafka, and are not implemented. With a value other than the
-default a node does not start, and a broker rejects the change. The same holds for the connection
-limits of one listener (`listener.name.NAME.max.connections`).
+default a node does not start, and a broker rejects the change.
 
 | setting | if it were ignored | instead |
 |---|---|---|
