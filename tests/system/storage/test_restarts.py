@@ -10,6 +10,7 @@ import time
 
 from harness import admins, clients, topics
 from harness.loads import records
+from harness.waiting import eventually
 from storage.writer import Writer, describe, verify
 
 ROUNDS = 12
@@ -38,6 +39,10 @@ def test_three_producers_lose_nothing_through_restarts(cluster, options):
                   OurWriter(broker.binary, broker.address, names["glasslog"])]
         for other in others:
             other.start()
+        # `glasslog produce` gives up at once if the broker is down when it starts.
+        eventually(lambda: all(client.next_offset(names["glasslog"], partition) > 0
+                               for partition in range(records.PARTITIONS)),
+                   "each glasslog produce has written a record")
         for number in range(1, rounds + 1):
             writer.write_until_acknowledged(RECOVER_SECONDS)
             writer.write_for(chance.uniform(0.1, 0.5))
