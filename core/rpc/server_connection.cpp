@@ -128,7 +128,7 @@ void ServerConnection::read_on() {
     if (is_reading_ || has_peer_ended_ || is_over_) return;
     is_reading_ = true;
     std::size_t wanted = is_closing_ ? discard_bytes : frames_.wanted_bytes(read_bytes_usual);
-    if (facts_.is_stranger && !is_closing_) wanted = free_bytes;
+    if ((facts_.is_stranger || would_overtake()) && !is_closing_) wanted = free_bytes;
     connection_->read(wanted, gate_.wrap([this](Expected<Bytes, IoError> chunk) {
         received(std::move(chunk));
     }));
@@ -144,6 +144,8 @@ void ServerConnection::received(Expected<Bytes, IoError> chunk) {
         // The peer may still read, but a request that waits for days must not keep the socket.
         if (!slots_.empty()) end_after(context_.limits.stall_max);
         look_ahead();
+        if (would_overtake())
+            return;  // pump() finishes after the requests that wait for their turn
         return finish(CloseReason::peer);
     }
     context_.counters.received_bytes += chunk->size();
@@ -233,11 +235,14 @@ void ServerConnection::pump() {
             break;
         }
         if (!take_next_frame()) {
-            read_on();
+            has_peer_ended_ ? finish(CloseReason::peer) : read_on();
             break;
         }
     }
     is_pumping_ = false;
+    // Otherwise a peer that closes the connection behind a waiting request would keep its socket.
+    if (!is_finishing_ && !is_over_ && frames_.held_bytes() < free_bytes && would_overtake())
+        read_on();
     look_ahead();
 }
 

@@ -36,6 +36,9 @@ public:
         requests.push_back(std::move(request));
     }
 
+    bool may_overlap(RequestKind, RequestKind) const override { return overlaps; }
+
+    bool overlaps = true;
     std::optional<std::size_t> answer_bytes;  // if set: responds at once with so many bytes
     std::size_t answered_count = 0;
     std::vector<Request> requests;
