@@ -145,14 +145,16 @@ void ConfigWatch::take(const std::string& entity,
         return replace(entity, Stored{parse_config(znode.data), znode.stat.version}, records);
     unreadable_.insert(entity);
     if (is_of_logs(entity) && !stored_.contains(entity))
-        replace(entity, Stored{keeping_all_records(entity), znode.stat.version}, records);
+        replace(entity, Stored{keeping_all_records(entity), znode.stat.version, true}, records);
     if (znode.error == Error::ok) stored_[entity].version = znode.stat.version;
+    const bool has_stand_in = is_of_logs(entity) && stored_.at(entity).is_stand_in;
     trace::log(runtime_.trace,
                trace::LogLevel::error,
                "broker",
                fmt::format("the znode {} is ignored, because its settings are not valid or its ACL "
-                           "hides them; correct it before a broker restarts",
-                           config_path(entity)));
+                           "hides them; {}correct it before a broker restarts",
+                           config_path(entity),
+                           has_stand_in ? "retention is suspended; " : ""));
 }
 
 void ConfigWatch::drop_topic(const std::string& topic) {

@@ -19,6 +19,7 @@ public:
     struct Stored {
         metadata::ConfigValues values;
         std::int32_t version = 0;
+        bool is_stand_in = false;  // for a znode that was never readable; must not be written
     };
 
     // changed: called with the records that lead to the new image(). They set all keys of an

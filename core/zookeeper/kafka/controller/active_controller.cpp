@@ -147,8 +147,20 @@ void ActiveController::decide(metadata::Request& request) {
                          "ZooKeeper mode cannot store settings of this type or name");
         return finish();
     }
-    context_.configs.read(std::move(entities),
-                          gate_.wrap([this, &request] { write_decision(request); }));
+    context_.configs.read(entities, gate_.wrap([this, &request, entities] {
+        // The write would replace settings that nobody has seen, such as an unlimited retention.
+        const auto is_unknown = [this](const std::string& entity) {
+            const ConfigWatch::Stored* const stored = context_.configs.find(entity);
+            return stored != nullptr && stored->is_stand_in;
+        };
+        const bool replaces_all = std::holds_alternative<metadata::CreateTopics>(request);
+        if (replaces_all || std::ranges::none_of(entities, is_unknown))
+            return write_decision(request);
+        current_->refuse(
+            WireError::invalid_request,
+            "the znode of these settings cannot be read; correct it with glasslog zk set");
+        finish();
+    }));
 }
 
 void ActiveController::write_decision(const metadata::Request& request) {

@@ -199,6 +199,20 @@ TEST(ZookeeperModeTest, KeepsAllRecordsOfANewTopicWhoseSettingsAreGarbled) {
                 testing::Contains(testing::Pair("retention.ms", "-1")));
 }
 
+TEST(ZookeeperModeTest, DoesNotOverwriteSettingsThatItHasNeverBeenAbleToRead) {
+    ClusterLab lab(1);
+    const std::string garbled = R"({"config":{"log.retention.ms":"1h"}})";
+    lab.znode(zookeeper::create("/config/brokers/<default>", garbled));
+    protocol::IncrementalAlterConfigsRequest request;
+    request.resources = {{protocol::ConfigResourceType::broker,
+                          "",
+                          {{"log.cleaner.backoff.ms", protocol::ConfigOperation::set, "20000"}}}};
+
+    EXPECT_EQ(lab.ask(1, request).responses.at(0).error_code, WireError::invalid_request);
+
+    EXPECT_EQ(lab.znode(get_data("/config/brokers/<default>")).data, garbled);
+}
+
 // With the defaults, retention would delete the records of a compacted topic.
 TEST(ZookeeperModeTest, DoesNotStartWhileTheSettingsOfATopicAreUnreadable) {
     ClusterLab lab(1);
