@@ -1,5 +1,6 @@
 // The settings of ZooKeeper mode, and others that Kafka 4 has removed with it.
 
+#include "core/base/text/ip_address.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/broker/config/values.hpp"
@@ -55,15 +56,19 @@ Expected<void, InputError> check_combination(const std::string& where, const Con
     return {};
 }
 
+bool is_this_machine(const std::string& host) {
+    return host == "localhost" || is_same_address(host, "::1") ||
+           is_in_address_range(host, "127.0.0.0/8");
+}
+
 // Kafka listens on all addresses by default. Glasslog does so only if the file shows that other
 // machines are meant to connect, because the port is not protected.
 std::string default_host(const Config& config) {
-    const std::string advertised = value_or(config,
-                                            "advertised.listeners",
-                                            value_or(config, "advertised.host.name", "localhost"));
-    const bool is_local = advertised.find("localhost") != std::string::npos ||
-                          advertised.find("127.0.0.1") != std::string::npos;
-    return is_local ? "127.0.0.1" : "0.0.0.0";
+    const auto listener = parse_listener(value_or(config, "advertised.listeners"), {});
+    const std::string host =
+        listener ? listener->endpoint.host : value_or(config, "advertised.host.name", "localhost");
+    if (!is_this_machine(host)) return "0.0.0.0";
+    return host == "localhost" ? "127.0.0.1" : host;
 }
 
 void translate_old_address(Config& config) {

@@ -194,6 +194,7 @@ TEST(ZookeeperConfigTest, ReadsTheAddressOfAnOldFile) {
 
     ASSERT_TRUE(config.has_value()) << config.error().text();
     EXPECT_EQ(config->listeners.at(0).advertised.text(), "kafka:9093");
+    EXPECT_EQ(config->listeners.at(0).bind.endpoint.text(), "0.0.0.0:9093");
     EXPECT_EQ(config->zookeeper->chroot, "/kafka");
     EXPECT_EQ(config->zookeeper->connection_timeout, Duration::seconds(6));
     EXPECT_THAT(broker::unknown_keys(*config), testing::IsEmpty());

@@ -26,7 +26,7 @@ def test_an_advertised_host_without_listeners_is_served(cluster):
 
     node.launch()
 
-    node.logged(f"listening on 0.0.0.0:{port}")
+    node.logged(f"listening on 127.0.0.2:{port}")
 
 
 def test_an_advertised_address_that_leads_nowhere(cluster):
