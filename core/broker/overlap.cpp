@@ -18,9 +18,15 @@ bool is_queued_at_its_owner(rpc::RequestKind request) {
     constexpr protocol::Version sent_by_brokers_from{4};
     if (is_one_of<protocol::AddPartitionsToTxnRequest>(request))
         return request.version >= sent_by_brokers_from;
-    return is_one_of<protocol::ProduceRequest,
-                     protocol::WriteTxnMarkersRequest,
-                     protocol::WriteShareGroupStateRequest>(request);
+    return is_one_of<protocol::ProduceRequest, protocol::WriteTxnMarkersRequest>(request);
+}
+
+// A share coordinator applies these to its state when they arrive, and then waits for replication.
+bool changes_share_state(rpc::RequestKind request) {
+    return is_one_of<protocol::InitializeShareGroupStateRequest,
+                     protocol::ReadShareGroupStateRequest,
+                     protocol::WriteShareGroupStateRequest,
+                     protocol::DeleteShareGroupStateRequest>(request);
 }
 
 // What brokers send to the controller, which decides each request when it arrives. A heartbeat must
@@ -38,6 +44,7 @@ bool is_decided_on_arrival(rpc::RequestKind request) {
 bool may_overlap(rpc::RequestKind unanswered, rpc::RequestKind next) {
     if (unanswered.key == next.key && is_queued_at_its_owner(unanswered))
         return is_queued_at_its_owner(next);
+    if (changes_share_state(unanswered)) return changes_share_state(next);
     return is_decided_on_arrival(unanswered) && is_decided_on_arrival(next);
 }
 

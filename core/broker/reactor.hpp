@@ -256,7 +256,8 @@ private:
         runtime::Task task;
     };
 
-    // Limited by ask_count_max for each reactor, and by one Fetch for each connection.
+    // Limited by ask_count_max for each reactor, and by one Fetch for each connection. While a
+    // mailbox is full, it also grows by the connections that open and close.
     std::deque<Outgoing> outbox_;
     runtime::Timer outbox_timer_;
     std::int64_t overload_count_ = 0;

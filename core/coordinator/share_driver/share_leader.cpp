@@ -94,8 +94,11 @@ void ShareLeader::begin(const Progress& stored) {
 
 void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
     const auto [session, is_new] = sessions_.try_emplace(demand.session, Session{demand.member});
-    const auto revision = std::exchange(session->second.revision, demand.revision);
-    if (is_new || revision != demand.revision) check_stored();
+    // An older fetch of the session may still wait. It must not cause one check after another.
+    if (is_new || demand.revision > session->second.revision) {
+        session->second.revision = demand.revision;
+        check_stored();
+    }
     readers_.push_back({std::move(demand), std::move(done)});
     read();
 }

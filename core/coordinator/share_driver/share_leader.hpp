@@ -33,7 +33,7 @@ struct Demand {
     std::int64_t record_count_max = 0;
     std::int64_t bytes_max = 0;
     bool is_strict = false;
-    std::uint64_t revision = 0;  // changes when the session adds a partition, as after a rejoin
+    std::uint64_t revision = 0;  // grows when the session adds a partition, as after a rejoin
 };
 
 // records: whole batches, which can also have records that are not acquired.

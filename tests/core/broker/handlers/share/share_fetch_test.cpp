@@ -91,6 +91,25 @@ TEST_F(ShareFetchTest, AMemberAcknowledgesOnOtherConnectionsWhileItsFetchWaits) 
     EXPECT_EQ(acquired_count(ask(lab.connect(), of_another(share_fetch(0)))), 0);
 }
 
+TEST_F(ShareFetchTest, TwoWaitingFetchesOfOneSessionDoNotHoldUpARecord) {
+    lab.create(admin, "more", 1);
+    ask(worker, share_fetch(0));
+    ShareFetchRequest first = share_fetch(1, 2);
+    ShareFetchRequest second = share_fetch(2);
+    first.max_wait_ms = second.max_wait_ms = 20'000;
+    second.topics.push_back({lab.reactor().image().find_topic("more")->id, {{PartitionIndex(0)}}});
+    const auto one = lab.begin<ShareFetchResponse>(worker, first);
+    lab.run_for(Duration::seconds(1));
+    const auto other = lab.begin<ShareFetchResponse>(lab.connect(), second);
+    lab.run_for(Duration::seconds(1));
+    ASSERT_FALSE(one->is_over || other->is_over);
+
+    lab.produce(admin, "jobs", 0, 10);
+
+    EXPECT_TRUE(
+        lab.run_until([&] { return one->is_over || other->is_over; }, Duration::seconds(1)));
+}
+
 TEST_F(ShareFetchTest, ASessionEndsOnlyWithTheConnectionThatOpenedIt) {
     ask(worker, share_fetch(0));
     rpc::Client& guest = lab.connect();
