@@ -92,14 +92,15 @@ TEST_F(ShareFetchTest, AMemberAcknowledgesOnOtherConnectionsWhileItsFetchWaits) 
 }
 
 TEST_F(ShareFetchTest, TwoWaitingFetchesOfOneSessionDoNotHoldUpARecord) {
-    lab.create(admin, "more", 1);
     ask(worker, share_fetch(0));
     ShareFetchRequest first = share_fetch(1, 2);
-    ShareFetchRequest second = share_fetch(2);
+    ShareFetchRequest second = share_fetch(3);
     first.max_wait_ms = second.max_wait_ms = 20'000;
-    second.topics.push_back({lab.reactor().image().find_topic("more")->id, {{PartitionIndex(0)}}});
+    ShareFetchRequest forgetting = share_fetch(2);
+    forgetting.forgotten_topics_data.push_back({jobs, {PartitionIndex(0)}});
     const auto one = lab.begin<ShareFetchResponse>(worker, first);
     lab.run_for(Duration::seconds(1));
+    ask(admin, forgetting);
     const auto other = lab.begin<ShareFetchResponse>(lab.connect(), second);
     lab.run_for(Duration::seconds(1));
     ASSERT_FALSE(one->is_over || other->is_over);
