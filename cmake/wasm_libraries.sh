@@ -20,6 +20,11 @@ apt=(apt-get -o "Dir::Etc::SourceList=$work/apt/sources.list" -o Dir::Etc::Sourc
     -o "Dir::State::Lists=$work/apt/lists" -o "Dir::Cache=$work/apt" -o APT::Sandbox::User=)
 "${apt[@]}" update
 "${apt[@]}" source fmtlib zlib lz4 libzstd snappy
+# Debian 13 patches lz4 to use the system's xxHash, which does not exist for WebAssembly.
+if compgen -G 'lz4-*/debian/patches/use-system-xxhash.patch'; then
+    rm -r lz4-*/
+    dpkg-source --skip-patches --no-check -x lz4_*.dsc
+fi
 
 # build DIRECTORY [OPTION…]
 build() {
