@@ -16,26 +16,47 @@ std::string setting_text(const Config& config, const std::string& key) {
     return fmt::format("{}={}", key, found == config.properties.end() ? "" : found->second);
 }
 
-std::string controller_text(const Config& config, const raft::State* quorum) {
-    if (quorum == nullptr || quorum->leader == no_node) {
-        const bool has_voters = !config.quorum.voters.empty();
+// "3 at HOST:PORT", or only the id if the address is unknown.
+std::string node_text(const Config& config,
+                      NodeId id,
+                      const std::vector<raft::Endpoint>& endpoints) {
+    const auto at =
+        std::ranges::find(endpoints, config.quorum.listener_name, &raft::Endpoint::name);
+    if (at == endpoints.end()) return fmt::format("{}", id);
+    return fmt::format("{} at {}", id, runtime::Endpoint{at->host, at->port}.text());
+}
+
+// A voter of a dynamic quorum finds the others by its metadata log, not by a setting (KIP-853).
+std::string election_text(const Config& config, const raft::State* quorum) {
+    const bool is_static = !config.quorum.voters.empty();
+    if (is_static || quorum == nullptr || !quorum->is_voter()) {
         return fmt::format(
             "the election of a controller; start a majority of the controllers, or correct {}",
             setting_text(
                 config,
-                has_voters ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers"));
+                is_static ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers"));
     }
-    const auto& endpoints = quorum->leader_endpoints;
-    const auto at =
-        std::ranges::find(endpoints, config.quorum.listener_name, &raft::Endpoint::name);
-    if (at == endpoints.end() || quorum->leader == config.node_id)
-        return fmt::format("controller {} to register and unfence this broker", quorum->leader);
+    std::vector<std::string> voters;
+    for (const raft::Voter& voter : quorum->voters().all())
+        voters.push_back(node_text(config, voter.voter_id, voter.endpoints));
     return fmt::format(
-        "controller {} at {} to register and unfence this broker; if this machine cannot reach "
-        "that address, correct {} of that controller",
-        quorum->leader,
-        runtime::Endpoint{at->host, at->port}.text(),
-        config.quorum.voters.empty() ? "advertised.listeners" : "controller.quorum.voters");
+        "the election of a controller; start a majority of the controllers {}; these addresses are "
+        "from storage format --initial-controllers, or from their advertised.listeners",
+        fmt::join(voters, ", "));
+}
+
+std::string controller_text(const Config& config, const raft::State* quorum) {
+    if (quorum == nullptr || quorum->leader == no_node) return election_text(config, quorum);
+    const std::string leader = node_text(config, quorum->leader, quorum->leader_endpoints);
+    if (quorum->has_live_leader())
+        return fmt::format("controller {} to register and unfence this broker", leader);
+    if (quorum->is_voter()) return election_text(config, quorum);
+    return fmt::format(
+        "controller {}, the last known leader; if it runs, but this machine cannot reach that "
+        "address, correct {} of that controller; otherwise this node waits for {}",
+        leader,
+        config.quorum.voters.empty() ? "advertised.listeners" : "controller.quorum.voters",
+        election_text(config, quorum));
 }
 
 std::string update_metadata_text(const Config& config) {
@@ -89,7 +110,7 @@ void StartWatch::end() {
 
 void StartWatch::report() {
     const raft::State* const quorum = service_ == nullptr ? nullptr : &service_->log().state();
-    if (!config_.roles.is_broker && quorum != nullptr && quorum->leader != no_node) return end();
+    if (!config_.roles.is_broker && quorum != nullptr && quorum->has_live_leader()) return end();
     const Instant now = runtime_.clock.now();
     trace::log(runtime_.trace,
                trace::LogLevel::warning,

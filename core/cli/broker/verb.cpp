@@ -157,7 +157,7 @@ ExitCode conclude(const broker::Config& config,
 
 bool has_quorum_leader(broker::Broker& node) {
     metadata::Service* const service = node.metadata();
-    return service != nullptr && service->log().state().leader != no_node;
+    return service != nullptr && service->log().state().has_live_leader();
 }
 
 // traces: gets the trace of each reactor.

@@ -139,6 +139,11 @@ struct State {
 
     bool is_voter() const { return voters().contains(self); }
 
+    // `leader` alone proves nothing, because a node remembers it across a restart.
+    bool has_live_leader() const {
+        return role == Role::leader || (role == Role::follower && has_fetched && !is_leader_gone);
+    }
+
     LeaderEpoch last_epoch() const;  // of the last record; 0 for an empty log
 };
 
