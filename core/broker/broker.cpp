@@ -103,6 +103,14 @@ private:
         std::exchange(started_, {})(Unexpected{std::move(error)});
     }
 
+    // Nothing was appended, so the last stop still counts as clean. Without its marker, the next
+    // start would take damage for a torn write, and cut the metadata log with all later topics.
+    void refuse_log(IoError error) {
+        if (!opened_->clean_shutdown || is_stopping_) return fail(std::move(error));
+        directories_.close_clean(*opened_->clean_shutdown,
+                                 gate_.wrap([this, error](const auto&) { fail(error); }));
+    }
+
     // The disk has failed: no further data may be written to it.
     void lose(IoError error) {
         if (std::exchange(has_lost_disk_, true)) return;
@@ -213,7 +221,7 @@ private:
             if (controller_registrar_) controller_registrar_->send();
         });
         service_->start(gate_.wrap([this](Expected<void, IoError> started) {
-            if (!started) return fail(std::move(started).error());
+            if (!started) return refuse_log(std::move(started).error());
             start_watch_.set_metadata(*service_);
             start_watch_.enter(StartStep::controller);
             if (config_.fences_fast) {

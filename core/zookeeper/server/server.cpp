@@ -141,9 +141,10 @@ private:
         listener.on_leadership = [this](LeaderEpoch) { lead(); };
         listener.on_leadership_lost = [this](LeaderEpoch) { enter(Role::follower); };
         listener.on_failure = [this](IoError error) { fail(std::move(error)); };
+        was_clean_ = opened.clean_shutdown.has_value();
         log_->start(std::move(listener), gate_.wrap([this](Expected<void, IoError> started) {
             if (is_stopping_) return;
-            if (!started) return fail(std::move(started).error());
+            if (!started) return refuse_log(std::move(started).error());
             auto listening = listen();
             if (!listening) return fail(std::move(listening).error());
             arm_timer();
@@ -166,6 +167,14 @@ private:
         if (config_.secure_endpoint && secure_)
             bound.secure = TRY(links_.listen(*config_.secure_endpoint, secure_));
         return bound;
+    }
+
+    // Nothing was appended, so the last stop still counts as clean. Without its marker, the next
+    // start would take damage for a torn write, and cut the log with all later znodes.
+    void refuse_log(IoError error) {
+        if (!was_clean_) return fail(std::move(error));
+        directory_.close_clean(BrokerEpoch(-1),
+                               gate_.wrap([this, error](const auto&) { fail(error); }));
     }
 
     void fail(IoError error) {
@@ -473,6 +482,7 @@ private:
     UniqueFunction<void(IoError)> failed_;
     bool is_stopping_ = false;
     bool has_failed_ = false;
+    bool was_clean_ = false;  // the last stop
     runtime::Timer timer_;
     runtime::Timer resubmit_timer_;  // armed while commands may be lost; none is submitted then
     runtime::Gate gate_;

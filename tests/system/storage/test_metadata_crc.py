@@ -2,20 +2,35 @@
 import pytest
 
 from harness.protocol.requests import Peer
+from harness.zookeeper.zookeeper_server import Server
 
 
-@pytest.mark.quick
-def test_a_changed_bit_in_the_metadata_log_stops_the_start(cluster):
-    node = cluster()
-    Peer(node).create("t", {"retention.ms": 77_777_777})
-    node.stop()
-    segment = max(node.data.glob("__cluster_metadata-0/*.log"))
+def check_that_damage_stops_every_start(node, segments):
+    segment = max(node.data.glob(segments))
     damaged = segment.read_bytes().replace(b"77777777", b"37777777")
     assert damaged != segment.read_bytes()
     segment.write_bytes(damaged)
 
-    node.launch()
+    for _ in range(2):  # A supervisor starts it again.
+        node.launch()
 
-    node.logged(r"the batch at offset \d+ is damaged: its CRC is wrong")
-    assert node.process.wait(60) != 0
-    assert segment.read_bytes() == damaged
+        node.logged(r"the batch at offset \d+ is damaged: its CRC is wrong")
+        assert node.process.wait(60) != 0
+        assert segment.read_bytes() == damaged
+
+
+@pytest.mark.quick
+def test_a_changed_bit_in_the_metadata_log_stops_every_start(cluster):
+    node = cluster()
+    Peer(node).create("t", {"retention.ms": 77_777_777})
+    node.stop()
+
+    check_that_damage_stops_every_start(node, "__cluster_metadata-0/*.log")
+
+
+def test_a_changed_bit_in_the_log_of_zookeeper_stops_every_start(cluster):
+    server = cluster(kind=Server)
+    server.zk("create", "/limit", "77777777")
+    server.stop()
+
+    check_that_damage_stops_every_start(server, "glasslog/*/*.log")
