@@ -158,7 +158,8 @@ public:
         check_for_stall_later();
         for (bool has_more = true; has_more && may_continue();) {
             has_more = reader_.read(idle_wait);
-            if (!has_more) pump();  // Ctrl-C also ends the input, and must be noticed first
+            // Ctrl-C also ends the input of a pipe. Taken for its end, it would commit a part.
+            if (!has_more && session_.node().is_terminating()) is_interrupted_ = true;
             while (const auto line = reader_.next(!has_more)) {
                 if (!may_continue() || !produce(*line)) break;
                 if (line_count_ - ended_count_ == flags_.transaction.records_max) end_transaction();

@@ -207,4 +207,8 @@ void OsNode::on_terminate(runtime::Task callback) {
         });
 }
 
+bool OsNode::is_terminating() const {
+    return parts_->termination != nullptr && parts_->termination->has_signal();
+}
+
 }  // namespace glasslog::os

@@ -82,6 +82,9 @@ public:
     // the process at once, with exit code 128 + signal number. Call it once, before run().
     void on_terminate(runtime::Task callback);
 
+    // True as soon as one of those signals was sent, which can be long before the callback runs.
+    bool is_terminating() const;
+
 private:
     struct Parts;
     std::unique_ptr<Parts> parts_;

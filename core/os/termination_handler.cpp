@@ -41,6 +41,11 @@ TerminationHandler::~TerminationHandler() {
     thread_.join();
 }
 
+// wait() sets the flag before it takes the signal, so one of the two is always seen in this order.
+bool TerminationHandler::has_signal() const {
+    return wait_readable({signals_.get()}, Duration()).has_value() || has_signal_;
+}
+
 void TerminationHandler::wait() {
     bool is_first = true;
     while (true) {
@@ -48,6 +53,7 @@ void TerminationHandler::wait() {
                                       pollfd{.fd = wake_.get(), .events = POLLIN, .revents = 0}};
         if (::poll(watched.data(), watched.size(), -1) < 0) continue;
         if (watched[1].revents != 0) return;
+        has_signal_ = true;
         signalfd_siginfo received{};
         if (::read(signals_.get(), &received, sizeof received) != sizeof received) continue;
         if (!is_first) ::_exit(128 + static_cast<int>(received.ssi_signo));

@@ -5,6 +5,7 @@
 #include "core/base/unique_function.hpp"
 #include "core/os/process.hpp"
 
+#include <atomic>
 #include <thread>
 
 namespace glasslog::os {
@@ -23,12 +24,16 @@ public:
     TerminationHandler(const TerminationHandler&) = delete;
     TerminationHandler& operator=(const TerminationHandler&) = delete;
 
+    // True as soon as a signal was sent to this process, even if `at_first` has not run yet.
+    bool has_signal() const;
+
 private:
     void wait();
 
     UniqueFunction<void()> at_first_;
     Descriptor signals_;
     Descriptor wake_;
+    std::atomic<bool> has_signal_ = false;
     std::thread thread_;
 };
 

@@ -132,6 +132,18 @@ TEST_F(OsNodeTest, TheFirstSignalCallsBack) {
     node.run();
 }
 
+TEST_F(OsNodeTest, KnowsOfASignalBeforeItCallsBack) {
+    OsNode node(config());
+    node.on_terminate([&] { node.stop(); });
+    EXPECT_FALSE(node.is_terminating());
+
+    ::kill(::getpid(), SIGTERM);
+
+    EXPECT_TRUE(node.is_terminating());
+    node.run();
+    EXPECT_TRUE(node.is_terminating());
+}
+
 TEST_F(OsNodeTest, AClosedTerminalCallsBack) {
     OsNode node(config());
     node.on_terminate([&] { node.stop(); });
