@@ -97,7 +97,7 @@ void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
     // An older fetch of the session may still wait. It must not cause one check after another.
     if (is_new || demand.revision > session->second.revision) {
         session->second.revision = demand.revision;
-        check_stored();
+        check_stored(session->second);
     }
     readers_.push_back({std::move(demand), std::move(done)});
     read();
@@ -105,51 +105,67 @@ void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
 
 // The session of a former member can keep this leader while an operator changes or deletes the
 // offsets of the group; so can dead letters. A member that joins afterwards must not get records of
-// the former state, so nothing is delivered until a check that began after its arrival succeeds.
-void ShareLeader::check_stored() {
+// the former state, so it gets none until a check that began after its arrival succeeds.
+void ShareLeader::check_stored(Session& session) {
     if (!partition_) return;
-    if (std::exchange(is_checking_, true)) {
-        checks_again_ = true;
-        return;
-    }
-    send_check();
+    const bool is_checking = awaited_check_ > passed_check_;
+    session.awaited_check = awaited_check_ = sent_check_ + 1;
+    if (!is_checking) send_check();
 }
 
 void ShareLeader::send_check() {
-    checks_again_ = false;
+    ++sent_check_;
     surroundings_.channel.send({StateRequest::Kind::summary, key_},
                                gate_.wrap([this](const StateResult& stored) { checked(stored); }));
 }
 
 void ShareLeader::checked(const StateResult& stored) {
-    constexpr Duration retry_backoff = Duration::milliseconds(100);
-    const runtime::Runtime& runtime = surroundings_.runtime;
-    if (stored.error != WireError::none) {
-        check_timer_ =
-            runtime.executor.at(runtime.clock.now() + retry_backoff, [this] { send_check(); });
-        return;
-    }
+    if (!partition_) return;
+    if (stored.error != WireError::none) return check_later(stored.error);
     // A group that was deleted and created again can have the same epoch, but has no start yet.
     const bool has_lost_start = stored.progress.start == no_offset &&
                                 surroundings_.options.rules.share != ShareMistake::start_unwritten;
-    if (stored.state_epoch != state_epoch_ || has_lost_start) {
-        fail(WireError::not_leader_or_follower);
-    } else if (checks_again_) {
-        return send_check();
-    }
-    is_checking_ = false;
+    if (stored.state_epoch != state_epoch_ || has_lost_start)
+        return fail(WireError::not_leader_or_follower);
+    passed_check_ = sent_check_;
+    has_warned_ = false;
+    if (awaited_check_ > passed_check_) send_check();
     surroundings_.on_change(key_);
 }
 
+void ShareLeader::check_later(WireError error) {
+    constexpr Duration retry_backoff = Duration::milliseconds(100);
+    const runtime::Runtime& runtime = surroundings_.runtime;
+    if (!std::exchange(has_warned_, true)) {
+        trace::log(runtime.trace,
+                   trace::LogLevel::warning,
+                   "share",
+                   fmt::format("new members of the group {} get no records of {}-{} until its "
+                               "share coordinator responds: {}",
+                               key_.group,
+                               surroundings_.image->find_topic(key_.topic)->name,
+                               key_.index,
+                               protocol::name(error)));
+    }
+    check_timer_ =
+        runtime.executor.at(runtime.clock.now() + retry_backoff, [this] { send_check(); });
+}
+
+bool ShareLeader::is_checking_for(SessionId session) const {
+    const auto found = sessions_.find(session);
+    return partition_ && found != sessions_.end() && found->second.awaited_check > passed_check_;
+}
+
 std::optional<Offset> ShareLeader::next_offset() const {
-    return partition_ && !is_checking_ ? partition_->next_offset() : std::nullopt;
+    return partition_ ? partition_->next_offset() : std::nullopt;
 }
 
 void ShareLeader::read() {
     while (!is_reading_ && !readers_.empty()) {
         const Demand& demand = readers_.front().demand;
         const std::optional<Offset> from = next_offset();
-        if (!from || *from >= readable_end() || !sessions_.contains(demand.session)) {
+        if (!from || *from >= readable_end() || !sessions_.contains(demand.session) ||
+            is_checking_for(demand.session)) {
             reply(std::move(readers_.front()), {error_});
             readers_.pop_front();
             continue;

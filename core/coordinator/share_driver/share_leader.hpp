@@ -74,7 +74,10 @@ public:
     // Ends all locks, and all waiting and later calls.
     void fail(protocol::WireError error);
 
-    // True if acquire() would return records or an error.
+    // True while this session gets no records, because the stored state is being checked for it.
+    bool is_checking_for(SessionId session) const;
+
+    // True if acquire() would return records or an error to any other session.
     bool is_ready() const;
 
     // True if only new records in the log are missing for that.
@@ -96,13 +99,15 @@ private:
     struct Session {
         std::string member;
         std::uint64_t revision = 0;
+        std::uint64_t awaited_check = 0;  // the first check that begins after its arrival
     };
 
     void choose_start();
     void begin(const Progress& stored);
-    void check_stored();
+    void check_stored(Session& session);
     void send_check();
     void checked(const StateResult& stored);
+    void check_later(protocol::WireError error);
     void read();
     Fetched offer(const Demand& demand, OffsetRange asked, const replication::ReadResult& result);
     void settle();
@@ -123,9 +128,11 @@ private:
     std::optional<SharePartition> partition_;
     SharePartition::State observed_;  // after the last step, if there is an observer
     std::map<SessionId, Session> sessions_;
-    std::deque<Reader> readers_;  // one for each request that is being handled
-    bool is_checking_ = false;    // nothing is delivered meanwhile
-    bool checks_again_ = false;
+    std::deque<Reader> readers_;    // one for each request that is being handled
+    std::uint64_t sent_check_ = 0;  // these three are numbers of checks, counted from 1
+    std::uint64_t passed_check_ = 0;
+    std::uint64_t awaited_check_ = 0;
+    bool has_warned_ = false;  // since the last check that passed
     runtime::Timer check_timer_;
     bool is_reading_ = false;
     std::int64_t record_bytes_ = 1024;     // the average in the last read

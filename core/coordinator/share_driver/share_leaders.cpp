@@ -90,6 +90,7 @@ void ShareLeaders::end_session(const ShareKey& key, SessionId session) {
 }
 
 void ShareLeaders::wait(replication::WaitId id,
+                        SessionId session,
                         std::vector<ShareKey> keys,
                         UniqueFunction<void()> done) {
     const auto end = [this, id](auto... /*how*/) { wake(id); };
@@ -101,8 +102,12 @@ void ShareLeaders::wait(replication::WaitId id,
     bool is_ready = false;
     for (const ShareKey& key : keys) {
         const auto found = entries_.find(key);
-        is_ready =
-            found == entries_.end() || !leader_epoch(key) || found->second.leader->is_ready();
+        const bool leads = found != entries_.end() && leader_epoch(key);
+        if (leads && found->second.leader->is_checking_for(session)) {
+            found->second.unchecked[id] = session;
+            continue;
+        }
+        is_ready = !leads || found->second.leader->is_ready();
         if (is_ready) break;
         found->second.waits.insert(id);
         if (!found->second.leader->awaits_records()) {
@@ -124,8 +129,10 @@ void ShareLeaders::cancel_wait(replication::WaitId id) {
     if (wait.empty()) return;
     surroundings_.replicas.cancel_wait(id);
     for (const ShareKey& key : wait.mapped().keys) {
-        if (const auto found = entries_.find(key); found != entries_.end())
-            found->second.waits.erase(id);
+        const auto found = entries_.find(key);
+        if (found == entries_.end()) continue;
+        found->second.waits.erase(id);
+        found->second.unchecked.erase(id);
     }
 }
 
@@ -158,7 +165,10 @@ void ShareLeaders::review(const ShareKey& key) {
     const bool is_unused = entry.leader->is_unused();
     const bool wakes =
         is_unused || entry.leader->is_ready() || (entry.awaited_records && !had_room);
-    const auto waits = wakes ? std::exchange(entry.waits, {}) : std::set<replication::WaitId>();
+    auto waits = wakes ? std::exchange(entry.waits, {}) : std::set<replication::WaitId>();
+    for (const auto& [id, session] : entry.unchecked) {
+        if (!entry.leader->is_checking_for(session)) waits.insert(id);
+    }
     if (is_unused) entries_.erase(found);
     for (const replication::WaitId id : waits)
         wake(id);

@@ -29,9 +29,12 @@ public:
                      ShareLeader::Acknowledged done);
     void end_session(const ShareKey& key, SessionId session);
 
-    // Calls `done` when acquire() may return something for one of the keys, never from inside this
-    // call. The caller limits the time with cancel_wait().
-    void wait(replication::WaitId id, std::vector<ShareKey> keys, UniqueFunction<void()> done);
+    // Calls `done` when acquire() may return something to the session for one of the keys, never
+    // from inside this call. The caller limits the time with cancel_wait().
+    void wait(replication::WaitId id,
+              SessionId session,
+              std::vector<ShareKey> keys,
+              UniqueFunction<void()> done);
     void cancel_wait(replication::WaitId id);
 
     // Fails all waiting and later calls.
@@ -46,8 +49,9 @@ private:
     struct Entry {
         std::unique_ptr<ShareLeader> leader;
         std::set<replication::WaitId> waits = {};
-        bool awaited_records = false;          // for all waits
-        Instant reload_at = Instant::never();  // of a leader that has failed
+        std::map<replication::WaitId, SessionId> unchecked = {};  // see is_checking_for()
+        bool awaited_records = false;                             // for all waits
+        Instant reload_at = Instant::never();                     // of a leader that has failed
     };
 
     std::optional<LeaderEpoch> leader_epoch(const ShareKey& key) const;

@@ -384,16 +384,17 @@ private:
         timer_ = reactor_.runtime().executor.at(deadline_, [&home = reactor_, token] {
             home.parked().resume(token, true);
         });
+        const auto resume = [token, home = reactor_.runtime().reactor](Reactor& there) {
+            there.tell(home, [token](Reactor& back) { back.parked().resume(token, true); });
+        };
         for (auto& [owner, some] : keys) {
-            reactor_.tell(
-                owner,
-                [id, token, home = reactor_.runtime().reactor, own_keys = std::move(some)](
-                    Reactor& there) mutable {
-                    there.shares().leaders().wait(id, std::move(own_keys), [&there, home, token] {
-                        there.tell(home,
-                                   [token](Reactor& back) { back.parked().resume(token, true); });
-                    });
+            auto work = [id, resume, session = ticket_.session, own = std::move(some)](
+                            Reactor& there) mutable {
+                there.shares().leaders().wait(id, session, std::move(own), [&there, resume] {
+                    resume(there);
                 });
+            };
+            reactor_.tell(owner, std::move(work));
         }
         reactor_.server().discharge(call_.responder);
     }

@@ -33,6 +33,14 @@ protected:
         EXPECT_EQ(set.responses.at(0).partitions.at(0).error_code, WireError::none);
     }
 
+    void limit_connections(const std::string& count) {
+        protocol::IncrementalAlterConfigsRequest request;
+        request.resources = {{protocol::ConfigResourceType::broker,
+                              "",
+                              {{"max.connections", protocol::ConfigOperation::set, count}}}};
+        EXPECT_EQ(ask(admin, request).responses.at(0).error_code, WireError::none);
+    }
+
     // accepted: the offsets up to this one.
     ShareFetchRequest share_fetch(std::int32_t epoch,
                                   std::optional<std::int64_t> accepted = {}) const {
@@ -184,6 +192,27 @@ TEST_F(ShareFetchTest, RespondsOnceWhenTheTopicIsDeletedDuringAnAcknowledgement)
         jobs = lab.reactor().image().find_topic("jobs")->id;
         rewind();
     }
+}
+
+TEST_F(ShareFetchTest, OnlyANewMemberWaitsForACoordinatorThatCannotBeReached) {
+    ShareFetchRequest one_record = share_fetch(0);
+    one_record.max_records = 1;
+    ASSERT_EQ(acquired_count(ask(worker, one_record)), 1);
+    rpc::Client& newcomer = lab.connect();
+    ask(newcomer, protocol::MetadataRequest());
+    limit_connections("1");  // the leader has no connection for its check yet
+    ShareFetchRequest joining = of_another(share_fetch(0));
+    joining.max_wait_ms = 20'000;
+    const auto waiting = lab.begin<ShareFetchResponse>(newcomer, joining);
+    lab.run_for(Duration::seconds(1));
+    one_record.share_session_epoch = 1;
+
+    EXPECT_EQ(acquired_count(ask(worker, one_record)), 1);
+    ASSERT_FALSE(waiting->is_over);
+
+    limit_connections("100");
+    ASSERT_TRUE(lab.run_until([&] { return waiting->is_over; }, Duration::seconds(5)));
+    EXPECT_EQ(acquired_count(*waiting->response), 1);
 }
 
 TEST_F(ShareFetchTest, TheSessionOfAFormerMemberDoesNotDefeatAReset) {
