@@ -1,7 +1,7 @@
 #include "core/replication/fetch/follower_feeds.hpp"
 
 #include "core/base/check.hpp"
-#include "core/protocol/batch/record_batch.hpp"
+#include "core/replication/fetch/fetched_batches.hpp"
 #include "core/replication/partition/isr.hpp"
 
 #include <algorithm>
@@ -17,16 +17,6 @@ constexpr Duration rejoin_interval = Duration::seconds(1);
 
 bool is_news(const ReadResult& result) {
     return result.error != WireError::none || result.diverging || !result.records.empty();
-}
-
-// The offset after the last batch.
-Offset end_of(const Payload& records) {
-    const Bytes bytes = records.flatten();
-    Offset end = no_offset;
-    for (ByteView rest = bytes.view(); const auto batch = protocol::BatchView::read(rest);
-         rest = rest.subspan(batch->size()))
-        end = batch->next_offset();
-    return end;
 }
 
 }  // namespace
@@ -188,7 +178,7 @@ void FollowerFeeds::serve(FeedId id) {
     if (at == feeds_.end()) return;
     Feed& feed = at->second;
     if (!feed.done || feed.is_reading) return;
-    if (feed.is_over || !feed.due.empty()) release_held(feed);
+    if (feed.is_over || (!feed.held.empty() && can_read_due(feed))) release_held(feed);
     if (!feed.due.empty()) return read_due(id, feed);
     if (feed.is_over) return answer(feed);
     wait_quietly(id, feed);
@@ -200,6 +190,15 @@ bool FollowerFeeds::is_slowed(const Feed& feed, const PartitionId& id) {
     const State* const state = replica == nullptr ? nullptr : replica->state();
     if (state == nullptr || is_member(state->isr, feed.follower.node)) return false;
     return is_throttled(replica->settings().leader_throttled_replicas, id.index, state->leader);
+}
+
+// A throttled partition stays due. If that counted, the held ones would be read without a pause.
+bool FollowerFeeds::can_read_due(const Feed& feed) {
+    const Instant now = runtime_.clock.now();
+    const bool is_free = throttle_.free_at(now) <= now;
+    return std::ranges::any_of(feed.due, [&](const PartitionId& id) {
+        return is_free || !is_slowed(feed, id);
+    });
 }
 
 void FollowerFeeds::read_due(FeedId id, Feed& feed) {
@@ -271,7 +270,7 @@ bool FollowerFeeds::should_hold(const Feed& feed, const std::vector<ReadResult>&
     std::int64_t bytes = 0;
     for (const ReadResult& result : results) {
         if (result.error != WireError::none || result.diverging) return false;
-        if (!result.records.empty() && end_of(result.records) < result.seen.upto) return false;
+        if (next_fetch_offset(result.records, result.seen.upto) < result.seen.upto) return false;
         bytes += static_cast<std::int64_t>(result.records.size());
     }
     return bytes > 0 && bytes < feed.min_bytes;

@@ -85,6 +85,7 @@ private:
     void wait_quietly(FeedId id, Feed& feed);
     void serve_soon(FeedId id);
     bool is_slowed(const Feed& feed, const PartitionId& id);
+    bool can_read_due(const Feed& feed);
     void serve(FeedId id);
     void read_due(FeedId id, Feed& feed);
     void take(FeedId id, const std::vector<PartitionId>& read, std::vector<ReadResult> results);

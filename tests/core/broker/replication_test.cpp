@@ -167,6 +167,43 @@ TEST_F(TwoBrokersTest, AReassignmentContinuesWhenItsRateIsRaised) {
     EXPECT_EQ(isr_size(), 2U);
 }
 
+class PatientFollowerTest : public TwoBrokersTest {
+protected:
+    PatientFollowerTest() : TwoBrokersTest("reactors 1 replica.fetch.min.bytes=50000") {}
+
+    std::uint64_t events_in_a_second() {
+        const std::uint64_t before = world_.event_count();
+        pass(1);
+        return world_.event_count() - before;
+    }
+};
+
+TEST_F(PatientFollowerTest, ALeaderRestsWhileOnePartitionIsThrottledAndAnotherHasFewBytes) {
+    create({b1});
+    configure("leader.replication.throttled.replicas", "*");
+    produce(20);
+    call<client::Admin>([&](auto& admin, auto done) {
+        admin.create_topic({.name = "few", .assignment = {{b1, b2}}}, done);
+    });
+    const client::ReplicaAdmin::ConfigChange change{
+        protocol::ConfigResourceType::broker,
+        "1",
+        {{"leader.replication.throttled.rate", protocol::ConfigOperation::set, "1000"}}};
+    call<client::ReplicaAdmin>(
+        [&](auto& admin, auto done) { admin.alter_broker(b1, change, done); });
+    reassign({b1, b2});
+    pass(2);
+    const std::uint64_t idle_count = events_in_a_second();
+
+    const client::NewRecord record{.topic = "few"};
+    call<client::Producer>(
+        [&](auto& producer, auto done) { EXPECT_TRUE(producer.produce(record, done)); },
+        client::ProducerConfig{.acks = client::Acks::leader});
+
+    EXPECT_LT(events_in_a_second(), 2 * idle_count);
+    EXPECT_EQ(isr_size(), 1U);
+}
+
 TEST_F(TwoBrokersTest, DeletesAReplicaThatWasMovedAwayWhileItsBrokerWasDown) {
     create({b1, b2});
     produce(1);

@@ -5,7 +5,6 @@
 
 #include "core/broker/handlers/duplicate_partitions.hpp"
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
-#include "core/broker/handlers/fetch/fetched_batches.hpp"
 #include "core/broker/handlers/fetch/follower_fetch.hpp"
 #include "core/broker/handlers/fetch/session_home.hpp"
 #include "core/broker/handlers/leader_hints.hpp"
@@ -13,6 +12,7 @@
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/scatter.hpp"
+#include "core/replication/fetch/fetched_batches.hpp"
 
 #include <algorithm>
 #include <map>
@@ -328,7 +328,7 @@ private:
                 *plan_.response.responses[place.topic].partitions[place.partition].records;
             const auto allowed = std::clamp<std::int64_t>(limit() - bytes_, 0, partition_limits[i]);
             if (bytes_ > 0 && brought_[i] > allowed)
-                records = batches_within(records, static_cast<std::size_t>(allowed));
+                records = replication::batches_within(records, static_cast<std::size_t>(allowed));
             brought_[i] = static_cast<std::int64_t>(records.size());
             bytes_ += brought_[i];
         }
@@ -337,7 +337,7 @@ private:
     // A read ends with a whole batch, or with its segment. If the partition has further records,
     // waiting does not add to it, so it counts towards min_bytes with its whole limit.
     void count_unfilled(const PartitionRead& read, const ReadResult& result) {
-        if (next_fetch_offset(result.records, read.offset) >= result.seen.upto) return;
+        if (replication::next_fetch_offset(result.records, read.offset) >= result.seen.upto) return;
         const auto size = static_cast<std::int64_t>(result.records.size());
         unfilled_bytes_ += std::max<std::int64_t>(read.max_bytes - size, 0);
     }

@@ -1,8 +1,8 @@
-#include "core/broker/handlers/fetch/fetched_batches.hpp"
+#include "core/replication/fetch/fetched_batches.hpp"
 
 #include "core/protocol/batch/record_batch.hpp"
 
-namespace glasslog::broker {
+namespace glasslog::replication {
 
 Payload batches_within(const Payload& records, std::size_t bytes_max) {
     Payload kept;
@@ -28,4 +28,4 @@ Offset next_fetch_offset(const Payload& records, Offset fetch_offset) {
     return fetch_offset;
 }
 
-}  // namespace glasslog::broker
+}  // namespace glasslog::replication

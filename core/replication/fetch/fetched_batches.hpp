@@ -8,7 +8,7 @@
 
 #include <cstddef>
 
-namespace glasslog::broker {
+namespace glasslog::replication {
 
 // As many of the first batches as fit into `bytes_max`. Copies no bytes.
 Payload batches_within(const Payload& records, std::size_t bytes_max);
@@ -16,4 +16,4 @@ Payload batches_within(const Payload& records, std::size_t bytes_max);
 // The offset after the last batch; `fetch_offset` if there are no batches.
 Offset next_fetch_offset(const Payload& records, Offset fetch_offset);
 
-}  // namespace glasslog::broker
+}  // namespace glasslog::replication
