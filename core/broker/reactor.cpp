@@ -69,6 +69,12 @@ SessionLimits session_limits_of(const Config& config) {
     return limits;
 }
 
+void add_count(std::map<std::string, std::int64_t>& counts,
+               const std::string& host,
+               std::int64_t change) {
+    if ((counts[host] += change) == 0) counts.erase(host);
+}
+
 // How long a stop waits for pending responses.
 constexpr Duration stop_wait = Duration::seconds(5);
 constexpr Duration outbox_retry = Duration::milliseconds(1);
@@ -215,10 +221,18 @@ bool Reactor::admit(const rpc::ConnectionFacts& from) {
 // The kernel spreads connections unevenly, so a share of the limit for each reactor would reject
 // clients that are within it.
 void Reactor::count_connection(const std::string& host, std::int64_t change) {
-    const auto count = [host, change](Reactor& there) {
-        if ((there.connection_counts_[host] += change) == 0) there.connection_counts_.erase(host);
+    add_count(connection_counts_, host, change);
+    add_count(unsent_counts_, host, change);
+    send_connection_counts();
+}
+
+// Behind a full mailbox the changes are summed up, so connections that come and go take no memory.
+void Reactor::send_connection_counts() {
+    if (!outbox_.empty() || unsent_counts_.empty()) return;
+    const auto count = [changes = std::exchange(unsent_counts_, {})](Reactor& there) {
+        for (const auto& [host, change] : changes)
+            add_count(there.connection_counts_, host, change);
     };
-    count(*this);
     for (std::int32_t other = 0; other < runtime_.reactor_count; ++other) {
         if (ReactorId(other) != runtime_.reactor) tell(ReactorId(other), count);
     }
@@ -290,6 +304,7 @@ void Reactor::flush_outbox() {
                 runtime_.executor.at(runtime_.clock.now() + outbox_retry, gate_.wrap([this] {
                     outbox_timer_.cancel();
                     flush_outbox();
+                    send_connection_counts();
                 }));
             return;
         }

@@ -215,6 +215,7 @@ private:
     void handle_as_controller(const rpc::ConnectionFacts& from, rpc::Request request);
 
     void count_connection(const std::string& host, std::int64_t change);
+    void send_connection_counts();
 
     // Counts and logs a dropped request. Returns false.
     bool overloaded();
@@ -232,6 +233,7 @@ private:
     Parked parked_;
     std::map<std::uint64_t, UniqueFunction<void()>> close_tasks_;  // of all open connections
     std::map<std::string, std::int64_t> connection_counts_;        // by host
+    std::map<std::string, std::int64_t> unsent_counts_;  // changes, while the outbox is not empty
     FollowerSessions follower_sessions_;
     metadata::ImagePtr image_;
     std::optional<metadata::Authorizer> authorizer_;
@@ -256,8 +258,7 @@ private:
         runtime::Task task;
     };
 
-    // Limited by ask_count_max for each reactor, and by one Fetch for each connection. While a
-    // mailbox is full, it also grows by the connections that open and close.
+    // Limited by ask_count_max for each reactor, and by one Fetch for each connection.
     std::deque<Outgoing> outbox_;
     runtime::Timer outbox_timer_;
     std::int64_t overload_count_ = 0;

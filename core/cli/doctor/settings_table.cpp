@@ -112,7 +112,7 @@ constexpr DescribedSetting network_setting_rows[] = {
     {"max.connections",
      "Further connections are closed. A dynamic value can only lower it.",
      "10000"},
-    {"max.connections.per.ip", "The same for each address. Divided among the reactors."},
+    {"max.connections.per.ip", "The same for each address."},
     {"max.connections.per.ip.overrides", "Other limits for some addresses: IP-ADDRESS:COUNT,…"},
     {"max.connection.creation.rate",
      "New connections per second; further ones wait. Like max.connections, also for one listener."},

@@ -62,9 +62,29 @@ std::optional<std::string> connection_complaint(const Config& config,
     if (key != "max.connections" || count <= config.connection_count_max || count >= INT32_MAX)
         return std::nullopt;
     return fmt::format(
-        "max.connections cannot exceed {} while the broker runs; raise it in "
-        "server.properties, and restart",
+        "max.connections cannot exceed {} while the broker runs; raise it in server.properties, "
+        "raise the limit of open files (ulimit -n) to twice as much, and restart",
         config.connection_count_max);
+}
+
+// As in the file, and as in Kafka, 0 is only valid together with a list of addresses.
+bool admits_nobody(const metadata::ConfigLayers& layers, const auto& resource) {
+    constexpr std::string_view overrides_key = "max.connections.per.ip.overrides";
+    bool is_zero = false;
+    std::optional<std::string> overrides;
+    for (const auto& change : resource.configs) {
+        std::string value = change.value.value_or("");
+        if constexpr (requires { change.config_operation; }) {
+            if (change.config_operation == protocol::ConfigOperation::remove) value.clear();
+        }
+        if (change.name == "max.connections.per.ip") is_zero = value == "0";
+        if (change.name == overrides_key) overrides = value;
+    }
+    if (!is_zero) return false;
+    if (overrides) return overrides->empty();
+    const auto entries = metadata::describe_broker(layers);
+    const auto present = std::ranges::find(entries, overrides_key, &metadata::ConfigEntry::name);
+    return present == entries.end() || present->value.value_or("").empty();
 }
 
 std::optional<std::string> complaint_of(const Reactor& reactor, const auto& resource) {
@@ -94,6 +114,8 @@ std::optional<std::string> complaint_of(const Reactor& reactor, const auto& reso
         if (auto sentence = metadata::pool_complaint(layers, change.name, *change.value))
             return sentence;
     }
+    if (admits_nobody(layers, resource))
+        return "max.connections.per.ip=0 admits nobody; set max.connections.per.ip.overrides first";
     return tls_complaint_of(reactor, resource);
 }
 

@@ -3,6 +3,7 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/metadata/configs/values.hpp"
 #include "core/metadata/controller/topics/topic_name.hpp"
 #include "core/protocol/messages/configs/describe_configs.hpp"
 #include "core/protocol/messages/configs/list_config_resources.hpp"
@@ -128,10 +129,12 @@ void show_values_in_effect(const Reactor& reactor, std::vector<ConfigEntry>& ent
     const Properties values = values_in_effect(reactor);
     for (ConfigEntry& entry : entries) {
         const auto value = values.find(entry.name);
-        const bool is_lowered = entry.source == ConfigSource::static_broker &&
-                                std::ranges::count(lowered_keys, entry.name) > 0;
-        if (value == values.end() || !(entry.source == ConfigSource::default_value || is_lowered))
-            continue;
+        if (value == values.end()) continue;
+        const bool is_lowered = std::ranges::count(lowered_keys, entry.name) > 0 &&
+                                (entry.source == ConfigSource::static_broker ||
+                                 metadata::parse_integer(entry.value.value_or("")) >
+                                     metadata::parse_integer(value->second));
+        if (entry.source != ConfigSource::default_value && !is_lowered) continue;
         entry.value = value->second;
         if (!entry.synonyms.empty()) entry.synonyms.front().value = value->second;
     }

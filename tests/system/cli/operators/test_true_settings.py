@@ -20,9 +20,19 @@ def test_described_defaults_are_those_in_effect(cluster):
 @pytest.mark.parametrize("key, value", [
     ("listeners", "SSL://127.0.0.1:9093"),
     ("listener.name.plaintext.sasl.enabled.mechanisms", "SCRAM-SHA-512"),
-    ("max.connections", "50000")])
+    ("max.connections", "50000"),
+    ("max.connections.per.ip", "0")])
 def test_a_change_that_would_not_apply_is_refused(cluster, key, value):
     assert Peer(cluster()).try_alter(THIS_BROKER, key, value) == INVALID_REQUEST
+
+
+def test_the_largest_limit_of_connections_is_described_as_the_one_in_effect(cluster):
+    peer = Peer(cluster())
+    peer.alter(THIS_BROKER, "max.connections", "50")
+
+    peer.alter(THIS_BROKER, "max.connections", "2147483647")
+
+    assert 50 < int(peer.config(THIS_BROKER, "max.connections")) <= 10_000
 
 
 def test_a_placeholder_does_not_become_a_secret(cluster):
