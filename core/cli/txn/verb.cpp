@@ -6,6 +6,7 @@
 #include "core/cli/verbs.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/transaction/transaction_admin.hpp"
+#include "core/protocol/messages/topics/metadata.hpp"
 
 #include <fmt/format.h>
 
@@ -25,6 +26,7 @@ using client::TransactionSummary;
 using protocol::WireError;
 using Producers = std::vector<PartitionProducer>;
 using Summaries = std::vector<TransactionSummary>;
+using CoordinatorEpochs = std::map<PartitionIndex, LeaderEpoch>;  // of state_topic
 
 constexpr std::string_view state_topic = "__transaction_state";
 
@@ -92,7 +94,7 @@ private:
     Expected<Producers, ClientError> producers(const ByLeader& partitions);
     Expected<TransactionDescription, ClientError> description(const std::string& id);
     Expected<void, ClientError> add_summaries(Summaries& summaries);
-    std::vector<LeaderEpoch> coordinator_epochs();
+    Expected<void, ClientError> check_coordinators(std::optional<CoordinatorEpochs>& agreed);
     Expected<Producers, ClientError> hanging();
     Outcome abort_hanging();
     std::string age_text(WallTime time);
@@ -170,19 +172,43 @@ Expected<void, ClientError> TxnCommand::add_summaries(Summaries& summaries) {
     return result;
 }
 
-std::vector<LeaderEpoch> TxnCommand::coordinator_epochs() {
-    std::vector<LeaderEpoch> epochs;
-    if (const client::TopicView* const topic = view().find_topic(state_topic)) {
-        for (const auto& [index, partition] : topic->partitions)
-            epochs.push_back(partition.leader_epoch);
+Expected<CoordinatorEpochs, ClientError> epochs_of(const protocol::MetadataResponse& response) {
+    CoordinatorEpochs epochs;
+    for (const auto& topic : response.topics) {
+        const WireError error = topic.error_code;
+        if (error != WireError::none && error != WireError::unknown_topic_or_partition)
+            return Unexpected{client::refused(error, std::string(state_topic))};
+        for (const auto& partition : topic.partitions)
+            epochs[partition.partition_index] = partition.leader_epoch;
     }
     return epochs;
 }
 
+// Asks each broker for its own metadata, because that decides which transactions it lists.
+Expected<void, ClientError> TxnCommand::check_coordinators(
+    std::optional<CoordinatorEpochs>& agreed) {
+    const protocol::MetadataRequest request{
+        .topics = std::vector{protocol::MetadataRequest::Topic{.name = std::string(state_topic)}},
+        .allow_auto_topic_creation = false};
+    for (const auto& node : view().brokers()) {
+        const auto epochs = TRY(session_.wait<CoordinatorEpochs>([&](auto done) {
+            retries_.ask<protocol::MetadataResponse, CoordinatorEpochs>(node.first,
+                                                                        request,
+                                                                        &epochs_of,
+                                                                        std::move(done));
+        }));
+        if (!agreed) agreed = epochs;
+        if (epochs == *agreed) continue;
+        return Unexpected{client::refused(WireError::not_coordinator,
+                                          "a coordinator has moved during the search; try again")};
+    }
+    return {};
+}
+
 // A coordinator has a partition from before the first record of a transaction until its marker. So
 // a transaction hangs if it is open before and after a moment at which no coordinator has it. A
-// coordinator that moves meanwhile is in no list. Two checks guard against that, and neither is
-// certain: metadata can be stale, and the age is that of the producer's timestamp.
+// coordinator that moves meanwhile would be in no list, and its live transactions would be aborted.
+// So all brokers must agree on the coordinators before and after they are asked.
 Expected<Producers, ClientError> TxnCommand::hanging() {
     const ByLeader partitions = TRY(selected());
     const Producers before = TRY(producers(partitions));
@@ -204,14 +230,12 @@ Expected<Producers, ClientError> TxnCommand::hanging() {
                    flags_.age_ms_min);
     }
     if (suspects.empty()) return Producers{};
-    const std::vector<LeaderEpoch> epochs = coordinator_epochs();
+    std::optional<CoordinatorEpochs> epochs;
+    TRY(check_coordinators(epochs));
     Summaries summaries;
     TRY(add_summaries(summaries));
     TRY(refresh());
-    if (coordinator_epochs() != epochs) {
-        return Unexpected{client::refused(WireError::not_coordinator,
-                                          "a coordinator has moved during the search; try again")};
-    }
+    TRY(check_coordinators(epochs));
     for (const TransactionSummary& one : summaries) {
         if (!suspects.contains(one.producer_id)) continue;
         const auto known = TRY(description(one.transactional_id));
