@@ -29,12 +29,15 @@ Lane lane_of(const Request& request) {
 }
 
 // True if the response to a request for `to` comes from another node: it names `to` as the leader,
-// but is not the leader. The host name led there, as with an old DNS entry or a reused address.
+// but is not the leader; or it is not the voter, or not of the cluster, that the request names. The
+// host name led there, as with an old DNS entry or a reused address.
 bool is_from_another_node(const Response& response, NodeId to) {
     return std::visit(
         [to](const auto& one) {
             if constexpr (requires { one.view; }) {
-                return one.error == WireError::not_leader_or_follower && one.view.leader == to;
+                return one.error == WireError::invalid_voter_key ||
+                       one.error == WireError::inconsistent_cluster_id ||
+                       (one.error == WireError::not_leader_or_follower && one.view.leader == to);
             } else {
                 return false;
             }

@@ -93,6 +93,8 @@ void Forwarder::send() {
             if (result && result->response.error_code == protocol::WireError::none)
                 return send_soon();
             reset();
+            // The host name may have led to another server, as with an old DNS entry.
+            if (result) client_->disconnect();
             on_loss_();
         }));
 }
