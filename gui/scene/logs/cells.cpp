@@ -80,7 +80,9 @@ void add_position(Scene& scene, Point at, Color color, const std::string& text) 
     const Letters letters = Letters::small(Color::ink);
     const double width = letters.width(text);
     const double right = scene.size().width - 4;
-    const double begin = at.x + 10 + width < right ? at.x + 10 : std::max(2.0, at.x - 10 - width);
+    // A position can lie beyond the pane, such as that of a producer whose records were lost.
+    const double end_max = std::min(at.x - 10, right);
+    const double begin = at.x + 10 + width < right ? at.x + 10 : std::max(2.0, end_max - width);
     scene.polygon(pointer(at), Look::framed(Color::ink, 1, color));
     scene.text_at({begin, at.y + 6}, text, letters);
 }

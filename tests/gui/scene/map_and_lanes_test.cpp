@@ -1,5 +1,6 @@
 #include "gui/model/flights.hpp"
 #include "gui/model/text/sentences.hpp"
+#include "gui/scene/logs/cells.hpp"
 #include "gui/scene/logs/partition_logs_layout.hpp"
 #include "gui/scene/map/map_layout.hpp"
 #include "tests/core/trace/sample.hpp"
@@ -272,6 +273,15 @@ TEST_F(SceneTest, TheLaneShowsPowerLossRecoveryAndLostRecords) {
               "removed'");
     EXPECT_EQ(lines_with(after, "p1:"), "text 'p1: acknowledged below 30'");
     EXPECT_EQ(lines_with(after, "torn"), "text 'torn'");
+}
+
+TEST(PositionTest, HasItsLabelInThePaneEvenIfItLiesBeyond) {
+    Scene scene({300, 100});
+
+    add_position(scene, {400, 50}, Color::produce, "p1: acknowledged below 15");
+
+    const Box label = scene.drawables().back().box;
+    EXPECT_LE(label.x + label.width, 300);
 }
 
 TEST_F(SceneTest, LostCellsThatDoNotFitAreCounted) {
