@@ -42,6 +42,8 @@ public:
                                      .assignment = {first, first},
                                      .configs = {{"min.insync.replicas", "2"}}};
         wait<client::CreatedTopic>([&](auto done) { admin_.create_topic(topic, done); });
+        for (PartitionIndex index : {PartitionIndex(0), PartitionIndex(1)})
+            wait_for_brokers({topic_, index}, [](const auto&) { return true; });
     }
 
     void execute(const sim::partitions::Command& command) {
@@ -132,16 +134,17 @@ private:
                          [](const auto& view) { return view.leader == view.replicas[0]; });
     }
 
-    // Until every broker has the change: a former leader would lose a record with acks=1.
+    // Until every broker has the change. Otherwise one could deny that the topic exists, and a
+    // former leader would lose a record with acks=1.
     void wait_for_brokers(const TopicPartition& partition, const auto& is_changed) {
         const auto brokers = wait<std::vector<client::BrokerView>>(
             [&](auto done) { replicas_.describe_brokers(done); });
         for (const client::BrokerView& broker : brokers) {
             poll_until([&] {
                 client::Admin there(runtime_, {.bootstrap = {broker.endpoint}});
-                const auto topic =
-                    wait<client::TopicView>([&](auto done) { there.describe_topic(topic_, done); });
-                return is_changed(topic.partitions.at(partition.partition));
+                wait<std::vector<client::TopicView>>([&](auto done) { there.list_topics(done); });
+                const auto* const known = there.cluster().view().find_partition(partition);
+                return known != nullptr && is_changed(*known);
             });
         }
     }
