@@ -17,12 +17,19 @@ from judges import batches, codec
 
 SCHEMA = codec.Schema()
 TRANSACTIONAL, TOPIC, ACCEPT = 0x10, 2, 1
+LITERAL, ALL, ALLOW, SHA_256 = 3, 2, 3, 1
 CONFIG = {"group.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 1,
           "transaction.state.log.num.partitions": 4,
           "share.coordinator.state.topic.num.partitions": 4}
+OPEN_ACLS = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+             "super.users": "User:ANONYMOUS"}
 # These differ between two sites, or with the time.
 INCIDENTAL = {"ErrorMessage", "LastTimestamp", "TransactionStartTimeMs", "ProducerId", "TopicId",
               "Records", "Brokers", "LogAppendTimeMs"}
+# A share group takes its epochs from its coordinator, and assigns a partition only after the share
+# coordinator has stored its state.
+INCIDENTAL_OF_WORKERS = {"GroupEpoch", "AssignmentEpoch", "MemberEpoch", "Assignment",
+                         "HeartbeatIntervalMs"}
 
 
 class Site:
@@ -34,6 +41,7 @@ class Site:
         self.stream = wire.connect(broker.address, 60)
         self.name = f"site{next(self.numbers)}"
         self.member = "no-member"
+        self.incidental = INCIDENTAL | (INCIDENTAL_OF_WORKERS if "workers" in states else set())
         self.topic_id = self.settled(create(self.name))["Topics"][0]["TopicId"]
         self.settled(list_offsets(self, 1))
         self.settled(produce(self))
@@ -63,16 +71,20 @@ class Site:
                          "ProducerEpoch": given["ProducerEpoch"]}
         self.settled(produce_in_transaction(self, 1))
 
-    def prepare_offsets(self):
+    def prepare_coordinator(self):
         self.settled(("FindCoordinator", 3, {"Key": self.name}))
+        self.settled(fetch_offsets(self))
+
+    def prepare_offsets(self):
+        self.prepare_coordinator()
         self.settled(commit(self, 0))
 
     def prepare_members(self):
-        self.settled(("FindCoordinator", 3, {"Key": self.name}))
+        self.prepare_coordinator()
         self.member = self.settled(join(self, ""))["MemberId"]
 
     def prepare_locks(self):
-        self.settled(("FindCoordinator", 3, {"Key": self.name}))
+        self.prepare_coordinator()
         self.settled(("AlterShareGroupOffsets", 0, {"GroupId": self.name, "Topics": [
             {"TopicName": self.name, "Partitions": [{"PartitionIndex": 0, "StartOffset": 0}]}]}))
         self.epochs = itertools.count()
@@ -82,7 +94,7 @@ class Site:
         """The responses without what is incidental."""
         text = json.dumps(responses).replace(self.name, "site").replace(self.member, "member")
         return json.loads(text, object_hook=lambda fields: {
-            key: value for key, value in fields.items() if key not in INCIDENTAL})
+            key: value for key, value in fields.items() if key not in self.incidental})
 
 
 def errors_in(value):
@@ -217,6 +229,26 @@ def describe_consumer_group(site):
     return "ConsumerGroupDescribe", 1, {"GroupIds": [site.name]}
 
 
+def share_heartbeat(site):
+    return "ShareGroupHeartbeat", 1, {"GroupId": site.name, "MemberId": "m",
+                                      "SubscribedTopicNames": [site.name]}
+
+
+def describe_share_group(site):
+    return "ShareGroupDescribe", 1, {"GroupIds": [site.name]}
+
+
+def streams_heartbeat(site):
+    return "StreamsGroupHeartbeat", 0, {
+        "GroupId": site.name, "MemberId": "m", "RebalanceTimeoutMs": 600_000, "ProcessId": "p",
+        "ActiveTasks": [], "StandbyTasks": [], "WarmupTasks": [],
+        "Topology": {"Subtopologies": [{"SubtopologyId": "0", "SourceTopics": [site.name]}]}}
+
+
+def describe_streams_group(site):
+    return "StreamsGroupDescribe", 0, {"GroupIds": [site.name]}
+
+
 def in_share_session(site, acknowledged):
     return {"GroupId": site.name, "MemberId": "m", "ShareSessionEpoch": next(site.epochs),
             "Topics": [{"TopicId": site.topic_id, "Partitions": [
@@ -265,6 +297,51 @@ def metadata(site):
     return "Metadata", 12, {"Topics": [{"Name": site.name}], "AllowAutoTopicCreation": False}
 
 
+def acl_filter(site):
+    return {"ResourceTypeFilter": TOPIC, "ResourceNameFilter": site.name,
+            "PatternTypeFilter": LITERAL, "PrincipalFilter": None, "HostFilter": None,
+            "Operation": ALL, "PermissionType": ALLOW}
+
+
+def create_acl(site):
+    return "CreateAcls", 3, {"Creations": [
+        {"ResourceType": TOPIC, "ResourceName": site.name, "ResourcePatternType": LITERAL,
+         "Principal": "User:ana", "Host": "*", "Operation": ALL, "PermissionType": ALLOW}]}
+
+
+def delete_acl(site):
+    return "DeleteAcls", 3, {"Filters": [acl_filter(site)]}
+
+
+def describe_acls(site):
+    return "DescribeAcls", 3, acl_filter(site)
+
+
+def set_quota(site):
+    return "AlterClientQuotas", 1, {"Entries": [
+        {"Entity": [{"EntityType": "user", "EntityName": site.name}],
+         "Ops": [{"Key": "producer_byte_rate", "Value": 1000.0}]}]}
+
+
+def describe_quota(site):
+    return "DescribeClientQuotas", 1, {"Components": [{"EntityType": "user", "Match": site.name}]}
+
+
+def set_password(site):
+    return "AlterUserScramCredentials", 0, {"Upsertions": [
+        {"Name": site.name, "Mechanism": SHA_256, "Iterations": 4096, "Salt": b"salt",
+         "SaltedPassword": bytes(32)}]}
+
+
+def delete_password(site):
+    return "AlterUserScramCredentials", 0, {
+        "Deletions": [{"Name": site.name, "Mechanism": SHA_256}]}
+
+
+def describe_password(site):
+    return "DescribeUserScramCredentials", 0, {"Users": [{"Name": site.name}]}
+
+
 # By state: the requests that touch it. The first one shows it.
 TOUCHING = {
     "log": [fetch, produce, produce_in_transaction, list_offsets, delete_records, end_of_epoch,
@@ -275,16 +352,23 @@ TOUCHING = {
                 delete_topic],
     "members": [describe_group, join, sync, heartbeat, leave, commit, delete_group],
     "consumers": [describe_consumer_group, consumer_heartbeat, commit, delete_group],
+    "workers": [describe_share_group, share_heartbeat, commit, delete_group],
+    "streams": [describe_streams_group, streams_heartbeat, commit, delete_group],
+    "acls": [describe_acls, create_acl, delete_acl],
+    "users": [describe_password, set_password, delete_password, describe_quota, set_quota],
     "locks": [describe_share_offsets, share_fetch, share_acknowledge, produce],
     "topic": [metadata, limit_size, describe_config, add_partitions, delete_topic, create_again,
               produce, fetch],
 }
-PREPARED = {"log": ["transaction"], "offsets": ["transaction", "offsets"], "consumers": ["offsets"]}
+PREPARED = {"log": ["transaction"], "offsets": ["transaction", "offsets"], "consumers": ["offsets"],
+            "workers": ["coordinator", "workers"], "streams": ["offsets"]}
 
 # In Kafka, too, these go on after their response: the markers of a transaction are still being
 # written, and brokers learn of a change of metadata later than the controller. What the next
-# request sees is then a matter of time, so only their own response is compared.
-GOING_ON = {end_transaction, init_producer, limit_size, add_partitions, delete_topic, create_again}
+# request sees is then a matter of time, unless the controller decides on both.
+AT_CONTROLLER = {limit_size, add_partitions, delete_topic, create_again, create_acl, delete_acl,
+                 set_quota, set_password, delete_password}
+GOING_ON = {end_transaction, init_producer, *AT_CONTROLLER}
 
 
 def outcome(broker, state, pair, is_pipelined):
@@ -292,7 +376,7 @@ def outcome(broker, state, pair, is_pipelined):
     with site.stream:
         requests = [make(site) for make in pair]
         responses = site.send(*requests) if is_pipelined else [site.send(one)[0] for one in requests]
-        if pair[0] in GOING_ON:
+        if pair[0] in GOING_ON and not AT_CONTROLLER.issuperset(pair):
             return site.plain(responses[:1])
         if pair[1] not in GOING_ON:
             responses += site.send(TOUCHING[state][0](site))
@@ -304,7 +388,8 @@ def outcome(broker, state, pair, is_pipelined):
                                    if state in ("log", "transaction") else state
                                    for state in TOUCHING])
 def test_two_requests_in_one_write_act_as_one_after_the_other(cluster, state, reactors):
-    broker = cluster(config={**CONFIG, "glasslog.reactors": reactors})
+    broker = cluster(config={**CONFIG, **(OPEN_ACLS if state == "acls" else {}),
+                             "glasslog.reactors": reactors})
     differing = {}
 
     for pair in itertools.product(TOUCHING[state], repeat=2):
