@@ -88,7 +88,7 @@ find_ports() {
 
 is_running() {
     kill -0 "$cluster_pid" 2>/dev/null || die "the cluster stopped: $(tail -n 3 "$out/up.log")"
-    grep -q 'is running$' "$out/up.log"
+    grep -qs 'is running$' "$out/up.log"  # The file may not exist yet.
 }
 
 start_cluster() {
