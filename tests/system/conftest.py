@@ -38,6 +38,7 @@ harness.clients.connect open clients, and harness.topics creates topics.
 """
 import contextlib
 import os
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -82,6 +83,10 @@ def pytest_addoption(parser):
 
 
 def pytest_configure(config):
+    # A child inherits that a signal is ignored, as under nohup, but it does not inherit a handler.
+    for number in (signal.SIGHUP, signal.SIGINT):
+        if signal.getsignal(number) == signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)
     for folder in sorted({path.relative_to(HERE).parts[0] for path in HERE.glob("*/**/test_*.py")}):
         config.addinivalue_line("markers", f"{folder}: the tests in the folder {folder}")
     config.pluginmanager.register(Tiers(config))

@@ -66,8 +66,7 @@ def test_wrong_address_is_named():
 def test_a_closed_terminal_leaves_no_data(node, tmp_path):
     with subprocess.Popen(
         [EXAMPLES / "run", "restaurant", "--bootstrap-server", node.address],
-            stdout=subprocess.PIPE, env={**os.environ, "TMPDIR": tmp_path},
-            preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL)) as example:
+            stdout=subprocess.PIPE, env={**os.environ, "TMPDIR": tmp_path}) as example:
         example.stdout.readline()
         assert os.listdir(tmp_path) != []
         example.send_signal(signal.SIGHUP)

@@ -180,7 +180,6 @@ def test_a_wildcard_is_accepted_with_an_advertised_address(cluster):
 
 
 def test_a_broker_outlives_the_reader_of_its_log_and_stops_cleanly_at_sighup(cluster, spawn):
-    signal.signal(signal.SIGHUP, signal.SIG_DFL)  # also under nohup
     node = new_node(cluster, {})
     node.process = spawn(*node.command()[1:])
     assert any("listening on" in line for line in node.process.stderr)
