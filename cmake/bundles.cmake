@@ -4,15 +4,14 @@
 # library. A bundle compiles the sources of several libraries as one file, and so instantiates each
 # template once. Names in the unnamed namespaces of these sources must differ, as within a library.
 
-# glasslog_bundle(name LIBRARY… [PROGRAM target]): `name` compiles the sources of the targets glasslog_LIBRARY…
-# and of the program, which then link it. A source that has to be an object of its own stays in its target.
+# glasslog_bundle(name LIBRARY…): `name` compiles the sources of the libraries, which then link it.
+# A source that has to be an object of its own stays in its target.
 function(glasslog_bundle name)
-    cmake_parse_arguments(ARG "" "PROGRAM" "" ${ARGN})
-    list(TRANSFORM ARG_UNPARSED_ARGUMENTS PREPEND glasslog_ OUTPUT_VARIABLE libraries)
+    set(libraries ${ARGN})
     add_library(${name} STATIC)
     set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
     target_compile_options(${name} PRIVATE -w)  # The other builds show the warnings of these sources.
-    foreach(member ${libraries} ${ARG_PROGRAM})
+    foreach(member ${libraries})
         get_target_property(folder ${member} SOURCE_DIR)
         get_target_property(sources ${member} SOURCES)
         list(FILTER sources INCLUDE REGEX "\\.cpp$")
@@ -36,14 +35,14 @@ function(glasslog_bundle name)
 endfunction()
 
 # Larger bundles would be quicker, but each of these takes up to 2.5 GB of memory. The slowest come first.
-glasslog_bundle(bundle_broker coordinator transaction coordinator_driver share share_driver broker_access broker)
-glasslog_bundle(bundle_cluster log storage raft raft_driver metadata metadata_driver replication replication_driver
-    zookeeper_server zookeeper_kafka)
-glasslog_bundle(bundle_sim sim topology jepsen exchange scenario_ensemble scenario exploration causality direct
-    partitions ensemble_checks ensemble_world exhibits)
-glasslog_bundle(bundle_cli os_security os_store os_operations cli campaign options simulator sim_verbs PROGRAM glasslog)
-glasslog_bundle(bundle_client trace rpc client zookeeper zookeeper_client os schema)
-glasslog_bundle(bundle_protocol base runtime protocol)
+glasslog_bundle(bundle_broker core_coordinator core_broker)
+glasslog_bundle(bundle_cluster core_log core_storage core_raft core_zookeeper core_metadata core_zookeeper_mode
+    core_replication)
+glasslog_bundle(bundle_sim sim_world sim_mistakes sim_language sim_history sim_properties sim_direct sim_workloads
+    sim_cluster sim_checkers sim_run sim_search)
+glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cli_admin cli_client cli_sim cli_up)
+glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_os core_schema)
+glasslog_bundle(bundle_protocol core_base core_runtime core_protocol)
 if(GLASSLOG_GUI)
-    glasslog_bundle(bundle_gui scene browser window)
+    glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_window)
 endif()

@@ -1,5 +1,5 @@
 # cmake -DROOT=scenarios "-DFILES=lessons/acks.scenario;…" -DOUTPUT=FILE -P embed_scenarios.cmake
-# Writes the definitions that core/cli/program/embedded_scenarios.hpp declares.
+# Writes the definitions that cli/common/embedded_scenarios.hpp declares.
 set(rows "")
 foreach(path ${FILES})
     file(READ ${ROOT}/${path} text)
@@ -7,7 +7,7 @@ foreach(path ${FILES})
 endforeach()
 string(SHA256 digest "${rows}")
 string(SUBSTRING ${digest} 0 16 digest)
-file(WRITE ${OUTPUT} "#include \"core/cli/program/embedded_scenarios.hpp\"
+file(WRITE ${OUTPUT} "#include \"cli/common/embedded_scenarios.hpp\"
 namespace glasslog::cli {
 using namespace std::string_view_literals;
 constexpr EmbeddedFile files[]{\n${rows}};

@@ -33,8 +33,8 @@ set(CPACK_COMPONENTS_ALL Server Settings)
 if(GLASSLOG_GUI)
     list(APPEND CPACK_COMPONENTS_ALL Window)
     install(TARGETS glasslog-gui COMPONENT Window)
-    install(FILES gui/desktop/glasslog.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications COMPONENT Window)
-    install(FILES gui/desktop/glasslog.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps
+    install(FILES gui/window/desktop/glasslog.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications COMPONENT Window)
+    install(FILES gui/window/desktop/glasslog.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps
         COMPONENT Window)
     install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/glasslog-gui RENAME copyright COMPONENT Window)
 endif()

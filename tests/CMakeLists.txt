@@ -9,12 +9,10 @@ if(GLASSLOG_TEST_FLAGS)
         <gmock/gmock.h> <gtest/gtest.h>)
 endif()
 
-foreach(folder core/base core/runtime core/protocol core/trace core/log core/storage core/rpc core/raft core/shard core/metadata
-        core/zookeeper core/replication
-        core/coordinator core/broker core/client core/os core/schema core/cli sim gui page conformance scenarios digest system bench)
-    if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
-        add_subdirectory(${folder})
-    endif()
+file(GLOB lists CONFIGURE_DEPENDS core/*/CMakeLists.txt)
+list(TRANSFORM lists REPLACE "/CMakeLists.txt$" "")
+foreach(folder ${lists} sim cli gui conformance scenarios digest system bench)
+    add_subdirectory(${folder})
 endforeach()
 glasslog_test(tidy_test LABEL fast
-    SOURCES tidy/api_files_test.cpp tidy/bans.cpp tidy/language_test.cpp tidy/tidy_test.cpp DEPENDS fmt::fmt)
+    SOURCES tidy/api_files_test.cpp tidy/bans.cpp tidy/language_test.cpp tidy/rows_test.cpp tidy/tidy_test.cpp DEPENDS fmt::fmt)

@@ -7,10 +7,10 @@
 //
 // GLASSLOG_SEED_SHIFT=N runs seed S + N as S, to test that a difference is found.
 
+#include "core/timeline/query/diff.hpp"
 #include "core/trace/file/reader.hpp"
-#include "core/trace/query/diff.hpp"
-#include "sim/scenario/parser/scenario_parser.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/run/run.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

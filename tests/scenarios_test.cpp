@@ -5,8 +5,8 @@
 //
 // Seeds: GLASSLOG_SEEDS; else 5, or, as the test scenarios_explore, 20, with --full 1000.
 
-#include "sim/scenario/parser/scenario_parser.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/run/run.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -12,9 +12,9 @@
 #include "core/broker/start_watch.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/replication/directories/directory_set.hpp"
-#include "core/replication/follower/fetch_proof.hpp"
+#include "core/replication/partition/fetch_proof.hpp"
 #include "core/trace/log.hpp"
-#include "core/zookeeper/kafka/coordination.hpp"
+#include "core/zookeeper_mode/coordination.hpp"
 
 #include <algorithm>
 #include <optional>

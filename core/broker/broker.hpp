@@ -1,7 +1,7 @@
 #pragma once
 
 // Broker: a node with all its parts, on the runtimes of its reactors. The same class runs on a real
-// machine (core/cli) and in the simulator (sim).
+// machine (cli) and in the simulator (sim).
 //
 //   start: open the log directory, listen, join the quorum, register with the controller, open all
 //          logs, wait until the controller unfences the broker, serve
@@ -21,8 +21,8 @@
 #include "core/raft/rules.hpp"
 #include "core/replication/partition/partition.hpp"
 #include "core/runtime/runtime.hpp"
-#include "core/storage/partition_log.hpp"
-#include "core/zookeeper/kafka/rules.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
+#include "core/zookeeper_mode/rules.hpp"
 
 #include <memory>
 #include <string>

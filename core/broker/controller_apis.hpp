@@ -8,7 +8,7 @@
 #include "core/base/payload.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/broker/security/access.hpp"
-#include "core/metadata/service.hpp"
+#include "core/metadata/driver/service.hpp"
 #include "core/protocol/api.hpp"
 #include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"

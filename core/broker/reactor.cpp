@@ -14,8 +14,8 @@
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/quotas/connection_limits.hpp"
 #include "core/broker/verifier.hpp"
-#include "core/coordinator/group_driver/service.hpp"
-#include "core/coordinator/transaction_driver/transaction_service.hpp"
+#include "core/coordinator/group/driver/service.hpp"
+#include "core/coordinator/transaction/driver/transaction_service.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>

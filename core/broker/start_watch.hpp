@@ -4,7 +4,7 @@
 // that an operator has to check. On reactor 0.
 
 #include "core/broker/config/config.hpp"
-#include "core/metadata/service.hpp"
+#include "core/metadata/driver/service.hpp"
 #include "core/runtime/runtime.hpp"
 
 #include <optional>

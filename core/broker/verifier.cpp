@@ -2,7 +2,7 @@
 
 #include "core/base/clear_in_order.hpp"
 #include "core/broker/reactor.hpp"
-#include "core/coordinator/transaction_driver/transaction_topic.hpp"
+#include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/configs/values.hpp"
 #include "core/protocol/messages/transactions/add_partitions_to_txn.hpp"

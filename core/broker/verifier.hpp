@@ -5,7 +5,7 @@
 // Otherwise a late batch could begin a transaction that no marker ends. One for each reactor, for
 // its partitions. Source: KIP-890; docs/transactions.md.
 
-#include "core/metadata/broker_channel.hpp"
+#include "core/metadata/driver/broker_channel.hpp"
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"
 

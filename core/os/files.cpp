@@ -123,7 +123,9 @@ Expected<std::string, IoError> make_temporary_directory(const std::string& prefi
 
 Expected<std::string, IoError> user_temporary_directory(const std::string& prefix) {
     const std::string path = TRY(temporary_path(prefix + "-" + std::to_string(::geteuid())));
+
     struct stat status {};
+
     if ((::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) ||
         ::lstat(path.c_str(), &status) != 0)
         return Unexpected{io_error(errno, path, "create the directory")};
@@ -187,6 +189,14 @@ Expected<Bytes, IoError> read_some(int fd, std::size_t max) {
     if (got < 0) return Unexpected{io_error(errno, stream_name(fd), "read")};
     chunk.resize(static_cast<std::size_t>(got));
     return Bytes::from(std::move(chunk));
+}
+
+std::string absolute_path(const std::string& path) {
+    std::error_code error;
+    std::string absolute = std::filesystem::absolute(path, error).lexically_normal().string();
+    while (absolute.size() > 1 && absolute.ends_with('/'))
+        absolute.pop_back();
+    return absolute;
 }
 
 }  // namespace glasslog::os

@@ -76,6 +76,9 @@ Expected<std::string, IoError> make_temporary_directory(const std::string& prefi
 // it is missing. Fails with EACCES if the path is a link, or if another user can write to it.
 Expected<std::string, IoError> user_temporary_directory(const std::string& prefix);
 
+// Returns the path from the root, without ".." and without a trailing slash.
+std::string absolute_path(const std::string& path);
+
 bool path_exists(const std::string& path);
 
 // The path of this program, to start it in another process.

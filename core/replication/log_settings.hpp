@@ -6,7 +6,7 @@
 #include "core/protocol/batch/batch_validation.hpp"
 #include "core/replication/options.hpp"
 #include "core/replication/partition/state.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 
 namespace glasslog::replication {
 

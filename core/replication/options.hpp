@@ -8,7 +8,7 @@
 #include "core/replication/follower/fetcher_options.hpp"
 #include "core/replication/partition/partition.hpp"
 #include "core/storage/log_directory.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 
 #include <memory>
 

@@ -1,15 +1,20 @@
 #include "core/replication/replica.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/batch/batch_validation.hpp"
-#include "core/replication/follower/next_request.hpp"
 #include "core/replication/log_settings.hpp"
 #include "core/replication/partition/isr.hpp"
+#include "core/replication/partition/next_request.hpp"
+#include "core/replication/tiered/remote_log.hpp"
 #include "core/trace/event.hpp"
+#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/tiered.hpp"
 
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace glasslog::replication {
@@ -567,6 +572,216 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
             if (closed) recovery_point_ = end;
             done(closed && !has_failed_);
         }));
+}
+
+// -------------------------------------------------------------------------------------- truncation
+
+// Recovery deletes all records below the saved log start, so a lower one is saved first.
+void Replica::truncate(const Truncate& how) {
+    const Offset end = how.restart_at.value_or(how.end);
+    if (end >= log_.log_start()) return truncate_log(how);
+    lowered_start_ = end;
+    listener_.save_log_starts(gate_.wrap([this, how] {
+        if (!is_closing_ && !has_failed_) truncate_log(how);
+    }));
+}
+
+void Replica::truncate_log(const Truncate& how) {
+    auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
+    if (history_) return log_.restart_after(*std::exchange(history_, {}), std::move(done));
+    if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
+    log_.truncate_to(how.end, std::move(done));
+}
+
+void Replica::truncated(const Expected<void, IoError>& outcome) {
+    if (!outcome) return fail(outcome.error());
+    lowered_start_.reset();
+    const bool is_from_store = has_remote_part() && log_.local_start() == log_.log_end();
+    if (is_from_store && log_.log_end() > state()->log_end) {
+        trace::emit(runtime_.trace,
+                    trace::kinds::StartedFromStore{name().topic,
+                                                   name().index,
+                                                   log_.log_start(),
+                                                   log_.log_end()});
+    }
+    run({Truncated{log_.log_start(),
+                   log_.log_end(),
+                   log_.epochs(),
+                   log_.producers(),
+                   is_from_store}});
+    report_local_start();
+    take_due_role();
+    listener_.on_following(*this);
+}
+
+// ------------------------------------------------------------------------------------ transactions
+
+namespace {
+
+// Kafka's default of request.timeout.ms. The coordinator sends the marker again afterwards.
+constexpr Duration marker_timeout = Duration::seconds(30);
+
+void trace_batch(runtime::Trace& sink,
+                 const storage::PartitionName& name,
+                 const log::BatchFacts& facts) {
+    if (facts.marker) {
+        const bool commits = facts.marker->kind == log::EndMarker::Kind::commit;
+        trace::emit(sink,
+                    kinds::MarkerAppended{name.topic,
+                                          name.index,
+                                          facts.base_offset,
+                                          facts.producer_id,
+                                          facts.producer_epoch,
+                                          commits ? "commit" : "abort",
+                                          facts.marker->coordinator_epoch});
+    } else if (facts.is_transactional && !facts.is_control) {
+        trace::emit(sink,
+                    kinds::TransactionalBatch{name.topic,
+                                              name.index,
+                                              facts.base_offset,
+                                              facts.last_offset,
+                                              facts.producer_id,
+                                              facts.producer_epoch});
+    }
+}
+
+}  // namespace
+
+// The key is a version and a type, the value a version and the coordinator epoch.
+Bytes marker_batch(const Marker& marker, WallTime now) {
+    std::array<std::uint8_t, 4> key{};
+    std::array<std::uint8_t, 6> value{};
+    store_be<std::int16_t>(&key[2], static_cast<std::int16_t>(marker.end.kind));
+    store_be<std::int32_t>(&value[2], marker.end.coordinator_epoch);
+    return protocol::single_record_batch(
+        {.is_transactional = true,
+         .is_control = true,
+         .producer_id = marker.producer_id,
+         .producer_epoch = marker.producer_epoch},
+        {.timestamp = now.milliseconds(), .key = ByteView(key), .value = ByteView(value)});
+}
+
+VerifyReply Replica::verify(const Verify& event) {
+    if (!partition_) return {.error = WireError::kafka_storage_error};
+    return std::get<VerifyReply>(step(event).reply.at(0).reply);
+}
+
+void Replica::append_marker(const Marker& marker, Answer<AppendResult> done) {
+    if (!partition_) return done({.error = WireError::kafka_storage_error});
+    const WallTime now = runtime_.clock.wall();
+    Bytes batch = marker_batch(marker, now);
+    log::BatchFacts facts = *log::read_facts(batch.view());
+    facts.appended_at = now;
+    const RequestToken token(++last_token_);
+    produces_.push_back({token, {}, std::move(done)});
+    run({.event = Produce{.token = token,
+                          .facts = facts,
+                          .timeout = marker_timeout,
+                          .writer = marker.writer},
+         .batch = std::move(batch),
+         .assignment = {.max_timestamp = now.milliseconds()}});
+}
+
+log::AbortedSearch Replica::find_aborted(const storage::ReadRequest& request) const {
+    return log_.find_aborted(request);
+}
+
+void Replica::trace_transactions(const Effects& effects, const Input& input) {
+    if (!runtime_.trace.wants(runtime::TraceLevel::state)) return;
+    if (effects.append) {
+        log::BatchFacts facts = std::get<Produce>(input.event).facts;
+        facts.base_offset = effects.append->base_offset;
+        facts.last_offset = facts.base_offset + facts.last_offset.value();
+        trace_batch(runtime_.trace, setup_.name, facts);
+    }
+    if (effects.append_replicated) {
+        for (const log::BatchFacts& facts : std::get<Replicated>(input.event).batches)
+            trace_batch(runtime_.trace, setup_.name, facts);
+    }
+    if (!effects.is_stable_end_changed) return;
+    const State& state = partition_->state();
+    trace::emit(runtime_.trace,
+                kinds::LastStableOffsetMoved{setup_.name.topic,
+                                             setup_.name.index,
+                                             state.stable_end,
+                                             state.is_held});
+}
+
+// ---------------------------------------------------------------------------------- tiered storage
+
+Lineage Replica::lineage() const {
+    return {state()->epochs, state()->log_start, state()->log_end};
+}
+
+void Replica::set_copies(const Chain& chain) {
+    log_.set_copied_end(chain.covered_from(log_.local_start()));
+    run({Tiered{log_.local_start(), chain.whole_end}});
+}
+
+void Replica::advance_log_start(Offset to) {
+    to = std::min(to, state()->high_watermark);
+    log_.advance_log_start(to);
+    run({LogStartMoved{to}});
+}
+
+void Replica::start_from_store(const Requested& requested, storage::History history) {
+    if (!setup_.settings.is_tiered) return;
+    // The next response of the leader corrects it.
+    history.log_start = state()->log_start;
+    const Offset end = history.end;
+    history_ = std::move(history);
+    run({MovedToStore{requested, end}});
+    history_.reset();
+}
+
+// Called when the local start or remote.storage.enable may have changed.
+void Replica::report_local_start() {
+    if (!partition_ || state()->is_truncating) return;
+    if (setup_.settings.is_tiered) return run({Tiered{log_.local_start(), state()->copied_end}});
+    log_.set_copied_end(Offset(0));
+    if (state()->local_start > Offset(0) || state()->copied_end > Offset(0))
+        run({Tiered{Offset(0), Offset(0)}});
+    if (has_remote_part()) advance_log_start(log_.local_start());
+}
+
+// --------------------------------------------------------------------------------- log directories
+
+void Replica::set_directory(std::size_t directory, std::string path) {
+    place_ = {directory, directory};
+    if (path != log_.directory()) log_.set_directory(std::move(path));
+}
+
+void Replica::fail(const IoError& error) {
+    if (std::exchange(has_failed_, true)) return;
+    log_.cancel_move();
+    if (partition_) run({LogFailed{}});
+    // A lack of file descriptors (ENFILE, EMFILE) is no fault of a disk.
+    const bool is_of_disk = error.errno_value != 23 && error.errno_value != 24;
+    if (place_.directory == 0 || !is_of_disk)
+        return listener_.on_partition_failure(setup_.name, error);
+    listener_.on_following(*this);
+    listener_.on_directory_failure(place_.directory, error);
+}
+
+// Errors without a number, such as a corrupt batch, concern only this read.
+void Replica::note_read_error(const IoError& error) {
+    const bool is_of_disk = error.code == IoCode::failed && error.errno_value != 0;
+    if (is_of_disk && place_.directory > 0) listener_.on_directory_failure(place_.directory, error);
+}
+
+void Replica::want_directory(std::size_t directory) {
+    place_.wanted = directory;
+    log_.cancel_move();
+}
+
+void Replica::move(const storage::MovePlan& plan, runtime::IoDone<void> done) {
+    auto moved = [this, target = plan.target, done = std::move(done)](
+                     Expected<void, IoError> outcome) mutable {
+        if (log_.directory() == target) place_.directory = *place_.future;
+        done(std::move(outcome));
+        if (log_.failure()) fail(*log_.failure());
+    };
+    log_.move(plan, gate_.wrap(std::move(moved)));
 }
 
 }  // namespace glasslog::replication

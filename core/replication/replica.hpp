@@ -18,7 +18,7 @@
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 
 #include <array>
 #include <deque>
@@ -137,7 +137,7 @@ public:
     // `done` is called exactly once, even if the replica is closed first.
     void read(const storage::ReadRequest& request, runtime::IoDone<storage::ReadResult> done);
 
-    // For tiered storage (tiered/replica_tiers.cpp). The log must be open.
+    // For tiered storage. The log must be open.
     Lineage lineage() const;
     void set_copies(const Chain& chain);
     void advance_log_start(Offset to);

@@ -11,10 +11,10 @@
 #include "core/trace/kinds/markers.hpp"
 #include "core/trace/kinds/records.hpp"
 #include "core/trace/kinds/security.hpp"
-#include "core/trace/kinds/simulated/wire.hpp"
-#include "core/trace/kinds/simulated/worker.hpp"
-#include "core/trace/kinds/storage/tiered.hpp"
+#include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/kinds/wire.hpp"
+#include "core/trace/kinds/worker.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
 #include <fmt/format.h>

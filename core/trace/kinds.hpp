@@ -2,7 +2,7 @@
 
 // All event kinds, and AnyKind, which holds the fields of an event of any kind. To add a kind,
 // declare it in the header of its family and list it in kinds.cpp; its effect on snapshots is a
-// rule in core/trace/fold/.
+// rule in core/timeline/fold/.
 
 #include "core/base/bytes.hpp"
 #include "core/protocol/codec/fields.hpp"

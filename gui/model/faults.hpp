@@ -3,7 +3,7 @@
 // The faults that a user can inject into a simulation, as steps of the scenario language.
 
 #include "core/base/expected.hpp"
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/text/language.hpp"
 
 #include <span>

@@ -4,7 +4,7 @@
 // sender and when it arrives, only one of both: a node records when it received a request, and when
 // it sent the response.
 
-#include "core/trace/snapshot/timeline.hpp"
+#include "core/timeline/snapshot/timeline.hpp"
 
 #include <vector>
 

@@ -2,7 +2,7 @@
 
 // The numbers of the metrics pane.
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/text/language.hpp"
 
 #include <string>

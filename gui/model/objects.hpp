@@ -6,7 +6,7 @@
 //   transaction:shop   znode:/controller   session:72057594037927937
 //   batch:EVENT   message:EVENT   request:EVENT   event:EVENT
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 
 #include <optional>
 #include <string>

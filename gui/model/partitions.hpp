@@ -2,7 +2,7 @@
 
 // Facts about partitions and groups that several panes compute from a snapshot.
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 
 #include <string>
 #include <vector>

@@ -2,7 +2,7 @@
 
 // What a node is, as far as several panes need it.
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/text/language.hpp"
 
 namespace glasslog::gui {

@@ -3,8 +3,8 @@
 // One run as the window shows it: its events, the marks of its time axis, and the stops of its
 // lesson.
 
+#include "core/timeline/snapshot/timeline.hpp"
 #include "core/trace/file/writer.hpp"
-#include "core/trace/snapshot/timeline.hpp"
 #include "gui/model/text/language.hpp"
 
 #include <map>

@@ -2,7 +2,7 @@
 
 // Transactions and the contents of records, as text.
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/text/language.hpp"
 
 #include <map>

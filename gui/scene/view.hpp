@@ -2,7 +2,7 @@
 
 // All that a picture of the cluster depends on.
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/text/language.hpp"
 #include "gui/model/transactions.hpp"

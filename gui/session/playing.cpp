@@ -1,8 +1,8 @@
 // The part of Session that moves the time shown.
 
 #include "core/base/text/parse.hpp"
-#include "core/trace/fold/fold.hpp"
-#include "core/trace/query/event_index.hpp"
+#include "core/timeline/fold/fold.hpp"
+#include "core/timeline/query/event_index.hpp"
 #include "gui/model/flights.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/session/session.hpp"

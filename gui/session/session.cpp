@@ -1,6 +1,6 @@
 #include "gui/session/session.hpp"
 
-#include "core/trace/query/diff.hpp"
+#include "core/timeline/query/diff.hpp"
 #include "gui/model/faults.hpp"
 #include "gui/model/text/offers.hpp"
 #include "gui/model/text/verdict.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-// Where the events of a run come from. gui/sources implements it for the window, page/ for the
-// browser.
+// Where the events of a run come from. gui/window/sources implements it for the window, page/ for
+// the browser.
 
 #include "core/runtime/transport.hpp"
 #include "core/trace/event.hpp"

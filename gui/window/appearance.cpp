@@ -1,6 +1,6 @@
 #include "gui/window/appearance.hpp"
 
-#include "gui/export/painter.hpp"
+#include "gui/window/export/painter.hpp"
 
 #include <QApplication>
 #include <QLibraryInfo>

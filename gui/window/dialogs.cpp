@@ -2,9 +2,9 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/os/process.hpp"
-#include "gui/export/files.hpp"
 #include "gui/model/faults.hpp"
 #include "gui/scene/lesson_layout.hpp"
+#include "gui/window/export/files.hpp"
 #include "gui/window/main_window.hpp"
 
 #include <QAction>

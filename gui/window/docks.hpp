@@ -2,7 +2,7 @@
 
 // The docks of the window: one for each pane, arranged by a layout.
 
-#include "gui/panes/pane.hpp"
+#include "gui/window/panes/pane.hpp"
 
 #include <QObject>
 

@@ -1,9 +1,9 @@
 #include "gui/window/input.hpp"
 
 #include "core/os/trace/trace_files.hpp"
-#include "gui/export/painter.hpp"
-#include "gui/sources/cluster_source.hpp"
-#include "gui/sources/zookeeper/ensemble_source.hpp"
+#include "gui/window/export/painter.hpp"
+#include "gui/window/sources/cluster_source.hpp"
+#include "gui/window/sources/zookeeper/ensemble_source.hpp"
 
 #include <QDir>
 #include <QFileInfo>

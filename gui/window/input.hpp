@@ -3,7 +3,7 @@
 // What the window can open, and the lessons of the course.
 
 #include "gui/model/text/language.hpp"
-#include "gui/sources/simulator.hpp"
+#include "gui/window/sources/simulator.hpp"
 
 #include <QStringList>
 

@@ -3,9 +3,9 @@
 #include "core/base/check.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/text/verdict.hpp"
-#include "gui/panes/canvas.hpp"
 #include "gui/window/appearance.hpp"
 #include "gui/window/dialogs.hpp"
+#include "gui/window/panes/canvas.hpp"
 
 #include <QAction>
 #include <QApplication>

@@ -9,7 +9,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/direct/script_lines.hpp"
-#include "sim/drop_chunks.hpp"
+#include "sim/world/drop_chunks.hpp"
 
 #include <fmt/format.h>
 

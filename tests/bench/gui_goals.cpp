@@ -2,9 +2,9 @@
 // Uses the display if there is one.
 
 #include "core/os/process.hpp"
-#include "gui/panes/canvas.hpp"
 #include "gui/window/appearance.hpp"
 #include "gui/window/main_window.hpp"
+#include "gui/window/panes/canvas.hpp"
 #include "tests/core/trace/sample.hpp"
 #include "tests/support/web_client.hpp"
 

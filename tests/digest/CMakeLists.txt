@@ -1,4 +1,4 @@
 # A system test of tests/system/cluster runs it.
 add_executable(digest digest.cpp with_clients.cpp)
 add_dependencies(release_tests digest)
-target_link_libraries(digest PRIVATE glasslog_scenario glasslog_partitions glasslog_os glasslog_warnings)
+target_link_libraries(digest PRIVATE sim_run sim_direct core_os glasslog_warnings)

@@ -7,8 +7,8 @@
 #include "core/base/random.hpp"
 #include "core/client/cluster.hpp"
 #include "core/client/records.hpp"
-#include "sim/partitions/command.hpp"
-#include "sim/partitions/options.hpp"
+#include "sim/direct/partitions/command.hpp"
+#include "sim/direct/partitions/options.hpp"
 
 #include <array>
 #include <functional>

@@ -4,7 +4,7 @@
 #include "core/client/admin/replicas.hpp"
 #include "core/client/consumer/consumer.hpp"
 #include "core/client/producer/producer.hpp"
-#include "sim/partitions/world.hpp"
+#include "sim/direct/partitions/world.hpp"
 #include "tests/digest/script.hpp"
 
 #include <deque>

@@ -2,7 +2,7 @@
 // the body of a request. The lab checks the invariants after each.
 
 #include "core/protocol/codec/codec.hpp"
-#include "tests/core/coordinator/group/group_lab.hpp"
+#include "tests/core/coordinator/group/machine/group_lab.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-if(NOT TARGET glasslog_window)
+if(NOT TARGET gui_window)
     return()
 endif()
 find_package(Qt6 REQUIRED COMPONENTS Test)
@@ -10,11 +10,12 @@ glasslog_test(gui_test LABEL gui
         session/attach_test.cpp session/ensemble_test.cpp session/merged_test.cpp session/session_test.cpp
         window/export_test.cpp window/lessons_test.cpp window/window_test.cpp
         classroom/classroom_test.cpp classroom/room_test.cpp
-    DEPENDS glasslog_window Qt6::Test)
+    DEPENDS gui_window Qt6::Test)
 target_compile_options(gui_test PRIVATE -O0)  # compiles in half the time
 target_compile_definitions(gui_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glasslog>"
     GLASSLOG_GUI_BINARY="$<TARGET_FILE:glasslog-gui>")
 add_dependencies(gui_test glasslog glasslog-gui)
 set_tests_properties(gui_test PROPERTIES ENVIRONMENT "QT_QPA_PLATFORM=offscreen" COST 100)
 
-add_subdirectory(browser)
+add_subdirectory(page)
+add_subdirectory(window/browser)

@@ -2,7 +2,7 @@
 
 // Helpers for tests of a Scene.
 
-#include "core/trace/snapshot/timeline.hpp"
+#include "core/timeline/snapshot/timeline.hpp"
 #include "gui/scene/view.hpp"
 
 #include <algorithm>

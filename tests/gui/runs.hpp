@@ -3,7 +3,7 @@
 // Sources for tests of sessions and of the window.
 
 #include "gui/session/session.hpp"
-#include "gui/sources/simulator.hpp"
+#include "gui/window/sources/simulator.hpp"
 #include "tests/core/trace/sample.hpp"
 #include "tests/gui/describe.hpp"
 

@@ -3,8 +3,8 @@
 //
 // Seeds: GLASSLOG_SEEDS; else 3.
 
-#include "sim/scenario/parser/scenario_parser.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

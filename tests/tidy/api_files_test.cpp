@@ -31,7 +31,7 @@ std::string read(const fs::path& path) {
 Tree source_tree() {
     const fs::path root(GLASSLOG_SOURCE_DIR);
     Tree tree;
-    for (const char* top : {"core", "sim", "gui", "tests"}) {
+    for (const char* top : {"core", "sim", "gui", "cli", "tests"}) {
         for (const auto& entry : fs::recursive_directory_iterator(root / top)) {
             const std::string path = fs::relative(entry.path(), root).string();
             const bool is_source = path.ends_with(".cpp") || path.ends_with(".hpp") ||
@@ -85,7 +85,7 @@ TEST(ApiFilesTest, AnApiOfBrokersTakesFourFiles) {
 TEST(ApiFilesTest, AnApiOfTheControllerTakesFourFiles) {
     expect_files("ListPartitionReassignments",
                  "core/protocol/controller_api_list.hpp",
-                 "core/metadata/controller/partitions/reassignment.cpp");
+                 "core/metadata/controller/reassignment.cpp");
 }
 
 TEST(ApiFilesTest, TheDocumentedRecipeHasFourFiles) {

@@ -26,9 +26,9 @@ const std::string simulated = std::string("is_simu") + "lated";
 const std::string simulation = std::string("SIMU") + "LATION";
 
 const std::vector<Ban>& word_bans() {
-    static const std::vector<std::string> core_and_sim{"core/", "sim/"};
-    static const std::vector<std::string> everything{"core/", "sim/", "gui/", "page/", "tests/"};
-    static const std::vector<std::string> real_world{"core/os/", "core/cli/"};
+    static const std::vector<std::string> core_and_sim{"core/", "sim/", "cli/"};
+    static const std::vector<std::string> everything{"core/", "sim/", "gui/", "cli/", "tests/"};
+    static const std::vector<std::string> real_world{"core/os/", "cli/"};
     static const std::vector<Ban> list{
         {R"(\bunordered_\w+)",
          "std::map, a sorted vector or base/hash_map",
@@ -50,7 +50,7 @@ const std::vector<Ban>& word_bans() {
         {R"(\b(double|float)\b)",
          "Ratio, Duration or integers",
          core_and_sim,
-         {"core/cli/", "core/schema/serde/"},
+         {"cli/", "core/schema/serde/"},
          {"double", "float"}},
         {R"(\bstd::(thread|mutex|jthread|condition_variable|atomic|future|async)\b)"
          R"(|\bstd::(lock_guard|unique_lock)\b)",
@@ -93,24 +93,24 @@ const std::vector<Ban>& word_bans() {
 }
 
 const std::vector<Ban>& include_bans() {
-    static const std::vector<std::string> core_and_sim{"core/", "sim/"};
-    static const std::vector<std::string> real_world{"core/os/", "core/cli/", "core/schema/"};
+    static const std::vector<std::string> core_and_sim{"core/", "sim/", "cli/"};
+    static const std::vector<std::string> real_world{"core/os/", "cli/", "core/schema/"};
     static const std::vector<Ban> list{
         {R"(#include <(thread|mutex|atomic|condition_variable|future)>)"
          R"(|#include <(random|regex|iostream|locale|chrono)>)",
-         "core/os, core/cli or nothing",
+         "core/os, cli or nothing",
          core_and_sim,
          real_world,
          {"#include <"}},
         {R"(#include <(boost/asio|sys/|unistd|fcntl|netinet|arpa/|poll|csignal|pthread))",
          "core/os",
-         {"core/", "sim/", "gui/"},
+         {"core/", "sim/", "gui/", "cli/"},
          real_world,
          {"#include <"}},
         {R"(#include <Q)", "gui/", core_and_sim, {}, {"#include <Q"}},
         {R"(#include <Q)",
-         "gui/panes",
-         {"gui/model/", "gui/scene/", "gui/session/", "page/", "gui/classroom/"},
+         "gui/window",
+         {"gui/model/", "gui/scene/", "gui/session/", "gui/page/", "gui/classroom/"},
          {},
          {"#include <Q"}},
     };

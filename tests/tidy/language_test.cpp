@@ -57,7 +57,7 @@ TEST(LanguageTest, FindsAnExpression) {
 TEST(LanguageTest, AvoidsExpressionsThatWereMisread) {
     const fs::path root(GLASSLOG_SOURCE_DIR);
     for (const char* top :
-         {"README.md", "core", "docs", "gui", "page", "scenarios", "sim", "tests"}) {
+         {"README.md", "core", "docs", "gui", "cli", "scenarios", "sim", "tests"}) {
         std::vector<fs::path> files{root / top};
         if (fs::is_directory(files.front())) {
             files.clear();

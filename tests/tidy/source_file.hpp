@@ -3,6 +3,10 @@
 // A source file as the rules of the style guide see it.
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -68,6 +72,32 @@ inline bool contains_any(const std::string& line, const std::vector<std::string>
     return std::ranges::any_of(words, [&](const std::string& word) {
         return line.find(word) != std::string::npos;
     });
+}
+
+inline SourceFile source(std::string path, const std::string& text) {
+    SourceFile file{std::move(path), {}};
+    std::stringstream stream(text);
+    for (std::string line; std::getline(stream, line);)
+        file.lines.push_back(line);
+    return file;
+}
+
+// Every C++ file of the product and the tests.
+inline std::vector<SourceFile> tree() {
+    namespace fs = std::filesystem;
+    const fs::path root(GLASSLOG_SOURCE_DIR);
+    std::vector<SourceFile> files;
+    for (const char* top : {"core", "sim", "gui", "cli", "tests"}) {
+        for (const auto& entry : fs::recursive_directory_iterator(root / top)) {
+            const std::string path = fs::relative(entry.path(), root).string();
+            if (!ends_with(path, ".hpp") && !ends_with(path, ".cpp")) continue;
+            std::ifstream stream(entry.path());
+            const std::string text{std::istreambuf_iterator<char>(stream), {}};
+            files.push_back(source(path, text));
+        }
+    }
+    std::ranges::sort(files, {}, &SourceFile::path);
+    return files;
 }
 
 // Words and includes that a folder must not use.

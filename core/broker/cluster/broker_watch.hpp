@@ -10,7 +10,7 @@
 // waits for the session timeout.
 
 #include "core/base/ids.hpp"
-#include "core/metadata/service.hpp"
+#include "core/metadata/driver/service.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 

@@ -9,7 +9,7 @@
 #include "core/base/payload.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/broker/controller_apis.hpp"
-#include "core/metadata/service.hpp"
+#include "core/metadata/driver/service.hpp"
 #include "core/rpc/client.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"

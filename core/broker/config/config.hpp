@@ -10,8 +10,8 @@
 #include "core/base/time.hpp"
 #include "core/broker/cluster/lifecycle.hpp"
 #include "core/broker/config/security_config.hpp"
-#include "core/coordinator/group/options.hpp"
-#include "core/coordinator/transaction/options.hpp"
+#include "core/coordinator/group/machine/options.hpp"
+#include "core/coordinator/transaction/machine/options.hpp"
 #include "core/raft/options.hpp"
 #include "core/runtime/transport.hpp"
 

@@ -4,10 +4,10 @@
 
 #include "core/broker/broker.hpp"
 #include "core/broker/config/config.hpp"
-#include "core/metadata/service.hpp"
+#include "core/metadata/driver/service.hpp"
 #include "core/replication/replica_manager.hpp"
 #include "core/storage/log_directory.hpp"
-#include "core/zookeeper/kafka/options.hpp"
+#include "core/zookeeper_mode/options.hpp"
 
 namespace glasslog::broker {
 

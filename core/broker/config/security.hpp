@@ -1,7 +1,7 @@
 #pragma once
 
 // The security protocols of a node's listeners (listener.security.protocol.map). TLS itself is in
-// the transport that a Broker gets: core/cli/security.
+// the transport that a Broker gets: cli/node/broker/node_security.
 
 #include "core/broker/config/config.hpp"
 

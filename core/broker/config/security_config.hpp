@@ -1,7 +1,7 @@
 #pragma once
 
 // The settings of a node for logins and ACLs. What needs files or a library for TLS is filled in by
-// core/cli/security, or by the simulator. Reactors call the functions at the same time.
+// cli/node/broker/node_security, or by the simulator. Reactors call the functions at the same time.
 
 #include "core/base/expected.hpp"
 #include "core/base/security/secret.hpp"

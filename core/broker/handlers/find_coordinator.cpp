@@ -8,9 +8,9 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
-#include "core/coordinator/group_driver/service.hpp"
-#include "core/coordinator/share/state_coordinator.hpp"
-#include "core/coordinator/transaction_driver/transaction_topic.hpp"
+#include "core/coordinator/group/driver/service.hpp"
+#include "core/coordinator/share/machine/state_coordinator.hpp"
+#include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>

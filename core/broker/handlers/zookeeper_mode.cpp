@@ -6,7 +6,7 @@
 #include "core/protocol/messages/quorum/add_raft_voter.hpp"
 #include "core/protocol/messages/quorum/describe_quorum.hpp"
 #include "core/protocol/messages/quorum/remove_raft_voter.hpp"
-#include "core/zookeeper/kafka/coordination.hpp"
+#include "core/zookeeper_mode/coordination.hpp"
 
 #include <algorithm>
 

@@ -4,8 +4,8 @@
 #include "core/broker/handlers/fetch/consumer_sessions.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/reactor.hpp"
-#include "core/coordinator/group/coordinator.hpp"
-#include "core/coordinator/group_driver/service.hpp"
+#include "core/coordinator/group/driver/service.hpp"
+#include "core/coordinator/group/machine/coordinator.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -2,7 +2,7 @@
 
 #include "core/base/encoding/base64.hpp"
 #include "core/base/security/sha2.hpp"
-#include "core/metadata/scram.hpp"
+#include "core/metadata/access/scram.hpp"
 
 #include <fmt/format.h>
 

@@ -97,7 +97,6 @@ Screening<OffsetFetchRequest> screen_single_offsets(const Access& access,
 
 }  // namespace
 
-template <>
 Screening<FindCoordinatorRequest> screen_entries(const Access& access,
                                                  FindCoordinatorRequest& body,
                                                  Version version) {
@@ -125,7 +124,6 @@ Screening<FindCoordinatorRequest> screen_entries(const Access& access,
     return appending<FindCoordinatorRequest>(std::move(denied), &Response::coordinators);
 }
 
-template <>
 Screening<JoinGroupRequest> screen_entries(const Access& access,
                                            JoinGroupRequest& body,
                                            Version /*version*/) {
@@ -134,7 +132,6 @@ Screening<JoinGroupRequest> screen_entries(const Access& access,
                                           AclResource::group(body.group_id));
 }
 
-template <>
 Screening<SyncGroupRequest> screen_entries(const Access& access,
                                            SyncGroupRequest& body,
                                            Version /*version*/) {
@@ -143,7 +140,6 @@ Screening<SyncGroupRequest> screen_entries(const Access& access,
                                           AclResource::group(body.group_id));
 }
 
-template <>
 Screening<HeartbeatRequest> screen_entries(const Access& access,
                                            HeartbeatRequest& body,
                                            Version /*version*/) {
@@ -152,7 +148,6 @@ Screening<HeartbeatRequest> screen_entries(const Access& access,
                                           AclResource::group(body.group_id));
 }
 
-template <>
 Screening<LeaveGroupRequest> screen_entries(const Access& access,
                                             LeaveGroupRequest& body,
                                             Version /*version*/) {
@@ -161,7 +156,6 @@ Screening<LeaveGroupRequest> screen_entries(const Access& access,
                                            AclResource::group(body.group_id));
 }
 
-template <>
 Screening<ConsumerGroupHeartbeatRequest> screen_entries(const Access& access,
                                                         ConsumerGroupHeartbeatRequest& body,
                                                         Version /*version*/) {
@@ -178,7 +172,6 @@ Screening<ConsumerGroupHeartbeatRequest> screen_entries(const Access& access,
     }};
 }
 
-template <>
 Screening<OffsetCommitRequest> screen_entries(const Access& access,
                                               OffsetCommitRequest& body,
                                               Version /*version*/) {
@@ -192,7 +185,6 @@ Screening<OffsetCommitRequest> screen_entries(const Access& access,
     return {std::move(refusal)};
 }
 
-template <>
 Screening<OffsetFetchRequest> screen_entries(const Access& access,
                                              OffsetFetchRequest& body,
                                              Version version) {
@@ -221,7 +213,6 @@ Screening<OffsetFetchRequest> screen_entries(const Access& access,
     }};
 }
 
-template <>
 Screening<OffsetDeleteRequest> screen_entries(const Access& access,
                                               OffsetDeleteRequest& body,
                                               Version /*version*/) {
@@ -236,7 +227,6 @@ Screening<OffsetDeleteRequest> screen_entries(const Access& access,
     }};
 }
 
-template <>
 Screening<DescribeGroupsRequest> screen_entries(const Access& access,
                                                 DescribeGroupsRequest& body,
                                                 Version /*version*/) {
@@ -246,7 +236,6 @@ Screening<DescribeGroupsRequest> screen_entries(const Access& access,
         &Response::groups);
 }
 
-template <>
 Screening<ConsumerGroupDescribeRequest> screen_entries(const Access& access,
                                                        ConsumerGroupDescribeRequest& body,
                                                        Version /*version*/) {
@@ -260,7 +249,6 @@ Screening<ConsumerGroupDescribeRequest> screen_entries(const Access& access,
     }};
 }
 
-template <>
 Screening<DeleteGroupsRequest> screen_entries(const Access& access,
                                               DeleteGroupsRequest& body,
                                               Version /*version*/) {
@@ -270,7 +258,6 @@ Screening<DeleteGroupsRequest> screen_entries(const Access& access,
         &Response::results);
 }
 
-template <>
 Screening<ListGroupsRequest> screen_entries(const Access& access,
                                             ListGroupsRequest& /*body*/,
                                             Version /*version*/) {

@@ -101,7 +101,6 @@ Screening<Body> screen_share_state(const Access& access, const Body& body) {
 
 }  // namespace
 
-template <>
 Screening<ShareGroupHeartbeatRequest> screen_entries(const Access& access,
                                                      ShareGroupHeartbeatRequest& body,
                                                      Version /*version*/) {
@@ -110,7 +109,6 @@ Screening<ShareGroupHeartbeatRequest> screen_entries(const Access& access,
                          body.subscribed_topic_names.value_or(std::vector<std::string>()));
 }
 
-template <>
 Screening<StreamsGroupHeartbeatRequest> screen_entries(const Access& access,
                                                        StreamsGroupHeartbeatRequest& body,
                                                        Version /*version*/) {
@@ -120,21 +118,18 @@ Screening<StreamsGroupHeartbeatRequest> screen_entries(const Access& access,
         body.topology ? topics_in(body.topology->subtopologies) : std::vector<std::string>());
 }
 
-template <>
 Screening<ShareGroupDescribeRequest> screen_entries(const Access& access,
                                                     ShareGroupDescribeRequest& body,
                                                     Version /*version*/) {
     return screen_described(access, body);
 }
 
-template <>
 Screening<StreamsGroupDescribeRequest> screen_entries(const Access& access,
                                                       StreamsGroupDescribeRequest& body,
                                                       Version /*version*/) {
     return screen_described(access, body);
 }
 
-template <>
 Screening<StreamsGroupTopologyDescriptionUpdateRequest> screen_entries(
     const Access& access, StreamsGroupTopologyDescriptionUpdateRequest& body, Version /*version*/) {
     return screen_whole<StreamsGroupTopologyDescriptionUpdateRequest>(
@@ -143,7 +138,6 @@ Screening<StreamsGroupTopologyDescriptionUpdateRequest> screen_entries(
         AclResource::group(body.group_id));
 }
 
-template <>
 Screening<ShareFetchRequest> screen_entries(const Access& access,
                                             ShareFetchRequest& body,
                                             Version /*version*/) {
@@ -152,7 +146,6 @@ Screening<ShareFetchRequest> screen_entries(const Access& access,
                                            AclResource::group(body.group_id.value_or("")));
 }
 
-template <>
 Screening<ShareAcknowledgeRequest> screen_entries(const Access& access,
                                                   ShareAcknowledgeRequest& body,
                                                   Version /*version*/) {
@@ -161,7 +154,6 @@ Screening<ShareAcknowledgeRequest> screen_entries(const Access& access,
                                                  AclResource::group(body.group_id.value_or("")));
 }
 
-template <>
 Screening<AlterShareGroupOffsetsRequest> screen_entries(const Access& access,
                                                         AlterShareGroupOffsetsRequest& body,
                                                         Version /*version*/) {
@@ -170,7 +162,6 @@ Screening<AlterShareGroupOffsetsRequest> screen_entries(const Access& access,
                                                        AclResource::group(body.group_id));
 }
 
-template <>
 Screening<DeleteShareGroupOffsetsRequest> screen_entries(const Access& access,
                                                          DeleteShareGroupOffsetsRequest& body,
                                                          Version /*version*/) {
@@ -179,7 +170,6 @@ Screening<DeleteShareGroupOffsetsRequest> screen_entries(const Access& access,
                                                         AclResource::group(body.group_id));
 }
 
-template <>
 Screening<DescribeShareGroupOffsetsRequest> screen_entries(const Access& access,
                                                            DescribeShareGroupOffsetsRequest& body,
                                                            Version /*version*/) {
@@ -194,35 +184,30 @@ Screening<DescribeShareGroupOffsetsRequest> screen_entries(const Access& access,
     return appending<DescribeShareGroupOffsetsRequest>(std::move(denied), &Response::groups);
 }
 
-template <>
 Screening<InitializeShareGroupStateRequest> screen_entries(const Access& access,
                                                            InitializeShareGroupStateRequest& body,
                                                            Version /*version*/) {
     return screen_share_state(access, body);
 }
 
-template <>
 Screening<ReadShareGroupStateRequest> screen_entries(const Access& access,
                                                      ReadShareGroupStateRequest& body,
                                                      Version /*version*/) {
     return screen_share_state(access, body);
 }
 
-template <>
 Screening<WriteShareGroupStateRequest> screen_entries(const Access& access,
                                                       WriteShareGroupStateRequest& body,
                                                       Version /*version*/) {
     return screen_share_state(access, body);
 }
 
-template <>
 Screening<DeleteShareGroupStateRequest> screen_entries(const Access& access,
                                                        DeleteShareGroupStateRequest& body,
                                                        Version /*version*/) {
     return screen_share_state(access, body);
 }
 
-template <>
 Screening<ReadShareGroupStateSummaryRequest> screen_entries(const Access& access,
                                                             ReadShareGroupStateSummaryRequest& body,
                                                             Version /*version*/) {

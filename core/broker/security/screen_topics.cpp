@@ -70,28 +70,24 @@ WireError topic_denial(const Access& access,
     return access.require(operation, topic) ? WireError::none : topic.denial();
 }
 
-template <>
 Screening<ListOffsetsRequest> screen_entries(const Access& access,
                                              ListOffsetsRequest& body,
                                              Version /*version*/) {
     return screen_topics(access, AclOperation::describe, body);
 }
 
-template <>
 Screening<DeleteRecordsRequest> screen_entries(const Access& access,
                                                DeleteRecordsRequest& body,
                                                Version /*version*/) {
     return screen_topics(access, AclOperation::remove, body);
 }
 
-template <>
 Screening<DescribeProducersRequest> screen_entries(const Access& access,
                                                    DescribeProducersRequest& body,
                                                    Version /*version*/) {
     return screen_topics(access, AclOperation::read, body);
 }
 
-template <>
 Screening<OffsetForLeaderEpochRequest> screen_entries(const Access& access,
                                                       OffsetForLeaderEpochRequest& body,
                                                       Version /*version*/) {
@@ -108,7 +104,6 @@ Screening<OffsetForLeaderEpochRequest> screen_entries(const Access& access,
     return appending<OffsetForLeaderEpochRequest>(std::move(denied), &Response::topics);
 }
 
-template <>
 Screening<CreateTopicsRequest> screen_entries(const Access& access,
                                               CreateTopicsRequest& body,
                                               Version /*version*/) {
@@ -135,7 +130,6 @@ Screening<CreateTopicsRequest> screen_entries(const Access& access,
     }};
 }
 
-template <>
 Screening<CreatePartitionsRequest> screen_entries(const Access& access,
                                                   CreatePartitionsRequest& body,
                                                   Version /*version*/) {
@@ -149,7 +143,6 @@ Screening<CreatePartitionsRequest> screen_entries(const Access& access,
     return appending<CreatePartitionsRequest>(std::move(denied), &Response::results);
 }
 
-template <>
 Screening<DeleteTopicsRequest> screen_entries(const Access& access,
                                               DeleteTopicsRequest& body,
                                               Version /*version*/) {
@@ -168,7 +161,6 @@ Screening<DeleteTopicsRequest> screen_entries(const Access& access,
     return appending<DeleteTopicsRequest>(std::move(denied), &Response::responses);
 }
 
-template <>
 Screening<DescribeConfigsRequest> screen_entries(const Access& access,
                                                  DescribeConfigsRequest& body,
                                                  Version /*version*/) {
@@ -178,7 +170,6 @@ Screening<DescribeConfigsRequest> screen_entries(const Access& access,
                            &protocol::DescribeConfigsResponse::results);
 }
 
-template <>
 Screening<AlterConfigsRequest> screen_entries(const Access& access,
                                               AlterConfigsRequest& body,
                                               Version /*version*/) {
@@ -188,7 +179,6 @@ Screening<AlterConfigsRequest> screen_entries(const Access& access,
                            &protocol::AlterConfigsResponse::responses);
 }
 
-template <>
 Screening<IncrementalAlterConfigsRequest> screen_entries(const Access& access,
                                                          IncrementalAlterConfigsRequest& body,
                                                          Version /*version*/) {

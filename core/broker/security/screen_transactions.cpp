@@ -15,7 +15,6 @@ using protocol::Version;
 using protocol::WireError;
 using protocol::WriteTxnMarkersRequest;
 
-template <>
 Screening<InitProducerIdRequest> screen_entries(const Access& access,
                                                 InitProducerIdRequest& body,
                                                 Version /*version*/) {
@@ -32,7 +31,6 @@ Screening<InitProducerIdRequest> screen_entries(const Access& access,
 }
 
 // Brokers send version 4 and later. If one topic of a producer is denied, none is added.
-template <>
 Screening<AddPartitionsToTxnRequest> screen_entries(const Access& access,
                                                     AddPartitionsToTxnRequest& body,
                                                     Version version) {
@@ -58,7 +56,6 @@ Screening<AddPartitionsToTxnRequest> screen_entries(const Access& access,
     return {std::move(refusal)};
 }
 
-template <>
 Screening<AddOffsetsToTxnRequest> screen_entries(const Access& access,
                                                  AddOffsetsToTxnRequest& body,
                                                  Version /*version*/) {
@@ -70,7 +67,6 @@ Screening<AddOffsetsToTxnRequest> screen_entries(const Access& access,
     return screen_whole<Body>(access, AclOperation::read, AclResource::group(body.group_id));
 }
 
-template <>
 Screening<TxnOffsetCommitRequest> screen_entries(const Access& access,
                                                  TxnOffsetCommitRequest& body,
                                                  Version /*version*/) {
@@ -87,7 +83,6 @@ Screening<TxnOffsetCommitRequest> screen_entries(const Access& access,
     return {std::move(refusal)};
 }
 
-template <>
 Screening<EndTxnRequest> screen_entries(const Access& access,
                                         EndTxnRequest& body,
                                         Version /*version*/) {
@@ -97,7 +92,6 @@ Screening<EndTxnRequest> screen_entries(const Access& access,
 }
 
 // An operator with Alter can abort a hanging transaction (KIP-664).
-template <>
 Screening<WriteTxnMarkersRequest> screen_entries(const Access& access,
                                                  WriteTxnMarkersRequest& body,
                                                  Version /*version*/) {
@@ -116,7 +110,6 @@ Screening<WriteTxnMarkersRequest> screen_entries(const Access& access,
     return {std::move(refusal)};
 }
 
-template <>
 Screening<DescribeTransactionsRequest> screen_entries(const Access& access,
                                                       DescribeTransactionsRequest& body,
                                                       Version /*version*/) {
@@ -138,7 +131,6 @@ Screening<DescribeTransactionsRequest> screen_entries(const Access& access,
     }};
 }
 
-template <>
 Screening<ListTransactionsRequest> screen_entries(const Access& access,
                                                   ListTransactionsRequest& /*body*/,
                                                   Version /*version*/) {

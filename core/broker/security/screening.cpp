@@ -60,7 +60,6 @@ std::optional<AclOperation> cluster_operation(protocol::ApiKey key, protocol::Li
     return AclOperation::cluster_action;
 }
 
-template <>
 Screening<AlterReplicaLogDirsRequest> screen_entries(const Access& access,
                                                      AlterReplicaLogDirsRequest& body,
                                                      Version /*version*/) {
@@ -76,7 +75,6 @@ Screening<AlterReplicaLogDirsRequest> screen_entries(const Access& access,
     return {std::move(refusal)};
 }
 
-template <>
 Screening<ElectLeadersRequest> screen_entries(const Access& access,
                                               ElectLeadersRequest& body,
                                               Version /*version*/) {
@@ -93,7 +91,6 @@ Screening<ElectLeadersRequest> screen_entries(const Access& access,
     return screening;
 }
 
-template <>
 Screening<AlterPartitionReassignmentsRequest> screen_entries(
     const Access& access, AlterPartitionReassignmentsRequest& body, Version /*version*/) {
     using Response = protocol::AlterPartitionReassignmentsResponse;
@@ -107,7 +104,6 @@ Screening<AlterPartitionReassignmentsRequest> screen_entries(
     return screening;
 }
 
-template <>
 Screening<CreateDelegationTokenRequest> screen_entries(const Access& access,
                                                        CreateDelegationTokenRequest& body,
                                                        Version /*version*/) {

@@ -29,63 +29,66 @@ struct Screening {
 template <typename Body, typename... Others>
 concept OneOf = (std::is_same_v<Body, Others> || ...);
 
-// Requests whose entries have their own resources.
+// Screens a request whose entries have their own resources: removes the denied entries from `body`.
 template <typename Body>
-concept HasOwnScreening = OneOf<Body,
-                                protocol::ListOffsetsRequest,
-                                protocol::OffsetForLeaderEpochRequest,
-                                protocol::DeleteRecordsRequest,
-                                protocol::DescribeProducersRequest,
-                                protocol::CreateTopicsRequest,
-                                protocol::CreatePartitionsRequest,
-                                protocol::DeleteTopicsRequest,
-                                protocol::DescribeConfigsRequest,
-                                protocol::AlterConfigsRequest,
-                                protocol::IncrementalAlterConfigsRequest,
-                                protocol::FindCoordinatorRequest,
-                                protocol::JoinGroupRequest,
-                                protocol::SyncGroupRequest,
-                                protocol::HeartbeatRequest,
-                                protocol::LeaveGroupRequest,
-                                protocol::ConsumerGroupHeartbeatRequest,
-                                protocol::OffsetCommitRequest,
-                                protocol::OffsetFetchRequest,
-                                protocol::OffsetDeleteRequest,
-                                protocol::DescribeGroupsRequest,
-                                protocol::ConsumerGroupDescribeRequest,
-                                protocol::DeleteGroupsRequest,
-                                protocol::ListGroupsRequest,
-                                protocol::InitProducerIdRequest,
-                                protocol::AddPartitionsToTxnRequest,
-                                protocol::AddOffsetsToTxnRequest,
-                                protocol::TxnOffsetCommitRequest,
-                                protocol::EndTxnRequest,
-                                protocol::WriteTxnMarkersRequest,
-                                protocol::DescribeTransactionsRequest,
-                                protocol::ListTransactionsRequest,
-                                protocol::AlterReplicaLogDirsRequest,
-                                protocol::ElectLeadersRequest,
-                                protocol::AlterPartitionReassignmentsRequest,
-                                protocol::CreateDelegationTokenRequest,
-                                protocol::ShareGroupHeartbeatRequest,
-                                protocol::ShareGroupDescribeRequest,
-                                protocol::ShareFetchRequest,
-                                protocol::ShareAcknowledgeRequest,
-                                protocol::DescribeShareGroupOffsetsRequest,
-                                protocol::AlterShareGroupOffsetsRequest,
-                                protocol::DeleteShareGroupOffsetsRequest,
-                                protocol::InitializeShareGroupStateRequest,
-                                protocol::ReadShareGroupStateRequest,
-                                protocol::WriteShareGroupStateRequest,
-                                protocol::DeleteShareGroupStateRequest,
-                                protocol::ReadShareGroupStateSummaryRequest,
-                                protocol::StreamsGroupHeartbeatRequest,
-                                protocol::StreamsGroupDescribeRequest,
-                                protocol::StreamsGroupTopologyDescriptionUpdateRequest>;
+using EntryScreen = Screening<Body>(const Access& access, Body& body, protocol::Version version);
 
-// Defined for each of them in screen_*.cpp. Removes the denied entries from `body`.
-template <HasOwnScreening Body>
-Screening<Body> screen_entries(const Access& access, Body& body, protocol::Version version);
+// Each line declares an overload, which screening.cpp or one of the files screen_*.cpp defines.
+EntryScreen<protocol::ListOffsetsRequest> screen_entries;
+EntryScreen<protocol::OffsetForLeaderEpochRequest> screen_entries;
+EntryScreen<protocol::DeleteRecordsRequest> screen_entries;
+EntryScreen<protocol::DescribeProducersRequest> screen_entries;
+EntryScreen<protocol::CreateTopicsRequest> screen_entries;
+EntryScreen<protocol::CreatePartitionsRequest> screen_entries;
+EntryScreen<protocol::DeleteTopicsRequest> screen_entries;
+EntryScreen<protocol::DescribeConfigsRequest> screen_entries;
+EntryScreen<protocol::AlterConfigsRequest> screen_entries;
+EntryScreen<protocol::IncrementalAlterConfigsRequest> screen_entries;
+EntryScreen<protocol::FindCoordinatorRequest> screen_entries;
+EntryScreen<protocol::JoinGroupRequest> screen_entries;
+EntryScreen<protocol::SyncGroupRequest> screen_entries;
+EntryScreen<protocol::HeartbeatRequest> screen_entries;
+EntryScreen<protocol::LeaveGroupRequest> screen_entries;
+EntryScreen<protocol::ConsumerGroupHeartbeatRequest> screen_entries;
+EntryScreen<protocol::OffsetCommitRequest> screen_entries;
+EntryScreen<protocol::OffsetFetchRequest> screen_entries;
+EntryScreen<protocol::OffsetDeleteRequest> screen_entries;
+EntryScreen<protocol::DescribeGroupsRequest> screen_entries;
+EntryScreen<protocol::ConsumerGroupDescribeRequest> screen_entries;
+EntryScreen<protocol::DeleteGroupsRequest> screen_entries;
+EntryScreen<protocol::ListGroupsRequest> screen_entries;
+EntryScreen<protocol::InitProducerIdRequest> screen_entries;
+EntryScreen<protocol::AddPartitionsToTxnRequest> screen_entries;
+EntryScreen<protocol::AddOffsetsToTxnRequest> screen_entries;
+EntryScreen<protocol::TxnOffsetCommitRequest> screen_entries;
+EntryScreen<protocol::EndTxnRequest> screen_entries;
+EntryScreen<protocol::WriteTxnMarkersRequest> screen_entries;
+EntryScreen<protocol::DescribeTransactionsRequest> screen_entries;
+EntryScreen<protocol::ListTransactionsRequest> screen_entries;
+EntryScreen<protocol::AlterReplicaLogDirsRequest> screen_entries;
+EntryScreen<protocol::ElectLeadersRequest> screen_entries;
+EntryScreen<protocol::AlterPartitionReassignmentsRequest> screen_entries;
+EntryScreen<protocol::CreateDelegationTokenRequest> screen_entries;
+EntryScreen<protocol::ShareGroupHeartbeatRequest> screen_entries;
+EntryScreen<protocol::ShareGroupDescribeRequest> screen_entries;
+EntryScreen<protocol::ShareFetchRequest> screen_entries;
+EntryScreen<protocol::ShareAcknowledgeRequest> screen_entries;
+EntryScreen<protocol::DescribeShareGroupOffsetsRequest> screen_entries;
+EntryScreen<protocol::AlterShareGroupOffsetsRequest> screen_entries;
+EntryScreen<protocol::DeleteShareGroupOffsetsRequest> screen_entries;
+EntryScreen<protocol::InitializeShareGroupStateRequest> screen_entries;
+EntryScreen<protocol::ReadShareGroupStateRequest> screen_entries;
+EntryScreen<protocol::WriteShareGroupStateRequest> screen_entries;
+EntryScreen<protocol::DeleteShareGroupStateRequest> screen_entries;
+EntryScreen<protocol::ReadShareGroupStateSummaryRequest> screen_entries;
+EntryScreen<protocol::StreamsGroupHeartbeatRequest> screen_entries;
+EntryScreen<protocol::StreamsGroupDescribeRequest> screen_entries;
+EntryScreen<protocol::StreamsGroupTopologyDescriptionUpdateRequest> screen_entries;
+
+template <typename Body>
+concept HasOwnScreening = requires(const Access& access, Body& body, protocol::Version version) {
+    screen_entries(access, body, version);
+};
 
 // The operation on the cluster that another API needs. Empty if it needs none, or if its handler
 // checks the ACLs.

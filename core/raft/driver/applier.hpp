@@ -5,7 +5,7 @@
 // receives all records of earlier epochs before on_leadership (ReadyAtEpochStart).
 
 #include "core/raft/driver/metadata_log.hpp"
-#include "core/raft/replicated_log.hpp"
+#include "core/raft/driver/replicated_log.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 

@@ -16,8 +16,8 @@
 #include "core/raft/driver/metadata_log.hpp"
 #include "core/raft/driver/peers.hpp"
 #include "core/raft/driver/read_queue.hpp"
+#include "core/raft/driver/replicated_log.hpp"
 #include "core/raft/machine/raft.hpp"
-#include "core/raft/replicated_log.hpp"
 #include "core/raft/wire/wire.hpp"
 #include "core/runtime/gate.hpp"
 

@@ -12,7 +12,7 @@
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/job.hpp"
 #include "core/storage/log_directory.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 
 #include <memory>
 #include <optional>

@@ -1,5 +1,5 @@
 // Invariants of one node: of its state, and of every step. Invariants across nodes are in
-// sim/invariants.
+// sim/properties.
 
 #include "core/raft/machine/raft.hpp"
 

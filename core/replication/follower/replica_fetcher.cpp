@@ -2,9 +2,9 @@
 
 #include "core/protocol/messages/partitions/list_offsets.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
-#include "core/replication/follower/next_request.hpp"
 #include "core/replication/follower/received_batches.hpp"
 #include "core/replication/partition/isr.hpp"
+#include "core/replication/partition/next_request.hpp"
 #include "core/replication/tiered/remote_reads.hpp"
 #include "core/trace/log.hpp"
 

@@ -8,7 +8,7 @@
 #include "core/log/epoch_cache.hpp"
 #include "core/log/producer_state.hpp"
 #include "core/protocol/errors.hpp"
-#include "core/replication/follower/follower_events.hpp"
+#include "core/replication/partition/follower_events.hpp"
 #include "core/replication/partition/isr_events.hpp"
 #include "core/replication/partition/read_events.hpp"
 #include "core/replication/partition/state.hpp"

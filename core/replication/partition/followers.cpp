@@ -2,7 +2,7 @@
 // and asks the controller to change the ISR.
 
 #include "core/base/check.hpp"
-#include "core/replication/follower/fetch_proof.hpp"
+#include "core/replication/partition/fetch_proof.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/stepper.hpp"
 

@@ -1,7 +1,7 @@
 #include "core/replication/tiered/metadata_records.hpp"
 
 #include "core/base/encoding/murmur2.hpp"
-#include "core/metadata/controller/topics/topic_name.hpp"
+#include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/codec/message_codec.hpp"
 

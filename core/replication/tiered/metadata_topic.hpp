@@ -4,7 +4,7 @@
 // each partition that belongs to this reactor, also of those on other brokers: so a new replica
 // does not need to read the topic again (KAFKA-16105). It reads only when it is asked to.
 
-#include "core/metadata/broker_channel.hpp"
+#include "core/metadata/driver/broker_channel.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/replication/tiered/remote_log.hpp"
 #include "core/runtime/gate.hpp"

@@ -1,7 +1,7 @@
 #include "core/replication/tiered/remote_reads.hpp"
 
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/storage/tiered.hpp"
+#include "core/trace/kinds/tiered.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>

@@ -7,7 +7,7 @@
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/replication/tiered/object_cache.hpp"
 #include "core/replication/tiered/remote_log.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 
 #include <optional>
 #include <vector>

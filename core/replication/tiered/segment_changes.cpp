@@ -4,7 +4,7 @@
 #include "core/replication/tiered/object_cache.hpp"
 #include "core/replication/tiered/remote_tasks.hpp"
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/storage/tiered.hpp"
+#include "core/trace/kinds/tiered.hpp"
 
 #include <algorithm>
 #include <utility>

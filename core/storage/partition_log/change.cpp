@@ -1,6 +1,6 @@
 #include "core/base/check.hpp"
 #include "core/storage/partition_log/state.hpp"
-#include "core/trace/kinds/storage/tiered.hpp"
+#include "core/trace/kinds/tiered.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 // order, and syncs the active one on request. Private to storage.
 
 #include "core/storage/job.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 #include "core/storage/segment/segment.hpp"
 
 #include <deque>

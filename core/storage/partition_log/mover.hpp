@@ -12,7 +12,7 @@
 
 #include "core/runtime/gate.hpp"
 #include "core/storage/job.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 
 #include <map>
 #include <string>

@@ -557,4 +557,16 @@ void PartitionLog::Search::search_remaining_max(Offset base,
     locate(base, {log_.log_start_, std::nullopt}, std::move(search));
 }
 
+log::AbortedSearch PartitionLog::find_aborted(const ReadRequest& request) const {
+    return state_->find_aborted(request);
+}
+
+log::AbortedSearch PartitionLog::State::find_aborted(const ReadRequest& request) const {
+    log::AbortedSearch search{request.from, request.upto};
+    std::size_t index = segment_holding(request.from);
+    while (index < segments_.size() && search.add(segments_[index].aborted))
+        ++index;
+    return search;
+}
+
 }  // namespace glasslog::storage

@@ -4,7 +4,7 @@
 // sealed segments, and keeps the most recently used ones. Private to storage.
 
 #include "core/storage/job.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 #include "core/storage/segment/segment.hpp"
 
 #include <array>

@@ -9,8 +9,8 @@
 // calls wait until it ends.
 
 #include "core/storage/atomic_file.hpp"
-#include "core/storage/compaction/cleaner.hpp"
 #include "core/storage/names.hpp"
+#include "core/storage/partition_log/cleaner.hpp"
 #include "core/storage/partition_log/flusher.hpp"
 #include "core/storage/partition_log/mover.hpp"
 #include "core/storage/partition_log/remover.hpp"

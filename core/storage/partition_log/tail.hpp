@@ -2,7 +2,7 @@
 
 // Tail: the newest batches of a log in memory, so that readers at its end need no disk.
 
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 
 #include <deque>
 #include <memory>

@@ -3,7 +3,7 @@
 // QuorumPort: serves the other servers of the ensemble: Raft's requests, which are those of Kafka's
 // controllers (KIP-595), and what followers forward.
 
-#include "core/raft/replicated_log.hpp"
+#include "core/raft/driver/replicated_log.hpp"
 #include "core/rpc/server.hpp"
 #include "core/zookeeper/server/forwarder.hpp"
 

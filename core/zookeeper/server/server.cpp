@@ -1,7 +1,7 @@
 #include "core/zookeeper/server/server.hpp"
 
 #include "core/base/overloaded.hpp"
-#include "core/raft/snapshot_schedule.hpp"
+#include "core/raft/driver/snapshot_schedule.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper/server/client_links.hpp"
 #include "core/zookeeper/server/four_letter_words.hpp"

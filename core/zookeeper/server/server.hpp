@@ -4,8 +4,8 @@
 // the metadata quorum (raft::ReplicatedLog). The same class runs on a real machine and in the
 // simulator. docs/zookeeper.md.
 
+#include "core/raft/driver/replicated_log.hpp"
 #include "core/raft/machine/step_observer.hpp"
-#include "core/raft/replicated_log.hpp"
 #include "core/runtime/runtime.hpp"
 #include "core/zookeeper/member/member.hpp"
 #include "core/zookeeper/server/config.hpp"

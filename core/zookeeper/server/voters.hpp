@@ -4,7 +4,7 @@
 // in one step; the leader then adds and removes voters, one at a time, until they are its
 // participants. The reply waits for that, because the operator may then stop the removed servers.
 
-#include "core/raft/replicated_log.hpp"
+#include "core/raft/driver/replicated_log.hpp"
 #include "core/zookeeper/server/config.hpp"
 
 #include <variant>

@@ -1,7 +1,7 @@
 #include "gui/model/text/loss.hpp"
 
 #include "core/base/text/parse.hpp"
-#include "core/trace/query/event_index.hpp"
+#include "core/timeline/query/event_index.hpp"
 #include "gui/model/objects.hpp"
 
 #include <algorithm>

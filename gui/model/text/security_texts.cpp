@@ -1,7 +1,7 @@
 #include "gui/model/text/security_texts.hpp"
 
 #include "core/trace/kinds/security.hpp"
-#include "core/trace/kinds/simulated/wire.hpp"
+#include "core/trace/kinds/wire.hpp"
 
 namespace glasslog::gui {
 namespace {

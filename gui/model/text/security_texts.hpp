@@ -2,7 +2,7 @@
 
 // Logins, denials and attacks on the wire, as text.
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/text/language.hpp"
 
 namespace glasslog::gui {

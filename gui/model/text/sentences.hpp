@@ -2,7 +2,7 @@
 
 // Events and times as text, in the language of the user.
 
-#include "core/trace/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
 #include "gui/model/text/language.hpp"
 
 namespace glasslog::gui {

@@ -2,8 +2,8 @@
 
 // What the pane, the map and the inspector derive from the picture of ZooKeeper.
 
-#include "core/trace/snapshot/snapshot.hpp"
-#include "core/trace/snapshot/zookeeper_picture.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/zookeeper_picture.hpp"
 #include "gui/model/text/language.hpp"
 
 namespace glasslog::gui {

@@ -2,7 +2,7 @@
 
 // Chooses the znodes that fit into a given number of rows.
 
-#include "core/trace/snapshot/zookeeper_picture.hpp"
+#include "core/timeline/snapshot/zookeeper_picture.hpp"
 
 #include <string>
 #include <vector>

@@ -2,8 +2,8 @@
 
 // The data of znodes, and the events of ZooKeeper, as text.
 
-#include "core/trace/snapshot/snapshot.hpp"
-#include "core/trace/snapshot/zookeeper_picture.hpp"
+#include "core/timeline/snapshot/snapshot.hpp"
+#include "core/timeline/snapshot/zookeeper_picture.hpp"
 #include "gui/model/text/language.hpp"
 
 namespace glasslog::gui {

@@ -1,6 +1,6 @@
 // Quotas, credentials and settings: from a client through the controller to the image, and back.
 
-#include "core/metadata/scram.hpp"
+#include "core/metadata/access/scram.hpp"
 #include "core/protocol/messages/configs/alter_client_quotas.hpp"
 #include "core/protocol/messages/configs/alter_configs.hpp"
 #include "core/protocol/messages/configs/describe_client_quotas.hpp"

@@ -9,7 +9,7 @@
 #include "core/protocol/messages/topics/create_topics.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
 #include "core/rpc/client.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 #include <gtest/gtest.h>
 

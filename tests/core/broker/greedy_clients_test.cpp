@@ -1,8 +1,8 @@
 // Valid requests that would take much more memory or time than an honest client needs.
 
 #include "core/broker/handlers/auto_create.hpp"
-#include "core/coordinator/group_driver/group_shard.hpp"
-#include "core/coordinator/group_driver/service.hpp"
+#include "core/coordinator/group/driver/group_shard.hpp"
+#include "core/coordinator/group/driver/service.hpp"
 #include "core/protocol/messages/groups/find_coordinator.hpp"
 #include "core/protocol/messages/partitions/delete_records.hpp"
 #include "tests/core/broker/broker_lab.hpp"

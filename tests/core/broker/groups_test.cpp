@@ -1,4 +1,4 @@
-#include "core/coordinator/group_driver/service.hpp"
+#include "core/coordinator/group/driver/service.hpp"
 #include "core/protocol/messages/groups/find_coordinator.hpp"
 #include "core/protocol/messages/topics/create_partitions.hpp"
 #include "core/protocol/messages/topics/delete_topics.hpp"

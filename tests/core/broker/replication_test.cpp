@@ -5,9 +5,9 @@
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
-#include "core/replication/follower/fetch_proof.hpp"
-#include "sim/scenario/cluster/scenario_cluster.hpp"
-#include "sim/scenario/parser/scenario_parser.hpp"
+#include "core/replication/partition/fetch_proof.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
 #include "tests/core/metadata/registration.hpp"
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 // The transaction coordinator in a simulated cluster of three brokers, with a producer that sends
 // single requests and retries them.
 
-#include "core/coordinator/transaction_driver/transaction_topic.hpp"
+#include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/messages/groups/find_coordinator.hpp"
 #include "core/protocol/messages/topics/delete_topics.hpp"
@@ -11,8 +11,8 @@
 #include "core/protocol/messages/transactions/init_producer_id.hpp"
 #include "core/protocol/messages/transactions/list_transactions.hpp"
 #include "core/trace/kinds/transaction_coordinator.hpp"
-#include "sim/scenario/cluster/scenario_cluster.hpp"
-#include "sim/scenario/parser/scenario_parser.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
 #include "tests/core/broker/broker_lab.hpp"
 
 namespace glasslog::broker::test {

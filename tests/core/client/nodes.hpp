@@ -3,7 +3,7 @@
 // The programs of a simulated world with one real broker, "broker:9092", and clients.
 
 #include "core/broker/broker.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 #include <gtest/gtest.h>
 

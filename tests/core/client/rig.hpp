@@ -3,7 +3,7 @@
 // A simulated world with a fake broker on one node, and a second node for clients.
 
 #include "core/client/cluster.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 #include "tests/core/client/fake_broker.hpp"
 
 #include <gtest/gtest.h>

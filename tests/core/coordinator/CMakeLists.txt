@@ -1,20 +1,20 @@
 glasslog_test(coordinator_test LABEL fast
-    SOURCES group/consumer/assignment_test.cpp group/classic_test.cpp group/consumer_test.cpp group/group_lab.cpp
-        group/log_format_test.cpp group/offsets_test.cpp group/pending_offsets_test.cpp group/property_test.cpp
-        group/share/share_group_test.cpp group/streams/streams_group_test.cpp
-    DEPENDS glasslog_coordinator rapidcheck)
+    SOURCES group/machine/assignment_test.cpp group/machine/classic_test.cpp group/machine/consumer_test.cpp group/machine/group_lab.cpp
+        group/machine/log_format_test.cpp group/machine/offsets_test.cpp group/machine/pending_offsets_test.cpp group/machine/property_test.cpp
+        group/machine/share_group_test.cpp group/machine/streams_group_test.cpp
+    DEPENDS core_coordinator rapidcheck)
 set_target_properties(coordinator_test PROPERTIES UNITY_BUILD_BATCH_SIZE 10)
 
 glasslog_test(share_test LABEL fast
-    SOURCES share/dead_letters_test.cpp share/log_read_test.cpp share/share_partition_test.cpp
-        share/state_coordinator_test.cpp
-    DEPENDS glasslog_share rapidcheck)
+    SOURCES share/machine/dead_letters_test.cpp share/machine/log_read_test.cpp share/machine/share_partition_test.cpp
+        share/machine/state_coordinator_test.cpp
+    DEPENDS core_coordinator rapidcheck)
 
 glasslog_test(log_loader_test LABEL fast
     SOURCES log_loader_test.cpp ../replication/replica_lab.cpp
-    DEPENDS glasslog_coordinator_driver glasslog_sim)
+    DEPENDS core_coordinator sim_world)
 
 glasslog_test(transaction_test LABEL fast
-    SOURCES transaction/coordinator_test.cpp transaction/log_format_test.cpp transaction/property_test.cpp
-        transaction/transaction_lab.cpp
-    DEPENDS glasslog_transaction)
+    SOURCES transaction/machine/coordinator_test.cpp transaction/machine/log_format_test.cpp transaction/machine/property_test.cpp
+        transaction/machine/transaction_lab.cpp
+    DEPENDS core_coordinator)

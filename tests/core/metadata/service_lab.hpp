@@ -2,9 +2,9 @@
 
 // A metadata service on the simulated disk.
 
-#include "core/metadata/service.hpp"
+#include "core/metadata/driver/service.hpp"
 #include "core/storage/log_directory.hpp"
-#include "sim/disk/crash_test_node.hpp"
+#include "sim/world/disk/crash_test_node.hpp"
 #include "tests/core/metadata/registration.hpp"
 
 #include <gtest/gtest.h>

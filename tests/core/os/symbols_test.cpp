@@ -1,4 +1,4 @@
-// Only core/os and core/cli may use clocks, random numbers, files, sockets, threads or environment
+// Only core/os and cli may use clocks, random numbers, files, sockets, threads or environment
 // variables of the operating system. This test lists the symbols of all other archives with nm.
 
 #include "core/os/process.hpp"

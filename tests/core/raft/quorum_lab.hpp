@@ -3,10 +3,10 @@
 // A quorum in a simulated world: each node has a ReplicatedLog on its own disk and a server for
 // requests of the other nodes.
 
-#include "core/raft/replicated_log.hpp"
+#include "core/raft/driver/replicated_log.hpp"
 #include "core/rpc/server.hpp"
 #include "core/storage/log_directory.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 #include "tests/core/replication/partition_script.hpp"
 
 #include "core/base/overloaded.hpp"
-#include "core/replication/follower/next_request.hpp"
+#include "core/replication/partition/next_request.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include "core/metadata/controller/controller.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/replication/replica_manager.hpp"
-#include "sim/disk/crash_test_node.hpp"
+#include "sim/world/disk/crash_test_node.hpp"
 
 #include <gtest/gtest.h>
 

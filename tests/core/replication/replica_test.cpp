@@ -4,7 +4,7 @@
 
 #include "core/replication/fetch/follower_feeds.hpp"
 #include "core/replication/tiered/remote_reads.hpp"
-#include "sim/disk/crash_test_node.hpp"
+#include "sim/world/disk/crash_test_node.hpp"
 #include "tests/core/replication/replica_lab.hpp"
 
 #include <fmt/format.h>

@@ -7,7 +7,7 @@
 #include "core/rpc/client.hpp"
 #include "core/rpc/frame_buffer.hpp"
 #include "core/rpc/server.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 #include <gtest/gtest.h>
 

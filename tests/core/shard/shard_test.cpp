@@ -2,7 +2,7 @@
 
 #include "core/shard/shard.hpp"
 
-#include "sim/disk/crash_test_node.hpp"
+#include "sim/world/disk/crash_test_node.hpp"
 #include "tests/core/shard/counter.hpp"
 
 #include <gmock/gmock.h>

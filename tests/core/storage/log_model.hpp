@@ -4,7 +4,7 @@
 // a PartitionLog with it.
 
 #include "core/log/epoch_cache.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 #include "tests/core/storage/storage_lab.hpp"
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 #include "core/log/batch_facts.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/storage/names.hpp"
-#include "core/storage/partition_log.hpp"
-#include "sim/disk/crash_test_node.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
+#include "sim/world/disk/crash_test_node.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
+#include "core/timeline/query/export.hpp"
 #include "core/trace/event.hpp"
-#include "core/trace/query/export.hpp"
 #include "tests/core/trace/sample.hpp"
 
 #include <gtest/gtest.h>

@@ -4,10 +4,10 @@
 // power loss that tears the unsynced tail, and recovery.
 
 #include "core/base/check.hpp"
+#include "core/timeline/fold/fold.hpp"
+#include "core/timeline/snapshot/timeline.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/file/writer.hpp"
-#include "core/trace/fold/fold.hpp"
-#include "core/trace/snapshot/timeline.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,3 +1,3 @@
 glasslog_test(zookeeper_test LABEL fast
     SOURCES member/member_test.cpp server/config_test.cpp server/server_test.cpp tree/tree_test.cpp wire/codec_test.cpp
-    DEPENDS glasslog_zookeeper_server glasslog_sim)
+    DEPENDS core_zookeeper sim_world)

@@ -2,7 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/encoding/base64.hpp"
-#include "core/os/security/oauth/jwt.hpp"
+#include "core/os/security/jwt.hpp"
 
 #include <algorithm>
 

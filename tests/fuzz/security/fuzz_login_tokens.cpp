@@ -1,7 +1,7 @@
 // The input as a token of each SASL mechanism, for a broker and for a client. None may log in.
 
 #include "core/broker/security/mechanisms.hpp"
-#include "core/metadata/scram.hpp"
+#include "core/metadata/access/scram.hpp"
 #include "core/rpc/client_login.hpp"
 
 namespace glasslog::broker {

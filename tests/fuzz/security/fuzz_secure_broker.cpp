@@ -3,7 +3,7 @@
 
 #include "core/broker/broker.hpp"
 #include "core/metadata/image/image.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace glasslog::broker {
 namespace {

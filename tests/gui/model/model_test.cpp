@@ -5,7 +5,7 @@
 #include "gui/model/text/language.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/text/verdict.hpp"
-#include "gui/sources/observer.hpp"
+#include "gui/window/sources/observer.hpp"
 #include "tests/core/trace/sample.hpp"
 #include "tests/gui/describe.hpp"
 

@@ -1,7 +1,7 @@
 // A session that is attached to a real broker process.
 
 #include "gui/session/session.hpp"
-#include "gui/sources/cluster_source.hpp"
+#include "gui/window/sources/cluster_source.hpp"
 #include "tests/gui/window/window_lab.hpp"
 
 #include <QElapsedTimer>

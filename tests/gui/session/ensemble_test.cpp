@@ -3,11 +3,11 @@
 #include "gui/model/zookeeper/ensemble.hpp"
 
 #include "core/os/os_node.hpp"
-#include "core/trace/snapshot/zookeeper_picture.hpp"
+#include "core/timeline/snapshot/zookeeper_picture.hpp"
 #include "core/zookeeper/client/client.hpp"
 #include "gui/session/session.hpp"
-#include "gui/sources/zookeeper/ensemble_source.hpp"
-#include "gui/sources/zookeeper/server_sample.hpp"
+#include "gui/window/sources/zookeeper/ensemble_source.hpp"
+#include "gui/window/sources/zookeeper/server_sample.hpp"
 
 #include <QElapsedTimer>
 #include <QFile>

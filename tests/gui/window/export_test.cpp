@@ -1,10 +1,10 @@
 // Pictures and files. GLASSLOG_UPDATE=1 writes the golden pictures again.
 
 #include "core/os/process.hpp"
-#include "gui/export/files.hpp"
-#include "gui/export/painter.hpp"
 #include "gui/scene/logs/partition_logs_layout.hpp"
 #include "gui/scene/map/map_layout.hpp"
+#include "gui/window/export/files.hpp"
+#include "gui/window/export/painter.hpp"
 #include "tests/gui/runs.hpp"
 
 #include <QDir>

@@ -2,9 +2,9 @@
 
 // A window of 1366x768 that tests use by keys and mouse.
 
-#include "gui/panes/canvas.hpp"
 #include "gui/window/appearance.hpp"
 #include "gui/window/main_window.hpp"
+#include "gui/window/panes/canvas.hpp"
 #include "tests/gui/runs.hpp"
 
 #include <QAction>

@@ -1,4 +1,4 @@
-#include "gui/panes/events.hpp"
+#include "gui/window/panes/events.hpp"
 #include "tests/gui/window/window_lab.hpp"
 
 #include <QAccessible>

@@ -22,11 +22,11 @@ DEVIATIONS = {
         "std::max(before, replicated_end(state_, rules_, now_));",
         "std::max(before, replicated_end(state_, rules_, now_)) + (state_.local_end > before);"),
     "all random numbers of the simulator share one counter": (
-        "sim/keyed_random.cpp",
+        "sim/world/keyed_random.cpp",
         "const std::uint64_t n = slot.count++;",
         "const std::uint64_t n = slots_[0].count++;"),
     "a crash model keeps unsynced bytes": (
-        "sim/disk/power_loss.cpp",
+        "sim/world/disk/power_loss.cpp",
         "std::size_t keep = model.contents == Unsynced::kept ? f.unsynced.size() : 0;",
         "std::size_t keep = f.unsynced.size();"),
     "an index is rebuilt with a wrong position": (

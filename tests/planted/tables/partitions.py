@@ -2,15 +2,15 @@
 
 DEVIATIONS = {
     "a follower appends a response from before a change of the leader": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "           requested == next_request(state_);",
         "           requested.offset == next_request(state_).offset;"),
     "a follower truncates to the leader's end of an epoch that it does not have": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "    truncate_to(own.epoch == event.end.epoch ? std::min(own.end, event.end.end) : own.end);",
         "    truncate_to(event.end.end);"),
     "a follower fetches with the epoch of its leader, not of its last record": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "    return state.epochs.epoch_at(state.log_end - 1).value_or(no_leader_epoch);",
         "    return state.epochs.latest().value_or(no_leader_epoch);"),
     "a follower keeps epochs without records": (
@@ -19,19 +19,19 @@ DEVIATIONS = {
         "        state_.epochs.truncate_from_end(facts.base_offset);\n",
         ""),
     "a follower truncates to its own end of the leader's epoch": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "std::min(own.end, event.end.end) : own.end);",
         "std::max(own.end, event.end.end) : own.end);"),
     "a follower confirms records before it has written them": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "!state.is_truncating && state.local_end == state.log_end;",
         "!state.is_truncating;"),
     "a follower considers all its records committed": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "    state_.leader_high_watermark = event.high_watermark;",
         "    state_.leader_high_watermark = state_.log_end;"),
     "a follower below the leader's log start continues at the leader's end": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "restart_at(event.start);",
         "restart_at(event.end);"),
     "a follower keeps its producers after a truncation": (

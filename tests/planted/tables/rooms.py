@@ -24,7 +24,7 @@ ROOMS = {
     "client": Room("tests/core/client", CLUSTER),
     "os": Room("tests/core/os"),
     "trace": Room("tests/core/trace"),
-    "cli": Room("tests/core/cli"),
+    "cli": Room("tests/cli"),
     "sim": Room("tests/sim", CLUSTER),
     "gui": Room("tests/gui", label="gui"),  # its tests need Qt, which the build with sanitizers omits
 }
@@ -99,7 +99,7 @@ DEVIATIONS = {
         "state != nullptr && state->role == Role::leader &&",
         "state != nullptr &&", "shard", "check"),
     "a former incarnation of a broker may join an ISR": (
-        "core/metadata/controller/partitions/alter_partition.cpp",
+        "core/metadata/controller/alter_partition.cpp",
         "|| state.broker_epoch == broker->epoch;",
         "|| state.broker_epoch <= broker->epoch;", "metadata", "epoch"),
     "a heartbeat with a stale broker epoch is accepted": (
@@ -123,19 +123,19 @@ DEVIATIONS = {
         "        state_.wants_sync = true;\n",
         "", "replication", "fsync"),
     "a commit with a future member epoch is accepted": (
-        "core/coordinator/group/offsets.cpp",
+        "core/coordinator/group/machine/offsets.cpp",
         "if (epoch >= current.epoch) return epoch == current.epoch;",
         "if (epoch >= current.epoch) return true;", "groups", "epoch"),
     "metadata of exactly offset.metadata.max.bytes is rejected": (
-        "core/coordinator/group/offsets.cpp",
+        "core/coordinator/group/machine/offsets.cpp",
         "std::ssize(*text) > step.options.offsets.metadata_bytes_max",
         "std::ssize(*text) >= step.options.offsets.metadata_bytes_max", "groups", "boundary"),
     "EndTxn of any older epoch counts as a retry": (
-        "core/coordinator/transaction/step.cpp",
+        "core/coordinator/transaction/machine/step.cpp",
         "producer.epoch.value() + 1 == stored.producer.epoch.value();",
         "producer.epoch.value() + 1 <= stored.producer.epoch.value();", "transactions", "epoch"),
     "each added partition restarts the timeout of the transaction": (
-        "core/coordinator/transaction/step.cpp",
+        "core/coordinator/transaction/machine/step.cpp",
         "if (step.entry->stored.phase != Phase::ongoing) next.started = step.context.wall;\n    for (",
         "next.started = step.context.wall;\n    for (", "transactions", "check"),
     "a fetch session accepts an epoch that it has already seen": (
@@ -167,19 +167,19 @@ DEVIATIONS = {
         "    if (::fsync(directory.get()) != 0) return Unexpected{sync_error(errno, path)};\n",
         "", "os", "fsync"),
     "the picture of an instant omits the events of that instant": (
-        "core/trace/snapshot/timeline.cpp",
+        "core/timeline/snapshot/timeline.cpp",
         "return t < e.time;",
         "return t <= e.time;", "trace", "boundary"),
     "a reassignment also throttles the followers that are in sync": (
-        "core/cli/replicas/throttle.cpp",
+        "cli/admin/replicas/throttle.cpp",
         "            if (std::ranges::count(sources, id) > 0) continue;\n",
         "", "cli", "check"),
     "a new drift of a clock is set before the elapsed time is read": (
-        "sim/node_clock.cpp",
+        "sim/world/node_clock.cpp",
         "    const std::int64_t local = elapsed(engine_.now());\n",
         "    const std::int64_t local = (drift_ = parts_per_million, elapsed(engine_.now()));\n", "sim", "order"),
     "leader-candidate-complete ignores the eligible leader replicas": (
-        "sim/scenario/checks/replica_checks.cpp",
+        "sim/checkers/replica_checks.cpp",
         "state->eligible_leader_replicas.end());",
         "state->eligible_leader_replicas.begin());", "sim", "check"),
     "a response is not drawn at the instant of its sending": (

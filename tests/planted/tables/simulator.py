@@ -24,11 +24,11 @@ DEVIATIONS = {
         "static_cast<std::int64_t>(state.isr.size()) >= effective_min_isr(state);",
         "static_cast<std::int64_t>(state.isr.size()) + 1 >= effective_min_isr(state);", "replication"),
     "a follower truncates where the leader's epoch ends, even if its own ends earlier": (
-        "core/replication/follower/following.cpp",
+        "core/replication/partition/following.cpp",
         "own.epoch == event.end.epoch ? std::min(own.end, event.end.end) : own.end",
         "event.end.end", "replication"),
     "the last known leader is elected although other replicas are eligible": (
-        "core/metadata/controller/partitions/choose_leader.cpp",
+        "core/metadata/controller/choose_leader.cpp",
         "if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};",
         "if (!ballot.isr.empty()) return {};", "metadata"),
     "any clean-shutdown file proves that the logs of a broker are complete": (
@@ -44,7 +44,7 @@ DEVIATIONS = {
         "    if (entries.empty()) return;\n    append_all(",
         "    if (true) return;\n    append_all(", "storage"),
     "a classic group accepts the commit of a member with an older generation": (
-        "core/coordinator/group/offsets.cpp",
+        "core/coordinator/group/machine/offsets.cpp",
         "if (generation != group.classic.generation) return fail(",
         "if (generation > group.classic.generation) return fail(", "groups"),
     "the index of aborted transactions ignores the transactions that are still open": (

@@ -23,7 +23,7 @@ DEVIATIONS = {
         "void SegmentIndexes::seal() {\n    times_.maybe_append(largest_);",
         "void SegmentIndexes::seal() {"),
     "the recovery point passes epochs that are not durable": (
-        "core/storage/partition_log.cpp",
+        "core/storage/partition_log/partition_log.cpp",
         "return std::min(state_->recovery_point_, state_->unsaved_epochs_);",
         "return state_->recovery_point_;"),
     "the recovery point passes a segment that is not flushed": (

@@ -2,41 +2,41 @@
 
 DEVIATIONS = {
     "an added partition replaces the others of its topic": (
-        "core/coordinator/transaction/step.cpp",
+        "core/coordinator/transaction/machine/step.cpp",
         "        next.partitions[topic].insert(indexes.begin(), indexes.end());",
         "        next.partitions[topic] = {indexes.begin(), indexes.end()};"),
     "a repeated EndTxn succeeds whatever the outcome was": (
-        "core/coordinator/transaction/step.cpp",
+        "core/coordinator/transaction/machine/step.cpp",
         "if (stored.phase != wanted)",
         "if (false)"),
     "the coordinator does not compare epochs": (
-        "core/coordinator/transaction/step.cpp",
+        "core/coordinator/transaction/machine/step.cpp",
         "is_current = producer == stored.producer &&",
         "is_current ="),
     "a replaced producer gets the current epoch": (
-        "core/coordinator/transaction/step.cpp",
+        "core/coordinator/transaction/machine/step.cpp",
         "if (is_stale && request.current != step.entry->replaced)",
         "if (false)"),
     "a marker counts as written after NOT_LEADER_OR_FOLLOWER": (
-        "core/coordinator/transaction_driver/marker_sender.cpp",
+        "core/coordinator/transaction/driver/marker_sender.cpp",
         "        return error == protocol::WireError::none;",
         "        return error == protocol::WireError::none ||\n"
         "               error == protocol::WireError::not_leader_or_follower;"),
     "a loaded transaction has no timeout": (
-        "core/coordinator/transaction/coordinator.cpp",
+        "core/coordinator/transaction/machine/coordinator.cpp",
         "    replay(record, position, context);\n",
         "    replay(record, position, context);\n"
         "    if (record.value->phase == Phase::ongoing) state_.timers.cancel(record.id);\n"),
     "TxnOffsetCommit does not check the member": (
-        "core/coordinator/group/offsets.cpp",
+        "core/coordinator/group/machine/offsets.cpp",
         "    TRY(check_producer(step, request.commit, offsets));",
         ""),
     "OffsetFetch ignores require_stable": (
-        "core/coordinator/group/offsets.cpp",
+        "core/coordinator/group/machine/offsets.cpp",
         "if (step.client.requires_stable &&",
         "if (false &&"),
     "a new group coordinator loads pending offsets as committed": (
-        "core/coordinator/group/log_format.cpp",
+        "core/coordinator/group/machine/log_format.cpp",
         "offset->value && batch.is_transactional())",
         "offset->value && false)"),
     "a leader ignores that a marker has removed the guard": (

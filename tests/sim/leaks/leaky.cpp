@@ -1,9 +1,9 @@
 // A simulator with leaks of nondeterminism, for the test of `sim selfcheck`. With `use NAME`, the
 // world emits the log line "leaked VALUE" after one second.
 
-#include "core/cli/sim/program.hpp"
+#include "cli/sim/program.hpp"
 #include "core/trace/kinds/log.hpp"
-#include "sim/scenario/testbed.hpp"
+#include "sim/run/testbed.hpp"
 #include "tests/sim/leaks/build_leaks.hpp"
 
 #include <chrono>

@@ -3,7 +3,7 @@
 #include "core/broker/handlers/leader_hints.hpp"
 #include "core/broker/metrics/activity.hpp"
 #include "core/broker/reactor.hpp"
-#include "core/replication/follower/fetch_proof.hpp"
+#include "core/replication/partition/fetch_proof.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,7 +1,7 @@
 // The APIs of share groups for their members and for operators: heartbeat, describe, and their
 // start offsets. Sources: KIP-932, KIP-1226.
 
-#include "core/broker/handlers/groups/group_calls.hpp"
+#include "core/broker/handlers/group_calls.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/handlers/share/share_work.hpp"
 #include "core/broker/handlers/share/shares.hpp"

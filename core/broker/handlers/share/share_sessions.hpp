@@ -5,7 +5,7 @@
 // while its ShareFetch waits on the first. It ends when the connection that opened it closes.
 // Source: KIP-932.
 
-#include "core/coordinator/share/share_partition.hpp"
+#include "core/coordinator/share/machine/share_partition.hpp"
 #include "core/protocol/errors.hpp"
 #include "core/replication/requests.hpp"
 

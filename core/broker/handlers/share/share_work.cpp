@@ -1,6 +1,6 @@
 #include "core/broker/handlers/share/share_work.hpp"
 
-#include "core/broker/handlers/groups/group_calls.hpp"
+#include "core/broker/handlers/group_calls.hpp"
 #include "core/broker/handlers/share/shares.hpp"
 
 namespace glasslog::broker {

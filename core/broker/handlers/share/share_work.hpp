@@ -3,7 +3,7 @@
 // What a handler does for the coordinator of a share group: see coordinator::ShareWork.
 
 #include "core/broker/reactor.hpp"
-#include "core/coordinator/group/requests.hpp"
+#include "core/coordinator/group/machine/requests.hpp"
 
 namespace glasslog::broker {
 

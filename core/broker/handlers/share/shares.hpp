@@ -4,8 +4,8 @@
 // coordinators, and the fetches of its connections. Reactor 0 also has the sessions of the broker.
 
 #include "core/broker/handlers/share/share_sessions.hpp"
-#include "core/coordinator/share_driver/share_leaders.hpp"
-#include "core/coordinator/share_driver/state_service.hpp"
+#include "core/coordinator/share/driver/share_leaders.hpp"
+#include "core/coordinator/share/driver/state_service.hpp"
 
 namespace glasslog::broker {
 

@@ -1,10 +1,10 @@
 // A simulator with an invariant, a fault and a workload of its own. See docs/extending.md.
 
+#include "cli/sim/program.hpp"
 #include "core/base/text/parse.hpp"
-#include "core/cli/sim/program.hpp"
 #include "core/client/producer/producer.hpp"
-#include "sim/scenario/parser/token_reader.hpp"
-#include "sim/scenario/testbed.hpp"
+#include "sim/language/parser/token_reader.hpp"
+#include "sim/run/testbed.hpp"
 
 #include <algorithm>
 

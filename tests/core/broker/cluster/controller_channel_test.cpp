@@ -10,7 +10,7 @@
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/rpc/server.hpp"
 #include "core/storage/log_directory.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

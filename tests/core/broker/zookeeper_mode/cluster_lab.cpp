@@ -4,8 +4,8 @@
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
-#include "core/zookeeper/kafka/znodes.hpp"
 #include "core/zookeeper/server/server.hpp"
+#include "core/zookeeper_mode/znodes.hpp"
 
 namespace glasslog::broker::test {
 namespace {

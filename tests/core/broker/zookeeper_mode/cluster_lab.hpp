@@ -5,8 +5,8 @@
 
 #include "core/broker/broker.hpp"
 #include "core/rpc/client.hpp"
-#include "core/zookeeper/kafka/coordination.hpp"
-#include "sim/world.hpp"
+#include "core/zookeeper_mode/coordination.hpp"
+#include "sim/world/world.hpp"
 
 #include <gtest/gtest.h>
 

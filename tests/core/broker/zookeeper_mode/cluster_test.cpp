@@ -4,7 +4,7 @@
 #include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
 #include "core/protocol/messages/transactions/init_producer_id.hpp"
-#include "core/zookeeper/kafka/znodes.hpp"
+#include "core/zookeeper_mode/znodes.hpp"
 #include "tests/core/broker/zookeeper_mode/cluster_lab.hpp"
 
 #include <gmock/gmock.h>

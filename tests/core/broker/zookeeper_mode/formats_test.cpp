@@ -5,9 +5,9 @@
 #include "core/broker/config/config.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/frame.hpp"
-#include "core/zookeeper/kafka/config_znodes.hpp"
-#include "core/zookeeper/kafka/metadata_cache.hpp"
-#include "core/zookeeper/kafka/znodes.hpp"
+#include "core/zookeeper_mode/config_znodes.hpp"
+#include "core/zookeeper_mode/metadata_cache.hpp"
+#include "core/zookeeper_mode/znodes.hpp"
 #include "tests/support/golden.hpp"
 
 #include <gmock/gmock.h>

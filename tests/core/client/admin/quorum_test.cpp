@@ -2,7 +2,7 @@
 
 #include "core/client/admin/quorum.hpp"
 
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 #include "tests/core/client/fake_controller.hpp"
 
 #include <gmock/gmock.h>

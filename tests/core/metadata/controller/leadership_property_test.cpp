@@ -2,8 +2,8 @@
 // Whatever happens to the brokers, no clean election chooses a replica that lacks a committed
 // record (K3, KIP-966).
 
-#include "core/metadata/controller/partitions/choose_leader.hpp"
-#include "core/metadata/controller/partitions/elr.hpp"
+#include "core/metadata/controller/choose_leader.hpp"
+#include "core/metadata/controller/elr.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <gtest/gtest.h>

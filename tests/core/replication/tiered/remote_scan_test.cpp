@@ -1,7 +1,7 @@
 #include "core/replication/tiered/remote_scan.hpp"
 
 #include "core/protocol/batch/batch_builder.hpp"
-#include "sim/disk/crash_test_node.hpp"
+#include "sim/world/disk/crash_test_node.hpp"
 #include "tests/core/replication/tiered/kafka_segments.hpp"
 
 #include <gtest/gtest.h>

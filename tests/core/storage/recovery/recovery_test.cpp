@@ -1,5 +1,5 @@
 #include "core/storage/checkpoints.hpp"
-#include "core/storage/partition_log.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
 #include "tests/core/storage/storage_lab.hpp"
 
 #include <gmock/gmock.h>

@@ -3,7 +3,7 @@
 #include "core/zookeeper/server/server.hpp"
 
 #include "core/zookeeper/client/client.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,7 +1,7 @@
 // Transactions, compaction and values in the logs, in their pane, on the map and in the inspector.
 
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/storage/tiered.hpp"
+#include "core/trace/kinds/tiered.hpp"
 #include "gui/model/inspection.hpp"
 #include "gui/scene/groups_layout.hpp"
 #include "gui/scene/logs/partition_logs_layout.hpp"

@@ -1,0 +1,30 @@
+# The program glasslog. Its libraries are listed in cmake/rows.txt.
+glasslog_row(cli)
+target_link_libraries(cli_common PUBLIC CLI11::CLI11 nlohmann_json::nlohmann_json ${RE2})
+target_compile_definitions(cli_common PUBLIC GLASSLOG_VERSION="${PROJECT_VERSION}")
+# These only parse options and print, and compile in half the time like this.
+glasslog_cold(cli_admin cli_sim cli_up)
+set_source_files_properties(common/options.cpp PROPERTIES COMPILE_OPTIONS
+    "${GLASSLOG_COLD_FLAGS};$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
+
+# The program carries the lessons and exhibits.
+set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
+file(GLOB_RECURSE embedded CONFIGURE_DEPENDS RELATIVE ${scenarios} ${scenarios}/lessons/* ${scenarios}/exhibits/*)
+list(FILTER embedded INCLUDE REGEX "/[^./][^/]*\\.(scenario|direct|partitions|zookeeper|json|jsonl)$")
+list(TRANSFORM embedded PREPEND ${scenarios}/ OUTPUT_VARIABLE embedded_paths)
+add_custom_command(OUTPUT embedded_files.cpp VERBATIM COMMENT "Embedding lessons and exhibits"
+    COMMAND ${CMAKE_COMMAND} -DROOT=${scenarios} "-DFILES=${embedded}" -DOUTPUT=embedded_files.cpp
+        -P ${PROJECT_SOURCE_DIR}/cmake/embed_scenarios.cmake
+    DEPENDS ${embedded_paths} ${PROJECT_SOURCE_DIR}/cmake/embed_scenarios.cmake)
+target_sources(cli_common PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cpp)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+glasslog_program(glasslog main.cpp cli_node cli_client cli_up)
+if(GLASSLOG_SERDE)
+    add_dependencies(glasslog glasslog-serde)
+endif()
+
+# g++ 12 wrongly warns of an overlap in the assignment of a short string (GCC bug 105651).
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    target_compile_options(cli_client PRIVATE -Wno-restrict)
+endif()

@@ -1,0 +1,56 @@
+#pragma once
+
+// What `glasslog group` prints, and where `glasslog group reset` moves an offset.
+
+#include "cli/common/json.hpp"
+#include "core/client/admin/group_admin.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::cli {
+
+using TextRows = std::vector<std::vector<std::string>>;
+
+// Left-aligned columns, a line for each row. An empty cell is shown as "-", and a control character
+// as "?", because other clients choose the names of groups and members.
+std::string aligned_text(const TextRows& rows);
+
+// "orders:0,1 payments:2"
+std::string partition_set_text(const client::PartitionSet& partitions);
+
+// A partition that is assigned, or has a committed offset.
+struct PartitionProgress {
+    client::TopicPartition partition;
+    std::optional<Offset> committed;
+    std::optional<Offset> end;                    // empty if the leader is not available
+    std::string member_id;                        // of a share group: one of the members
+    std::optional<std::int64_t> unfinished = {};  // the lag in a share group
+};
+
+// Sorted, without the ends.
+std::vector<PartitionProgress> progress_of(const client::GroupDescription& group,
+                                           const client::CommittedOffsets& offsets);
+
+std::string group_text(const client::GroupDescription& group,
+                       const std::vector<PartitionProgress>& progress);
+Json group_json(const client::GroupDescription& group,
+                const std::vector<PartitionProgress>& progress);
+Json group_json(const client::GroupSummary& group);
+
+// "" and null for an unknown offset.
+std::string offset_cell(std::optional<Offset> offset);
+Json offset_json(std::optional<Offset> offset);
+
+// The first and the next offset of a partition.
+struct LogBounds {
+    Offset start;
+    Offset end;
+};
+
+// base + shift, limited to the log. `base` is not negative.
+Offset shifted_within(const LogBounds& log, Offset base, std::int64_t shift);
+
+}  // namespace glasslog::cli

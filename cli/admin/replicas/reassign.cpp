@@ -1,0 +1,415 @@
+#include "cli/admin/replicas/reassign.hpp"
+
+#include "cli/admin/replicas/log_ends.hpp"
+#include "core/os/process.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <iterator>
+#include <utility>
+
+namespace glasslog::cli {
+namespace {
+
+using client::ClientError;
+using client::TopicPartition;
+using client::TopicView;
+using protocol::WireError;
+
+constexpr Duration progress_interval = Duration::seconds(1);
+constexpr std::size_t plan_bytes_max = 256u << 20;
+
+// Whether a topic has replicas that a reassignment has throttled.
+bool is_throttled(const std::vector<client::ConfigEntry>& configs) {
+    return std::ranges::any_of(configs, [](const client::ConfigEntry& config) {
+        return config.source == protocol::ConfigSource::dynamic_topic &&
+               (config.name == leader_replicas || config.name == follower_replicas);
+    });
+}
+
+void print_changes(const Assignment& before, const Assignment& target) {
+    std::size_t unchanged_count = 0;
+    for (const auto& [partition, replicas] : target) {
+        const std::vector<NodeId>& old = before.at(partition);
+        if (old == replicas) {
+            ++unchanged_count;
+            continue;
+        }
+        fmt::print("{}: {} -> {}\n", partition.text(), nodes_text(old), nodes_text(replicas));
+    }
+    fmt::print("partitions to change: {}, unchanged: {}, replicas to copy: {}\n",
+               target.size() - unchanged_count,
+               unchanged_count,
+               copy_count(before, target));
+}
+
+// A plan file can name partitions that do not exist.
+Expected<void, InputError> check_known(const Assignment& current,
+                                       const Assignment& target,
+                                       const std::string& where) {
+    for (const auto& [partition, replicas] : target) {
+        if (current.contains(partition)) continue;
+        return Unexpected{InputError{where,
+                                     fmt::format("there is no partition {}", partition.text()),
+                                     "existing partitions",
+                                     "see all topics with: glasslog topic list"}};
+    }
+    return {};
+}
+
+Expected<void, InputError> check_brokers(const std::vector<client::BrokerView>& brokers,
+                                         const Assignment& target,
+                                         const std::string& where) {
+    std::vector<NodeId> known;
+    for (const client::BrokerView& broker : brokers)
+        known.push_back(broker.id);
+    for (const auto& [partition, replicas] : target) {
+        for (const NodeId id : replicas) {
+            if (std::ranges::count(known, id) > 0) continue;
+            return Unexpected{InputError{where,
+                                         fmt::format("there is no broker {}", id),
+                                         fmt::format("brokers of {}", nodes_text(known)),
+                                         {}}};
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+Reassigner::Reassigner(Session& session, const ReassignFlags& flags)
+    : session_(session),
+      flags_(flags),
+      admin_(session.runtime(), session.config()),
+      replicas_(session.runtime(), session.config()) {}
+
+ExitCode Reassigner::report(const ClientError& error) const {
+    return fail("reassign", error, flags_.client);
+}
+
+Reassigner::Result<Reassigner::Situation> Reassigner::look() {
+    auto topics = session_.wait<std::vector<TopicView>>(
+        [&](auto done) { admin_.list_topics(std::move(done)); });
+    if (!topics) return Unexpected{topics.error()};
+    auto brokers = session_.wait<std::vector<client::BrokerView>>(
+        [&](auto done) { replicas_.describe_brokers(std::move(done)); });
+    if (!brokers) return Unexpected{brokers.error()};
+    auto ongoing = session_.wait<client::Reassignments>(
+        [&](auto done) { replicas_.list_reassignments(std::move(done)); });
+    if (!ongoing) return Unexpected{ongoing.error()};
+    return Situation{std::move(*topics), std::move(*brokers), std::move(*ongoing)};
+}
+
+// --- the target ---------------------------------------------------------------------------------
+
+Expected<Assignment, InputError> Reassigner::balanced_target(const Situation& situation,
+                                                             const Assignment& chosen) const {
+    BalanceWish wish{.current = chosen, .brokers = {}};
+    if (flags_.replication_factor)
+        wish.replication_factor = static_cast<std::size_t>(*flags_.replication_factor);
+    if (flags_.brokers.empty()) {
+        std::ranges::copy_if(situation.brokers,
+                             std::back_inserter(wish.brokers),
+                             [](const client::BrokerView& broker) { return !broker.is_fenced; });
+        return balance(wish);
+    }
+    const std::vector<NodeId> ids = TRY(parse_nodes(flags_.brokers, "--brokers"));
+    TRY(check_brokers(situation.brokers, {{TopicPartition(), ids}}, "--brokers"));
+    std::ranges::copy_if(
+        situation.brokers,
+        std::back_inserter(wish.brokers),
+        [&](const client::BrokerView& broker) { return std::ranges::count(ids, broker.id) > 0; });
+    return balance(wish);
+}
+
+Expected<Assignment, InputError> Reassigner::find_target(const Situation& situation,
+                                                         const Assignment& current) const {
+    if (!flags_.plan_file.empty()) {
+        const auto text = os::read_file(flags_.plan_file, plan_bytes_max);
+        if (!text) return Unexpected{unreadable(text.error(), "a plan in JSON")};
+        Assignment target = TRY(parse_assignment(as_text(text->view()), flags_.plan_file));
+        TRY(check_known(current, target, flags_.plan_file));
+        TRY(check_brokers(situation.brokers, target, flags_.plan_file));
+        return target;
+    }
+    const auto partitions = TRY(select_partitions(situation.topics, flags_.selection));
+    Assignment chosen;
+    for (const TopicPartition& partition : partitions)
+        chosen[partition] = current.at(partition);
+    if (flags_.target.empty()) return balanced_target(situation, chosen);
+    const std::vector<NodeId> replicas = TRY(parse_nodes(flags_.target, "--to"));
+    if (chosen.size() > 1) {
+        return Unexpected{InputError{"--to",
+                                     fmt::format("used for {} partitions", chosen.size()),
+                                     "one partition, for example orders-0",
+                                     "spread several partitions with --brokers"}};
+    }
+    for (auto& [partition, target] : chosen)
+        target = replicas;
+    TRY(check_brokers(situation.brokers, chosen, "--to"));
+    return chosen;
+}
+
+// --- commands -----------------------------------------------------------------------------------
+
+ExitCode Reassigner::start() {
+    const auto situation = look();
+    if (!situation) return report(situation.error());
+    const Assignment current = current_assignment(situation->topics, situation->ongoing);
+    const auto target = find_target(*situation, current);
+    if (!target) return complain("reassign", target.error());
+    Assignment before;
+    for (const auto& [partition, replicas] : *target)
+        before[partition] = current.at(partition);
+    if (flags_.is_rehearsal) {
+        if (flags_.is_json) {
+            fmt::print("{}\n", to_text(cli::json_of(*target)));
+        } else {
+            print_changes(before, *target);
+        }
+        return ExitCode::done;
+    }
+    for (const client::BrokerView& broker : situation->brokers) {
+        const bool is_target = std::ranges::any_of(*target, [&](const auto& one) {
+            return std::ranges::count(one.second, broker.id) > 0;
+        });
+        if (!broker.is_fenced || !is_target) continue;
+        fmt::print(stderr,
+                   "glasslog reassign: node {} is not running; the reassignment cannot end before "
+                   "it is restarted\n",
+                   broker.id);
+    }
+    return carry_out(*situation, before, *target);
+}
+
+Reassigner::Result<client::PartitionResults> Reassigner::send(const Assignment& target) {
+    std::map<TopicPartition, std::optional<std::vector<NodeId>>> targets(target.begin(),
+                                                                         target.end());
+    return session_.wait<client::PartitionResults>(
+        [&](auto done) { replicas_.reassign(targets, std::move(done)); });
+}
+
+// Brokers first: their rate has no effect without the settings of a topic. A broker that is not
+// running cannot be changed, and copies nothing.
+Reassigner::Result<void> Reassigner::apply(const ThrottleChanges& changes,
+                                           const Situation& situation) {
+    for (const client::BrokerView& broker : situation.brokers) {
+        const auto change = changes.brokers.find(broker.id);
+        if (broker.is_fenced || change == changes.brokers.end()) continue;
+        TRY(session_.wait<void>([&](auto done) {
+            replicas_.alter_broker(broker.id, change->second, std::move(done));
+        }));
+    }
+    return session_.wait<void>(
+        [&](auto done) { replicas_.alter_topics(changes.topics, std::move(done)); });
+}
+
+ExitCode Reassigner::carry_out(const Situation& situation,
+                               const Assignment& before,
+                               const Assignment& target) {
+    if (flags_.throttle) {
+        const auto throttled =
+            apply(throttle(before, target, situation.ongoing, *flags_.throttle), situation);
+        if (!throttled) return report(throttled.error());
+    }
+    const auto results = send(target);
+    if (!results) return report(results.error());
+    if (flags_.is_json) {
+        Json json;
+        json["previous"] = cli::json_of(before);
+        json["plan"] = cli::json_of(target);
+        fmt::print("{}\n", to_text(json));
+    } else {
+        print_changes(before, target);
+    }
+    std::set<TopicPartition> started;
+    for (const auto& [partition, result] : *results) {
+        if (result.error == WireError::none) started.insert(partition);
+    }
+    const ExitCode code = report_results(*results, "started");
+    if (flags_.waits) {
+        const ExitCode waited = wait_for(started);
+        return code == ExitCode::done ? waited : code;
+    }
+    if (flags_.throttle && !flags_.is_json)
+        fmt::print("the throttle remains until you run: glasslog reassign --wait\n");
+    return code;
+}
+
+ExitCode Reassigner::report_results(const client::PartitionResults& results,
+                                    const std::string& done) const {
+    std::size_t failed_count = 0;
+    for (const auto& [partition, result] : results) {
+        if (result.error == WireError::none) continue;
+        ++failed_count;
+        fmt::print(stderr,
+                   "glasslog reassign: {}: {}\n",
+                   partition.text(),
+                   client::refused(result.error, result.message).text());
+    }
+    if (!flags_.is_json) fmt::print("{}: {}\n", done, results.size() - failed_count);
+    return failed_count == 0 ? ExitCode::done : ExitCode::failed;
+}
+
+ExitCode Reassigner::cancel() {
+    const auto situation = look();
+    if (!situation) return report(situation.error());
+    std::map<TopicPartition, std::optional<std::vector<NodeId>>> targets;
+    if (flags_.selection.names.empty()) {
+        for (const auto& [partition, reassignment] : situation->ongoing)
+            targets[partition] = std::nullopt;
+    } else {
+        const auto chosen = select_partitions(situation->topics, flags_.selection);
+        if (!chosen) return complain("reassign", chosen.error());
+        for (const TopicPartition& partition : *chosen) {
+            if (situation->ongoing.contains(partition)) targets[partition] = std::nullopt;
+        }
+    }
+    if (flags_.is_rehearsal) {
+        for (const auto& [partition, none] : targets)
+            fmt::print("would cancel {}\n", partition.text());
+        return ExitCode::done;
+    }
+    client::PartitionResults results;
+    if (!targets.empty()) {
+        auto answer = session_.wait<client::PartitionResults>(
+            [&](auto done) { replicas_.reassign(targets, std::move(done)); });
+        if (!answer) return report(answer.error());
+        results = std::move(*answer);
+    }
+    const ExitCode code = report_results(results, "cancelled");
+    const bool is_idle = targets.size() == situation->ongoing.size() && code == ExitCode::done;
+    if (!is_idle) return code;
+    const auto unthrottled = unthrottle_all();
+    return unthrottled ? code : report(unthrottled.error());
+}
+
+// --- progress -----------------------------------------------------------------------------------
+
+Reassigner::Result<Reassigner::Progresses> Reassigner::find_progress() {
+    const auto ongoing = session_.wait<client::Reassignments>(
+        [&](auto done) { replicas_.list_reassignments(std::move(done)); });
+    if (!ongoing) return Unexpected{ongoing.error()};
+    Progresses all;
+    std::map<NodeId, std::vector<TopicPartition>> wanted;
+    for (const auto& [partition, reassignment] : *ongoing) {
+        all[partition].reassignment = reassignment;
+        for (const NodeId id : reassignment.adding)
+            wanted[id].push_back(partition);
+        const auto topic = session_.wait<TopicView>(
+            [&](auto done) { admin_.describe_topic(partition.topic, std::move(done)); });
+        if (!topic || !topic->partitions.contains(partition.partition)) continue;
+        all[partition].leader = topic->partitions.at(partition.partition).leader;
+        if (all[partition].leader != no_node) wanted[all[partition].leader].push_back(partition);
+    }
+    const LogTable logs = find_logs(session_, replicas_, wanted);
+    for (auto& [partition, progress] : all) {
+        for (const NodeId id : progress.reassignment.adding)
+            progress.lags[id] = lag_of(logs, partition, progress.leader, id);
+    }
+    return all;
+}
+
+std::string Reassigner::text_of(const TopicPartition& partition, const Progress& progress) {
+    std::string text = partition.text() + ":";
+    for (const auto& [id, lag] : progress.lags) {
+        text += lag ? fmt::format(" to node {}: {} records behind;", id, *lag)
+                    : fmt::format(" to node {}: lag unknown;", id);
+    }
+    const std::vector<NodeId>& removing = progress.reassignment.removing;
+    if (!removing.empty()) text += fmt::format(" then off node {};", nodes_text(removing));
+    text.pop_back();
+    return text;
+}
+
+Json Reassigner::json_of(const Progresses& all) {
+    const auto ids = [](const std::vector<NodeId>& nodes) {
+        Json list = Json::array();
+        for (const NodeId id : nodes)
+            list.push_back(id.value());
+        return list;
+    };
+    Json json = Json::array();
+    for (const auto& [partition, progress] : all) {
+        Json one;
+        one["topic"] = partition.topic;
+        one["partition"] = partition.partition.value();
+        one["replicas"] = ids(progress.reassignment.replicas);
+        one["adding"] = ids(progress.reassignment.adding);
+        one["removing"] = ids(progress.reassignment.removing);
+        one["lag"] = Json::object();
+        for (const auto& [id, lag] : progress.lags)
+            one["lag"][fmt::format("{}", id)] = lag ? Json(*lag) : Json();
+        json.push_back(std::move(one));
+    }
+    return json;
+}
+
+ExitCode Reassigner::show_status() {
+    const auto all = find_progress();
+    if (!all) return report(all.error());
+    if (flags_.is_json) {
+        fmt::print("{}\n", to_text(json_of(*all)));
+        return ExitCode::done;
+    }
+    for (const auto& [partition, progress] : *all)
+        fmt::print("{}\n", text_of(partition, progress));
+    fmt::print("partitions in progress: {}\n", all->size());
+    return ExitCode::done;
+}
+
+ExitCode Reassigner::wait() {
+    const auto all = find_progress();
+    if (!all) return report(all.error());
+    std::set<TopicPartition> partitions;
+    for (const auto& [partition, progress] : *all)
+        partitions.insert(partition);
+    return wait_for(partitions);
+}
+
+// Prints each change of the progress.
+ExitCode Reassigner::wait_for(const std::set<TopicPartition>& partitions) {
+    std::string last;
+    while (true) {
+        auto all = find_progress();
+        if (!all) return report(all.error());
+        const bool is_idle = all->empty();
+        std::erase_if(*all, [&](const auto& one) { return !partitions.contains(one.first); });
+        if (all->empty()) {
+            if (!flags_.is_json) fmt::print("done: {}\n", partitions.size());
+            // The throttle of a broker also limits the reassignments of other commands.
+            if (!is_idle) return ExitCode::done;
+            const auto unthrottled = unthrottle_all();
+            return unthrottled ? ExitCode::done : report(unthrottled.error());
+        }
+        std::string now = fmt::format("in progress: {} of {}", all->size(), partitions.size());
+        now += "; " + text_of(all->begin()->first, all->begin()->second);
+        if (now != last && !flags_.is_json) {
+            fmt::print("{}\n", now);
+            std::fflush(stdout);
+        }
+        last = std::move(now);
+        if (!session_.pause(progress_interval)) return ExitCode::interrupted;
+    }
+}
+
+// Removes the settings of --throttle, if a topic has them.
+Reassigner::Result<void> Reassigner::unthrottle_all() {
+    const auto situation = look();
+    if (!situation) return Unexpected{situation.error()};
+    std::vector<std::string> throttled;
+    for (const TopicView& topic : situation->topics) {
+        const auto configs = session_.wait<std::vector<client::ConfigEntry>>(
+            [&](auto done) { admin_.describe_configs({.name = topic.name}, std::move(done)); });
+        if (configs && is_throttled(*configs)) throttled.push_back(topic.name);
+    }
+    if (throttled.empty()) return {};
+    const auto removed = apply(unthrottle(throttled, situation->brokers), *situation);
+    if (!removed) return Unexpected{removed.error()};
+    if (!flags_.is_json) fmt::print("removed the replication throttle\n");
+    return {};
+}
+
+}  // namespace glasslog::cli

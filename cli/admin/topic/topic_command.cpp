@@ -1,0 +1,241 @@
+// glasslog topic create|list|describe|delete.
+
+#include "cli/admin/replicas/selection.hpp"
+#include "cli/admin/topic/describe.hpp"
+#include "cli/common/commands.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/key_values.hpp"
+#include "cli/common/session.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/broker/config/config.hpp"
+#include "core/client/admin/admin.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace glasslog::cli {
+namespace {
+
+using client::CreatedTopic;
+using client::TopicView;
+
+struct TopicFlags {
+    ClientFlags client;
+    std::string topic;
+    std::int32_t partitions = -1;
+    std::int16_t replication_factor = -1;
+    std::string assignment;            // --replica-assignment
+    std::vector<std::string> configs;  // key=value
+    bool is_json = false;
+    bool is_tolerant = false;  // --if-exists, --if-not-exists
+    bool shows_internal = false;
+};
+
+// Connects to the cluster, and runs `work`.
+template <typename Work>
+ExitCode with_admin(const std::string& verb, const TopicFlags& flags, Work work) {
+    auto config = cluster_config(flags.client);
+    if (!config) return complain(verb, config.error());
+    Session session(*config);
+    client::Admin admin(session.runtime(), session.config());
+    return work(session, admin);
+}
+
+// "1:2,2:3": the replicas of partition 0, then those of partition 1, as kafka-topics.
+Expected<std::vector<std::vector<NodeId>>, InputError> parse_assignment(const std::string& text) {
+    std::vector<std::vector<NodeId>> partitions;
+    for (const std::string_view part : split_list(text, ',')) {
+        std::string nodes(part);
+        std::ranges::replace(nodes, ':', ',');
+        partitions.push_back(TRY(parse_nodes(nodes, "--replica-assignment")));
+        if (partitions.back().size() == partitions.front().size()) continue;
+        return Unexpected{InputError{"--replica-assignment",
+                                     "partitions have different numbers of replicas",
+                                     "the same number for all, for example 1:2,2:3,3:1",
+                                     {}}};
+    }
+    return partitions;
+}
+
+// A change that timed out may still be made.
+ExitCode fail_change(const std::string& verb,
+                     const client::ClientError& error,
+                     const TopicFlags& flags) {
+    const ExitCode code = fail(verb, error, flags.client);
+    if (error.code != protocol::WireError::request_timed_out) return code;
+    fmt::print(stderr,
+               "  {0} may still be {1}d: check with glasslog topic list; is a majority of the "
+               "controllers running? see glasslog quorum describe\n",
+               flags.topic,
+               verb.substr(verb.find(' ') + 1));
+    return code;
+}
+
+ExitCode create(const TopicFlags& flags) {
+    const auto configs = parse_key_values(flags.configs, "--config");
+    if (!configs) return complain("topic create", configs.error());
+    const auto assignment = parse_assignment(flags.assignment);
+    if (!assignment) return complain("topic create", assignment.error());
+    return with_admin("topic create", flags, [&](Session& session, client::Admin& admin) {
+        const auto created = session.wait<CreatedTopic>([&](auto done) {
+            admin.create_topic({.name = flags.topic,
+                                .partition_count = flags.partitions,
+                                .replication_factor = flags.replication_factor,
+                                .assignment = *assignment,
+                                .configs = *configs},
+                               std::move(done));
+        });
+        const bool is_there =
+            !created && created.error().code == protocol::WireError::topic_already_exists;
+        if (is_there && flags.is_tolerant) {
+            fmt::print("topic {} already exists\n", flags.topic);
+            return ExitCode::done;
+        }
+        if (!created) return fail_change("topic create", created.error(), flags);
+        warn_of_ignored("topic create", protocol::ConfigResourceType::topic, *configs);
+        fmt::print("created topic {}: {}, replication factor {}, id {}\n",
+                   created->name,
+                   counted(static_cast<std::uint64_t>(created->partition_count), "partition"),
+                   created->replication_factor,
+                   created->id);
+        return ExitCode::done;
+    });
+}
+
+ExitCode remove(const TopicFlags& flags) {
+    return with_admin("topic delete", flags, [&](Session& session, client::Admin& admin) {
+        const auto deleted = session.wait<void>(
+            [&](auto done) { admin.delete_topic(flags.topic, std::move(done)); });
+        const bool is_missing =
+            !deleted && deleted.error().code == protocol::WireError::unknown_topic_or_partition;
+        if (is_missing && flags.is_tolerant) {
+            fmt::print("topic {} does not exist\n", flags.topic);
+            return ExitCode::done;
+        }
+        if (!deleted) return fail_change("topic delete", deleted.error(), flags);
+        fmt::print("deleted topic {}\n", flags.topic);
+        return ExitCode::done;
+    });
+}
+
+Json view_json(const TopicView& topic) {
+    Json partitions = Json::array();
+    for (const auto& [index, partition] : topic.partitions) {
+        Json one;
+        one["partition"] = index.value();
+        one["leader"] = partition.leader.value();
+        one["leader_epoch"] = partition.leader_epoch.value();
+        one["replicas"] = Json::array();
+        for (const NodeId replica : partition.replicas)
+            one["replicas"].push_back(replica.value());
+        one["isr"] = Json::array();
+        for (const NodeId replica : partition.isr)
+            one["isr"].push_back(replica.value());
+        partitions.push_back(std::move(one));
+    }
+    Json json;
+    json["name"] = topic.name;
+    json["id"] = topic.id.text();
+    json["is_internal"] = topic.is_internal;
+    json["partitions"] = std::move(partitions);
+    return json;
+}
+
+ExitCode list(const TopicFlags& flags) {
+    return with_admin("topic list", flags, [&](Session& session, client::Admin& admin) {
+        const auto topics = session.wait<std::vector<TopicView>>(
+            [&](auto done) { admin.list_topics(std::move(done)); });
+        if (!topics) return fail("topic list", topics.error(), flags.client);
+        Json all = Json::array();
+        for (const TopicView& topic : *topics) {
+            if (topic.is_internal && !flags.shows_internal) continue;
+            all.push_back(view_json(topic));
+            if (!flags.is_json) fmt::print("{}\n", topic.name);
+        }
+        if (flags.is_json) fmt::print("{}\n", to_text(all));
+        return ExitCode::done;
+    });
+}
+
+void add_topic_name(CLI::App& verb, TopicFlags& flags) {
+    verb.add_option("topic,--topic", flags.topic, "Name of the topic (or --topic NAME)")
+        ->required();
+}
+
+CLI::App* add_one(CLI::App& topic, const std::string& name, const std::string& about) {
+    return topic.add_subcommand(name, about);
+}
+
+void add_create(CLI::App& topic, const std::shared_ptr<TopicFlags>& flags, Action& action) {
+    CLI::App* verb = add_one(topic, "create", "Create a topic");
+    add_topic_name(*verb, *flags);
+    auto* partitions =
+        verb->add_option("--partitions N",
+                         flags->partitions,
+                         "Number of partitions (default: num.partitions of the brokers)")
+            ->check(CLI::Range(1, 100'000));
+    auto* factor = verb->add_option("--replication-factor N",
+                                    flags->replication_factor,
+                                    "Replicas of each partition (default: "
+                                    "default.replication.factor of the brokers)")
+                       ->check(CLI::Range(1, 32'767));
+    verb->add_option("--replica-assignment ID:ID,...",
+                     flags->assignment,
+                     "The brokers of each partition, the preferred leader first")
+        ->excludes(partitions)
+        ->excludes(factor);
+    verb->add_option("--config KEY=VALUE",
+                     flags->configs,
+                     "Topic setting, for example retention.ms=60000; can be repeated");
+    verb->add_flag("--if-not-exists", flags->is_tolerant, "Succeed if the topic already exists");
+    add_client_flags(*verb, flags->client);
+    verb->footer(
+        "Examples:\n"
+        "  glasslog topic create orders --partitions 3\n"
+        "  glasslog topic create events --config retention.ms=60000 --if-not-exists\n"
+        "  glasslog topic create payments --replica-assignment 1:2:3,2:3:1");
+    verb->callback([flags, &action] { action = [flags] { return create(*flags); }; });
+}
+
+}  // namespace
+
+void add_topic_verb(CLI::App& app, Action& action) {
+    CLI::App* topic = app.add_subcommand("topic", "Create, list, describe and delete topics");
+    topic->require_subcommand(1);
+    topic->footer(
+        "Examples:\n"
+        "  glasslog topic create orders --partitions 3\n"
+        "  glasslog topic list\n"
+        "  glasslog topic describe orders --json");
+    auto flags = std::make_shared<TopicFlags>();
+
+    add_create(*topic, flags, action);
+
+    CLI::App* verb = add_one(*topic, "list", "List topics");
+    verb->add_flag("--internal", flags->shows_internal, "Include internal topics");
+    verb->add_flag("--json", flags->is_json, "Print a JSON array");
+    add_client_flags(*verb, flags->client);
+    verb->footer("Examples:\n  glasslog topic list --bootstrap-server 127.0.0.1:9092");
+    verb->callback([flags, &action] { action = [flags] { return list(*flags); }; });
+
+    auto describe_flags = std::make_shared<DescribeFlags>();
+    verb = add_one(*topic, "describe", "Show partitions, leaders, replicas and settings");
+    add_describe_flags(*verb, *describe_flags);
+    verb->callback([describe_flags, &action] {
+        action = [describe_flags] { return describe_topics(*describe_flags); };
+    });
+
+    verb = add_one(*topic, "delete", "Delete a topic and its records");
+    add_topic_name(*verb, *flags);
+    verb->add_flag("--if-exists", flags->is_tolerant, "Succeed if the topic does not exist");
+    add_client_flags(*verb, flags->client);
+    verb->footer("Examples:\n  glasslog topic delete orders");
+    verb->callback([flags, &action] { action = [flags] { return remove(*flags); }; });
+}
+
+}  // namespace glasslog::cli

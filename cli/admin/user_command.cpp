@@ -1,0 +1,136 @@
+// glasslog user: adds, lists and removes the users of SCRAM.
+
+#include "cli/common/commands.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/session.hpp"
+#include "core/client/admin/access.hpp"
+#include "core/os/machine.hpp"
+#include "core/os/process.hpp"
+
+#include <fmt/format.h>
+
+namespace glasslog::cli {
+namespace {
+
+struct UserFlags {
+    ClientFlags client;
+    std::string name;
+    std::string mechanism;  // empty: both
+    std::string password_file;
+    bool is_json = false;
+};
+
+Expected<Secret, InputError> password_of(const UserFlags& flags) {
+    std::string text;
+    if (flags.password_file.empty()) {
+        text = os::read_password("Password: ");
+    } else {
+        const auto bytes = os::read_file(flags.password_file, 1 << 16);
+        if (!bytes) return Unexpected{unreadable(bytes.error(), "a file with the password")};
+        text = as_text(bytes->view());
+    }
+    text.resize(std::min(text.size(), text.find_first_of("\r\n")));
+    if (!text.empty()) return Secret(std::move(text));
+    return Unexpected{
+        InputError{"password", "it is empty", {}, "type it, pipe it in, or use --password-file"}};
+}
+
+void print_users(const client::ScramUsers& users, const UserFlags& flags) {
+    Json all = Json::array();
+    for (const auto& [user, mechanisms] : users) {
+        if (!flags.is_json) fmt::print("{}  {}\n", user, fmt::join(mechanisms, ", "));
+        all.push_back({{"user", user}, {"mechanisms", mechanisms}});
+    }
+    if (flags.is_json) fmt::print("{}\n", to_text(all));
+}
+
+// A request can change only one mechanism of a user.
+Expected<void, client::ClientError> manage_users(const std::string& command,
+                                                 const UserFlags& flags,
+                                                 const Secret& password,
+                                                 Session& session) {
+    client::Cluster cluster(session.runtime(), session.config());
+    client::Retries retries(cluster);
+    std::vector<std::string> mechanisms{"SCRAM-SHA-256", "SCRAM-SHA-512"};
+    if (command != "add") {
+        auto users = TRY(session.wait<client::ScramUsers>(
+            [&](auto done) { client::describe_users(retries, std::move(done)); }));
+        if (command == "list") {
+            print_users(users, flags);
+            return {};
+        }
+        mechanisms = users[flags.name];
+    }
+    if (!flags.mechanism.empty()) mechanisms = {flags.mechanism};
+    if (mechanisms.empty())
+        return Unexpected{
+            client::refused(protocol::WireError::resource_not_found, "there is no such user")};
+    for (const std::string& mechanism : mechanisms) {
+        TRY(session.wait<void>([&](auto done) {
+            client::alter_user(retries,
+                               {mechanism, flags.name, password},
+                               session.runtime().random,
+                               std::move(done));
+        }));
+        fmt::print("{} {} for {}\n",
+                   command == "add" ? "set the password of" : "removed",
+                   flags.name,
+                   mechanism);
+    }
+    return {};
+}
+
+ExitCode run_user(const std::string& command, const UserFlags& flags) {
+    const std::string verb = "user " + command;
+    auto config = cluster_config(flags.client);
+    if (!config) return complain(verb, config.error());
+    const auto password = command == "add" ? password_of(flags) : Secret();
+    if (!password) return complain(verb, password.error());
+    Session session(std::move(*config));
+    const auto done = manage_users(command, flags, *password, session);
+    return done ? ExitCode::done : fail(verb, done.error(), flags.client);
+}
+
+void add_user_command(CLI::App& user,
+                      const std::string& command,
+                      const char* about,
+                      Action& action) {
+    CLI::App* verb = user.add_subcommand(command, about);
+    auto flags = std::make_shared<UserFlags>();
+    if (command == "list") {
+        verb->add_flag("--json", flags->is_json, "Print a JSON array");
+    } else {
+        verb->add_option("name", flags->name, "Name of the user")->required();
+        verb->add_option("--mechanism NAME",
+                         flags->mechanism,
+                         "SCRAM-SHA-256 or SCRAM-SHA-512 (default: both)")
+            ->check(CLI::IsMember({"SCRAM-SHA-256", "SCRAM-SHA-512"}));
+    }
+    if (command == "add")
+        verb->add_option("--password-file FILE",
+                         flags->password_file,
+                         "File with the password in its first line (default: standard input)");
+    add_client_flags(*verb, flags->client);
+    verb->callback([flags, command, &action] {
+        action = [flags, command] { return run_user(command, *flags); };
+    });
+}
+
+}  // namespace
+
+void add_user_verb(CLI::App& app, Action& action) {
+    CLI::App* user =
+        app.add_subcommand("user", "Add, list and remove users with a password (SCRAM)");
+    user->require_subcommand(1);
+    user->footer(
+        "What 'add' sends is enough to log in, so use TLS or the loopback.\n"
+        "Examples:\n"
+        "  glasslog user add alice\n"
+        "  glasslog user add bob --password-file bob.txt --command-config admin.properties\n"
+        "  glasslog user list");
+    add_user_command(*user, "add", "Add a user, or change the password", action);
+    add_user_command(*user, "list", "List the users", action);
+    add_user_command(*user, "remove", "Remove a user; open connections and ACLs stay", action);
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,61 @@
+#pragma once
+
+// Reads a topic alone or in a group, for `glasslog consume` and `glasslog perf consume`.
+
+#include "cli/common/session.hpp"
+#include "core/client/group/group_config.hpp"
+#include "core/client/records.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::cli {
+
+struct MemberFlags {
+    std::optional<std::string> group;
+    std::optional<std::string> protocol;
+    std::optional<std::string> assignor;
+    std::optional<std::string> instance_id;
+    std::optional<std::int64_t> session_timeout_ms;
+    bool is_regex = false;
+    bool skips_commits = false;
+    bool prints_rebalances = false;
+
+    friend bool operator==(const MemberFlags&, const MemberFlags&) = default;
+};
+
+struct ReadFlags {
+    ClientFlags client;
+    MemberFlags member;
+    std::string topic;
+    std::vector<std::int32_t> partitions;
+    bool is_from_beginning = false;
+    std::string offset;  // a number, earliest or latest
+    std::optional<std::int64_t> from_time_ms;
+    std::optional<std::uint64_t> messages_max;
+    std::optional<std::int64_t> timeout_ms;
+    bool stops_at_end = false;
+    std::string isolation = "read_uncommitted";
+    std::size_t poll_records_max = 10'000;  // no heartbeat is sent while the sink handles them
+};
+
+// --group and the options that depend on it.
+void add_member_flags(CLI::App& verb, MemberFlags& flags);
+
+// Those of them that select the protocol, the assignor and the session.
+void add_protocol_flags(CLI::App& verb, MemberFlags& flags);
+
+Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags);
+
+// Receives the records of one poll, and the time since there were partitions to read. Returns false
+// to stop with a failure; these records are then not committed.
+using RecordSink = std::function<bool(const std::vector<client::ConsumedRecord>&, Duration)>;
+
+// Runs until a limit of `flags` or a signal, and prints errors.
+ExitCode read_records(const std::string& verb, const ReadFlags& flags, const RecordSink& sink);
+
+}  // namespace glasslog::cli

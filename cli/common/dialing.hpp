@@ -1,0 +1,42 @@
+#pragma once
+
+// How a client or a node connects to a listener: with TLS or without, and as whom.
+
+#include "cli/common/sasl_settings.hpp"
+#include "core/os/security/tls_transport.hpp"
+
+namespace glasslog::cli {
+
+struct Dialing {
+    std::shared_ptr<const os::RenewableTls> tls;  // null: plain text
+    CredentialSource credentials;
+};
+
+// path: a file like that of --command-config of Kafka's tools.
+Expected<Dialing, InputError> read_client_settings(const std::string& path);
+
+// For one reactor. It listens without TLS.
+class DialingTransport final : public runtime::Transport {
+public:
+    DialingTransport(const runtime::Runtime& plain, const Dialing& dialing);
+
+    Expected<std::unique_ptr<runtime::Listener>, IoError> listen(
+        const runtime::ListenerConfig& config) override {
+        return plain_.listen(config);
+    }
+
+    void connect(const runtime::Endpoint& endpoint, ConnectDone done) override {
+        (tls_ ? *tls_ : plain_).connect(endpoint, std::move(done));
+    }
+
+    std::optional<runtime::Credentials> credentials() const override {
+        return credentials_ ? std::optional(credentials_()) : std::nullopt;
+    }
+
+private:
+    runtime::Transport& plain_;
+    std::optional<os::TlsTransport> tls_;
+    CredentialSource credentials_;
+};
+
+}  // namespace glasslog::cli

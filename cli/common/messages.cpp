@@ -1,0 +1,27 @@
+#include "cli/common/messages.hpp"
+
+#include <fmt/format.h>
+
+namespace glasslog::cli {
+
+std::string counted(std::uint64_t count, std::string_view noun) {
+    const char* const plural = noun.ends_with("ch") ? "es" : "s";
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : plural);
+}
+
+InputError unreadable(const IoError& error, const std::string& expected) {
+    std::string what = error.text();
+    if (what.starts_with(error.subject + ": ")) what.erase(0, error.subject.size() + 2);
+    return InputError{error.subject, what, expected, {}};
+}
+
+ExitCode complain(const std::string& verb, const InputError& error) {
+    return complain(verb, error.text());
+}
+
+ExitCode complain(const std::string& verb, const std::string& text) {
+    fmt::print(stderr, "glasslog {}: {}\n", verb, text);
+    return ExitCode::unusable;
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,82 @@
+#pragma once
+
+// Shared by the verbs that are Kafka clients: connection options, an event loop, error messages.
+
+#include "cli/common/dialing.hpp"
+#include "cli/common/messages.hpp"
+#include "cli/common/options.hpp"
+#include "core/client/cluster.hpp"
+#include "core/os/os_node.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace glasslog::cli {
+
+namespace CLI = options;
+
+struct ClientFlags {
+    std::string bootstrap = "127.0.0.1:9092";
+    std::int64_t timeout_ms = 5000;  // of one request, with its retries
+    std::optional<std::string> client_id = {};
+    std::string properties_file = {};
+};
+
+struct SessionConfig : client::ClusterConfig {
+    Dialing dialing;
+};
+
+// --bootstrap-server, --request-timeout, --client-id and --command-config.
+void add_client_flags(CLI::App& verb, ClientFlags& flags);
+
+Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags);
+
+// Runs client calls on the calling thread, with one reactor.
+class Session {
+public:
+    explicit Session(SessionConfig config);
+
+    runtime::Runtime runtime() { return node_.runtimes().front().with(transport_); }
+
+    const client::ClusterConfig& config() const { return config_; }
+
+    os::OsNode& node() { return node_; }
+
+    // Calls `ask` with a completion callback, and runs until the callback is called.
+    template <typename T, typename Ask>
+    Expected<T, client::ClientError> wait(Ask ask) {
+        std::optional<Expected<T, client::ClientError>> answer;
+        ask([&answer](Expected<T, client::ClientError> given) {
+            answer.emplace(std::move(given));
+        });
+        const bool is_answered = node_.run_until([&answer] { return answer.has_value(); });
+        if (is_answered) return std::move(*answer);
+        return Unexpected{
+            client::ClientError{.cause = client::Cause::closed, .detail = "interrupted"}};
+    }
+
+    // Returns false if interrupted.
+    bool pause(Duration time);
+
+private:
+    os::OsNode node_;
+    SessionConfig config_;
+    DialingTransport transport_;
+};
+
+// Prints one line to standard error when a broker has throttled the client for the first time.
+class ThrottleNotice {
+public:
+    void check(std::string_view verb, const client::Cluster& cluster);
+
+private:
+    bool is_printed_ = false;
+};
+
+// Prints to standard error what failed, why, and what to do.
+ExitCode fail(const std::string& verb, const client::ClientError& error, const ClientFlags& flags);
+
+}  // namespace glasslog::cli

@@ -1,0 +1,144 @@
+// The `glasslog` command.
+
+#include "cli/common/commands.hpp"
+#include "cli/common/optimization.hpp"
+#include "cli/node/zookeeper/habits.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <exception>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace {
+
+using glasslog::options::App;
+
+constexpr const char* overview =
+    "Glasslog, a Kafka-compatible log: runs brokers, clusters and clients, and runs the same\n"
+    "brokers in a deterministic simulator.";
+
+constexpr const char* main_examples =
+    "Examples:\n"
+    "  glasslog broker --data /tmp/glasslog --listen 127.0.0.1:9092\n"
+    "  glasslog topic create orders --partitions 3\n"
+    "  seq 1000 | glasslog produce orders\n"
+    "  glasslog consume orders --from-beginning --exit-at-end\n"
+    "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
+    "Run 'glasslog COMMAND --help' for the options of a command.\n"
+    "\n"
+    "Exit codes: 0 success, 1 failure or violation, 2 invalid input, 3 nondeterministic run,\n"
+    "4 a requested fault had no effect, 70 internal error, 130 interrupted.";
+
+// Lists the commands, and suggests the one with the most similar name.
+void explain_unknown_command(const App& app, const std::string& path, const std::string& word) {
+    std::vector<std::string> commands;
+    for (const App* command : app.commands())
+        commands.push_back(command->get_name());
+    const std::string nearest = glasslog::sim::nearest_word(word, commands);
+    fmt::print(stderr,
+               "{}: unknown command '{}'; expected one of {}{}\n",
+               path,
+               word,
+               fmt::join(commands, ", "),
+               nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest));
+}
+
+// Checks the words up to the first option. This runs before the command line is parsed, because
+// `glasslog nonsense --help` would print the general help and hide the wrong command.
+bool are_commands_known(const App& app, std::span<char*> words) {
+    const App* at = &app;
+    std::string path = app.get_name();
+    for (const std::string word : words) {
+        const auto commands = at->commands();
+        if (commands.empty() || word.starts_with('-')) return true;
+        const auto found = std::ranges::find(commands, word, [](const App* command) {
+            return command->get_name();
+        });
+        if (found == commands.end()) {
+            explain_unknown_command(*at, path, word);
+            return false;
+        }
+        at = *found;
+        path += " " + word;
+    }
+    return true;
+}
+
+int report_unwritable_output() {
+    fmt::print(stderr, "glasslog: cannot write to standard output\n");
+    return static_cast<int>(glasslog::cli::ExitCode::failed);
+}
+
+void advise_after_failure(std::span<char* const> words) {
+    const std::string_view advice = glasslog::cli::advice_for_habit(words);
+    if (!advice.empty()) std::fputs(fmt::format("  {}\n", advice).c_str(), stderr);
+}
+
+int run(int argc, char** argv) {
+    App app(overview, "glasslog");
+    app.require_subcommand(1);
+    app.footer(main_examples);
+    app.set_version_flag("--version", glasslog::cli::version_text(GLASSLOG_VERSION));
+    glasslog::cli::Action action;
+    glasslog::cli::add_broker_verb(app, action);
+    glasslog::cli::add_zookeeper_verb(app, action);
+    glasslog::cli::add_zk_verb(app, action);
+    glasslog::cli::add_doctor_verb(app, action);
+    glasslog::cli::add_up_verb(app, action);
+    glasslog::cli::add_quorum_verb(app, action);
+    glasslog::cli::add_topic_verb(app, action);
+    glasslog::cli::add_elect_verb(app, action);
+    glasslog::cli::add_reassign_verb(app, action);
+    glasslog::cli::add_produce_verb(app, action);
+    glasslog::cli::add_consume_verb(app, action);
+    glasslog::cli::add_offsets_verb(app, action);
+    glasslog::cli::add_group_verb(app, action);
+    glasslog::cli::add_txn_verb(app, action);
+    glasslog::cli::add_config_verb(app, action);
+    glasslog::cli::add_user_verb(app, action);
+    glasslog::cli::add_acl_verb(app, action);
+    glasslog::cli::add_perf_verb(app, action);
+    glasslog::cli::add_dump_verb(app, action);
+    glasslog::cli::add_storage_verb(app, action);
+    glasslog::cli::add_wire_verb(app, action);
+    glasslog::cli::add_sim_verb(app, action);
+    const std::span<char*> words(argv, static_cast<std::size_t>(argc));
+    std::string help_flag = "--help";
+    if (words.size() > 1 && words[1] == std::string("help")) {  // means: glasslog COMMAND --help
+        std::rotate(words.begin() + 1, words.begin() + 2, words.end());
+        words.back() = help_flag.data();
+    }
+    if (!are_commands_known(app, words.subspan(std::min<std::size_t>(1, words.size())))) {
+        return static_cast<int>(glasslog::cli::ExitCode::unusable);
+    }
+    const auto [is_parsed, exit_code] = app.parse(argc, argv);
+    if (!is_parsed) {
+        return exit_code == 0 ? 0 : static_cast<int>(glasslog::cli::ExitCode::unusable);
+    }
+    const glasslog::cli::ExitCode code = action();
+    const bool is_written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
+    if (is_written || code != glasslog::cli::ExitCode::done) return static_cast<int>(code);
+    return report_unwritable_output();
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+    try {
+        using glasslog::cli::ExitCode;
+        const auto code = static_cast<ExitCode>(run(argc, argv));
+        if ((code == ExitCode::failed || code == ExitCode::unusable) && argc > 1)
+            advise_after_failure({argv + 1, argv + argc});
+        return static_cast<int>(code);
+    } catch (const std::exception& error) {
+        // fmt::print throws when a write fails.
+        if (std::ferror(stdout) != 0) return report_unwritable_output();
+        fmt::print(stderr, "glasslog: internal error: {}\n", error.what());
+        return static_cast<int>(glasslog::cli::ExitCode::internal);
+    }
+}

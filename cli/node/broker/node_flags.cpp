@@ -1,0 +1,229 @@
+#include "cli/node/broker/node_flags.hpp"
+
+#include "cli/common/messages.hpp"
+#include "cli/node/broker/ignored_protections.hpp"
+#include "cli/node/doctor/settings_table.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/metadata/configs/configs.hpp"
+#include "core/metadata/configs/protections.hpp"
+#include "core/os/machine.hpp"
+#include "core/os/process.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+namespace glasslog::cli {
+namespace {
+
+// The defaults of these settings are no substitute for a misspelled line.
+constexpr std::string_view identity_keys[] = {"node.id",
+                                              "broker.id",
+                                              "process.roles",
+                                              "log.dirs",
+                                              "listeners",
+                                              "controller.listener.names",
+                                              "controller.quorum.bootstrap.servers",
+                                              "controller.quorum.voters",
+                                              "zookeeper.connect"};
+
+// Empty if no setting has a similar name.
+std::string nearest_setting(const std::string& key) {
+    std::vector<std::string> known{"zookeeper.connect"};
+    for (const metadata::ConfigDefinition& definition : metadata::broker_config_table())
+        known.emplace_back(definition.name);
+    for (const DescribedSetting& setting : own_settings().settings)
+        known.emplace_back(setting.key);
+    for (const DescribedSetting& setting : tiered_settings()) {
+        if (metadata::find_broker_config(setting.key) == nullptr) known.emplace_back(setting.key);
+    }
+    const std::string nearest = sim::nearest_word(key, known);
+    return nearest == "log.dir" ? "log.dirs" : nearest;
+}
+
+// True if at most `edit_count` inserted, removed or replaced characters make the texts equal.
+bool is_within_edits(std::string_view left, std::string_view right, int edit_count) {
+    const auto common =
+        static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
+    left.remove_prefix(common);
+    right.remove_prefix(common);
+    if (left.empty() || right.empty())
+        return std::cmp_less_equal(left.size() + right.size(), edit_count);
+    return edit_count > 0 && (is_within_edits(left.substr(1), right, edit_count - 1) ||
+                              is_within_edits(left, right.substr(1), edit_count - 1) ||
+                              is_within_edits(left.substr(1), right.substr(1), edit_count - 1));
+}
+
+// Stricter than nearest_setting(), because plugins have their own keys, such as audit.class.name.
+bool is_misspelling(std::string typed, std::string_view key) {
+    constexpr int edit_count_max = 3;
+    for (char& c : typed)
+        c = c == '_' || c == '-' ? '.'
+                                 : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return is_within_edits(typed, key, edit_count_max);
+}
+
+// A misspelled protection is as absent as one that is not implemented.
+Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
+                                                        const std::string& where) {
+    constexpr std::string_view of_listener = "listener.name.";
+    // A misspelled max.connections matters only for a listener: the whole broker has a default.
+    std::vector<std::string_view> protective{"authorizer.class.name",
+                                             "max.connection.creation.rate",
+                                             "max.connections.per.ip.overrides",
+                                             "security.inter.broker.protocol",
+                                             "max.connections"};
+    for (const metadata::Protection& protection : metadata::unsupported_protections())
+        protective.push_back(protection.key);
+    for (const auto& [key, value] : properties) {
+        const std::size_t begin =
+            key.starts_with(of_listener) ? key.find('.', of_listener.size()) + 1 : 0;
+        const std::string typed = key.substr(begin);
+        if (metadata::find_broker_config(typed) != nullptr) continue;
+        for (const std::string_view candidate : protective) {
+            if (!is_misspelling(typed, candidate) || value.empty() ||
+                (candidate == "max.connections" && begin == 0))
+                continue;
+            const metadata::ConfigDefinition& definition = *metadata::find_broker_config(candidate);
+            if (definition.default_value == value) continue;
+            return Unexpected{
+                InputError{where,
+                           fmt::format("'{}' is probably misspelled, and would be ignored", key),
+                           {},
+                           fmt::format("did you mean '{}{}'?", key.substr(0, begin), candidate)}};
+        }
+    }
+    return {};
+}
+
+// In ZooKeeper mode, an id of -1 is the same as none. Returns true if no id is left.
+bool drop_unset_broker_id(broker::Properties& properties) {
+    const auto ensemble = properties.find("zookeeper.connect");
+    if (ensemble == properties.end() || trim(ensemble->second).empty()) return false;
+    for (const char* key : {"broker.id", "node.id"}) {
+        if (properties.contains(key) && trim(properties.at(key)) == "-1") properties.erase(key);
+    }
+    return !properties.contains("broker.id") && !properties.contains("node.id");
+}
+
+Expected<void, InputError> check_has_directory(const broker::Properties& properties,
+                                               const std::string& where) {
+    if (properties.contains("log.dirs") || properties.contains("log.dir")) return {};
+    if (properties.contains("dataDir")) {
+        return Unexpected{InputError{where,
+                                     "these are the settings of a ZooKeeper server",
+                                     "server.properties",
+                                     "start that server with: glasslog zookeeper " + where}};
+    }
+    return Unexpected{
+        InputError{"--data", "no data directory", "--data DIR, or log.dirs in --config FILE", {}}};
+}
+
+}  // namespace
+
+void add_node_flags(options::App& verb, NodeFlags& flags) {
+    auto* file = verb.add_option("file", flags.config_file, "The same as --config FILE");
+    verb.add_option("--config FILE",
+                    flags.config_file,
+                    "Configuration file, in the format of Kafka's server.properties")
+        ->excludes(file);
+    verb.add_option("--data DIR", flags.data, "Data directory (log.dirs); the node creates it");
+    verb.add_option("--listen [NAME://]HOST:PORT",
+                    flags.listen,
+                    "Address for clients (listeners); port 0 chooses a free port (default: "
+                    "127.0.0.1:9092)");
+    verb.add_option(
+            "--coordination kraft|zookeeper",
+            flags.coordination,
+            "With zookeeper: use the ensemble of zookeeper.connect (default: 127.0.0.1:2181)")
+        ->check(CLI::IsMember({"kraft", "zookeeper"}));
+    verb.add_option("--reactors N", flags.reactors, "Threads that serve requests (default: 1)")
+        ->check(CLI::Range(1, 64));
+    verb.add_option("--metrics HOST:PORT",
+                    flags.metrics,
+                    "Address for /metrics and /health over HTTP (glasslog.metrics.listener)");
+    verb.add_option("--set,--override KEY=VALUE",
+                    flags.properties,
+                    "Setting, as in server.properties; can be repeated");
+}
+
+Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
+    broker::Properties properties;
+    if (!flags.config_file.empty()) {
+        auto text = os::read_file(flags.config_file, 1 << 20);
+        if (!text)
+            return Unexpected{InputError{"--config", text.error().text(), "a readable file", {}}};
+        properties = TRY(broker::parse_properties(as_text(text->view()), flags.config_file));
+    }
+    if (!flags.listen.empty()) properties.erase("advertised.listeners");
+    for (const std::string& property : flags.properties) {
+        for (auto& [key, value] : TRY(broker::parse_properties(property, "--set")))
+            properties[key] = value;
+    }
+    if (!flags.data.empty()) {
+        properties.erase("log.dirs");
+        properties["log.dir"] = flags.data;
+    }
+    if (!flags.listen.empty()) {
+        const auto listener = TRY(broker::parse_listener(flags.listen, "--listen"));
+        properties["listeners"] = fmt::format("{}://{}", listener.name, listener.endpoint.text());
+    }
+    if (flags.coordination == "zookeeper")
+        properties.try_emplace("zookeeper.connect", "127.0.0.1:2181");
+    if (flags.coordination == "kraft") properties.erase("zookeeper.connect");
+    if (!flags.metrics.empty()) properties["glasslog.metrics.listener"] = flags.metrics;
+    if (flags.reactors > 0) properties["glasslog.reactors"] = fmt::format("{}", flags.reactors);
+    const std::string where = flags.where();
+    const bool lacks_id = drop_unset_broker_id(properties);
+    TRY(check_identity(properties, where));
+    TRY(check_misspelled_protections(properties, where));
+    TRY(check_has_directory(properties, where));
+    broker::Config config = TRY(broker::config_from(std::move(properties), where, os::host_name()));
+    TRY(check_protections_apply(config, where));
+    if (lacks_id) config.node_id = no_node;
+    return config;
+}
+
+Expected<void, InputError> check_identity(const broker::Properties& properties,
+                                          const std::string& where) {
+    const auto reject = [&](std::string what, std::string hint) {
+        return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
+    };
+    const auto has = [&](const std::string& key) {
+        return properties.contains(key) && !properties.at(key).empty();
+    };
+    for (const std::string& key : broker::unknown_keys({.properties = properties})) {
+        const std::string nearest = nearest_setting(key);
+        const bool is_set = has(nearest) || (nearest == "log.dirs" && has("log.dir")) ||
+                            (nearest == "broker.id" && has("node.id"));
+        if (is_set || std::ranges::count(identity_keys, std::string_view(nearest)) == 0) continue;
+        return reject(fmt::format("unknown broker setting '{}'", key),
+                      fmt::format("did you mean '{}'?", nearest));
+    }
+    if (has("node.id") && has("broker.id") &&
+        properties.at("node.id") != properties.at("broker.id"))
+        return reject("node.id and its older name broker.id differ", "remove one of them");
+    if (has("process.roles") && !has("node.id") && !has("broker.id"))
+        return reject("node.id is missing", "add it, with a number that no other node has");
+    const bool names_controllers =
+        has("controller.quorum.voters") || has("controller.quorum.bootstrap.servers");
+    if (names_controllers && !has("process.roles") && !has("zookeeper.connect"))
+        return reject("process.roles is missing",
+                      "set it to broker, controller or broker,controller");
+    return {};
+}
+
+std::vector<std::string> unknown_setting_warnings(const broker::Config& config) {
+    std::vector<std::string> warnings;
+    for (const std::string& key : broker::unknown_keys(config)) {
+        const std::string nearest = nearest_setting(key);
+        std::string hint = nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest);
+        if (const auto of_topics = topic_setting_warning(key))
+            hint = fmt::format(": {}", *of_topics);
+        warnings.push_back(fmt::format("unknown broker setting '{}' is ignored{}", key, hint));
+    }
+    return warnings;
+}
+
+}  // namespace glasslog::cli

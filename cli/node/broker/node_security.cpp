@@ -1,0 +1,213 @@
+#include "cli/node/broker/node_security.hpp"
+
+#include "cli/common/name_rules.hpp"
+#include "core/base/text/ip_address.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/broker/config/security.hpp"
+#include "core/broker/config/values.hpp"
+#include "core/metadata/access/scram.hpp"
+#include "core/metadata/configs/dynamic_keys.hpp"
+#include "core/os/machine.hpp"
+#include "core/trace/log.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+namespace glasslog::cli {
+namespace {
+
+Expected<broker::ListenerSecurity, InputError> read_listener_security(const broker::Config& config,
+                                                                      const std::string& name,
+                                                                      const std::string& where) {
+    broker::Properties settings = broker::listener_settings(config.properties, name);
+    if (has_sasl(broker::protocol_of(config, name))) return read_sasl_listener(settings, where);
+    auto rules = parse_name_rules(settings["ssl.principal.mapping.rules"]);
+    if (!rules)
+        return Unexpected{
+            InputError{where + ": ssl.principal.mapping.rules", rules.error(), {}, {}}};
+    return broker::ListenerSecurity{.user_of_subject = std::move(*rules)};
+}
+
+// A node must be able to log in at its own listener: the others have the same settings.
+Expected<void, InputError> check_own_login(const broker::ListenerSecurity& listener,
+                                           const runtime::Credentials& own,
+                                           const std::string& where) {
+    const auto refuse = [&](std::string what, std::string hint) {
+        return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
+    };
+    if (std::ranges::count(listener.mechanisms, own.mechanism) == 0)
+        return refuse("the listener does not have " + own.mechanism,
+                      "add it to sasl.enabled.mechanisms");
+    const auto known = listener.passwords.find(own.user);
+    if (own.mechanism != "PLAIN" ||
+        (known != listener.passwords.end() && known->second.reveal() == own.password.reveal()))
+        return {};
+    return refuse("the listener would reject the username and password of this node",
+                  "repeat them in the same sasl.jaas.config as user_NAME=\"PASSWORD\"");
+}
+
+// mechanism_key: the setting with the mechanism for this listener.
+Expected<Dialing, InputError> read_dialing(const broker::Config& config,
+                                           const NodeTls& tls,
+                                           const std::string& name,
+                                           const std::string& mechanism_key) {
+    Dialing dialing;
+    if (tls.dialing().contains(name)) dialing.tls = tls.dialing().at(name);
+    if (!has_sasl(broker::protocol_of(config, name))) return dialing;
+    const std::string where = fmt::format("listener {}: {}", name, mechanism_key);
+    broker::Properties settings = broker::listener_settings(config.properties, name);
+    std::string mechanism = settings["sasl.mechanism"] = settings[mechanism_key];
+    if (name == config.quorum.listener_name && mechanism.starts_with("SCRAM")) {
+        return Unexpected{InputError{
+            where,
+            "the users of SCRAM are in the metadata log, which needs the controllers first",
+            {},
+            "use PLAIN, OAUTHBEARER or certificates"}};
+    }
+    for (char& c : mechanism)
+        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    if (settings.contains(mechanism + ".sasl.jaas.config"))
+        settings["sasl.jaas.config"] = settings[mechanism + ".sasl.jaas.config"];
+    dialing.credentials = TRY(read_credentials(settings, where));
+    const auto own = config.security.listeners.find(name);
+    if (own != config.security.listeners.end())
+        TRY(check_own_login(own->second, dialing.credentials(), where));
+    return dialing;
+}
+
+bool is_only_local(const std::string& host) {
+    const auto address = parse_ip_address(host);
+    return host == "localhost" || is_same_address(host, "::1") ||
+           (address && address->size() == 4 && address->front() == 127);
+}
+
+bool needs_login(const broker::Config& config, const std::string& listener) {
+    const broker::SecurityProtocol protocol = broker::protocol_of(config, listener);
+    broker::Properties settings = broker::listener_settings(config.properties, listener);
+    if (has_sasl(protocol)) return !accepts_unsigned_tokens(settings);
+    return has_tls(protocol) &&
+           broker::normal_name(trim(settings["ssl.client.auth"])) == "REQUIRED";
+}
+
+bool has_credential(const metadata::Image& image, const runtime::Credentials& own) {
+    const bool is_short = own.mechanism.ends_with("256");
+    const auto* const stored = image.security.scram_credentials.find(
+        metadata::ScramName{own.user, static_cast<std::int8_t>(is_short ? 1 : 2)});
+    if (stored == nullptr) return false;
+    auto derived = **stored;
+    metadata::derive_scram_keys(pbkdf2(is_short ? Sha2::sha256 : Sha2::sha512,
+                                       {as_bytes(own.password.reveal()),
+                                        derived.salt.view(),
+                                        std::max(derived.iterations, 1)}),
+                                derived);
+    return derived == **stored;
+}
+
+}  // namespace
+
+Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
+                                                      const std::string& where) {
+    NodeSecurity node{TRY(NodeTls::read(config, where))};
+    for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
+        for (const broker::ListenerAddress& listener : *group) {
+            const std::string& name = listener.bind.name;
+            if (broker::protocol_of(config, name) == broker::SecurityProtocol::plaintext) continue;
+            config.security.listeners[name] =
+                TRY(read_listener_security(config, name, where + ": listener " + name));
+        }
+    }
+    for (const std::string& name : dialed_listeners(config)) {
+        const bool is_of_brokers = name == config.replication_listener;
+        const char* const key = is_of_brokers ? "sasl.mechanism.inter.broker.protocol"
+                                              : "sasl.mechanism.controller.protocol";
+        (is_of_brokers ? node.to_brokers : node.to_controllers) =
+            TRY(read_dialing(config, node.tls, name, key));
+    }
+    config.security.tls_complaint = [tls = node.tls](const auto& values) {
+        return tls.complaint(values);
+    };
+    for (auto& [key, value] : config.properties) {
+        if (metadata::is_secret_setting(key)) value = "[hidden]";
+    }
+    if (!config.security.listeners.empty() || !config.security.tokens.key.empty())
+        os::forbid_core_dumps();
+    return node;
+}
+
+Expected<void, InputError> check_requires_logins(const broker::Config& config,
+                                                 const std::string& where) {
+    const auto setting = config.properties.find("glasslog.anonymous.listeners");
+    const std::string names =
+        setting == config.properties.end() ? "" : broker::normal_name(setting->second);
+    for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
+        for (const broker::ListenerAddress& listener : *group) {
+            const auto& [name, endpoint] = listener.bind;
+            if (is_only_local(endpoint.host) || needs_login(config, name) ||
+                std::ranges::count(split_list(names, ','), name) > 0)
+                continue;
+            return Unexpected{InputError{
+                where,
+                fmt::format("listener {} at {} would let other machines in without a login",
+                            name,
+                            endpoint.text()),
+                {},
+                fmt::format(
+                    "use SASL_SSL, or SSL with ssl.client.auth=required (docs/security.md); if all "
+                    "who can reach it are trusted, set glasslog.anonymous.listeners={}",
+                    name)}};
+        }
+    }
+    return {};
+}
+
+metadata::MetadataFeed certificate_watch(NodeTls tls, NodeId node, runtime::Trace& sink) {
+    const metadata::ConfigResource own{metadata::ConfigResourceType::broker,
+                                       fmt::format("{}", node)};
+    return [tls = std::move(tls), own, &sink, seen = metadata::ConfigValuesPtr(), had_tls = false](
+               const metadata::ImagePtr& image) mutable {
+        const metadata::ConfigValuesPtr* const found = image->configs.find(own);
+        const metadata::ConfigValuesPtr now = found == nullptr ? nullptr : *found;
+        if (std::exchange(seen, now) == now || tls.listening().size() + tls.dialing().size() == 0)
+            return;
+        const metadata::ConfigValues& values = image->configs_of(own);
+        const bool has_tls = std::ranges::any_of(values, [](const auto& one) {
+            return one.first.find(".ssl.") != one.first.npos;
+        });
+        if (!std::exchange(had_tls, has_tls) && !has_tls) return;
+        const auto renewed = tls.renew(values);
+        trace::log(sink,
+                   renewed ? trace::LogLevel::info : trace::LogLevel::error,
+                   "broker",
+                   renewed ? "read the key stores and trust stores again"
+                           : "keeping the old certificates: " + renewed.error().text());
+    };
+}
+
+metadata::MetadataFeed security_warnings(const broker::Config& config,
+                                         const NodeSecurity& security,
+                                         runtime::Trace& sink) {
+    std::optional<runtime::Credentials> own;
+    if (security.to_brokers.credentials) own = security.to_brokers.credentials();
+    if (own && (!own->mechanism.starts_with("SCRAM") || own->is_delegation_token)) own.reset();
+    return [own, &sink, ignores_acls = !config.security.authorizer](
+               const metadata::ImagePtr& image) mutable {
+        const auto warn = [&sink](std::string text) {
+            trace::log(sink, trace::LogLevel::warning, "broker", std::move(text));
+        };
+        if (!image->security.access_rules.empty() && std::exchange(ignores_acls, false))
+            warn(
+                "the cluster has ACLs, but this node lets every client do everything; set "
+                "authorizer.class.name and super.users");
+        if (own && !has_credential(*image, *own)) {
+            warn(
+                fmt::format("this broker cannot log in at others, because {} has no user {} with "
+                            "the password of its sasl.jaas.config; correct that, or add the user: "
+                            "glasslog storage format --add-scram, or glasslog user add",
+                            own->mechanism,
+                            own->user));
+        }
+        own.reset();
+    };
+}
+
+}  // namespace glasslog::cli

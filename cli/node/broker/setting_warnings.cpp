@@ -1,0 +1,65 @@
+#include "cli/node/broker/setting_warnings.hpp"
+
+#include "cli/node/broker/node_flags.hpp"
+#include "cli/node/doctor/checks.hpp"
+#include "cli/node/doctor/settings_table.hpp"
+#include "core/trace/log.hpp"
+
+#include <set>
+
+namespace glasslog::cli {
+namespace {
+
+class SettingWatch {
+public:
+    explicit SettingWatch(runtime::Trace& sink) : sink_(sink) {}
+
+    void operator()(const metadata::ImagePtr& image) {
+        Configs::for_each_change(seen_,
+                                 image->configs,
+                                 [this](const metadata::ConfigResource& resource,
+                                        const metadata::ConfigValuesPtr* /*before*/,
+                                        const metadata::ConfigValuesPtr* after) {
+                                     if (after != nullptr) check(resource, **after);
+                                 });
+        seen_ = image->configs;
+    }
+
+private:
+    using Configs = decltype(metadata::Image::configs);
+
+    // Clients can invent names.
+    static constexpr std::size_t warned_count_max = 1'000;
+
+    void check(const metadata::ConfigResource& resource, const metadata::ConfigValues& values) {
+        if (resource.name == "__consumer_offsets") return;  // the broker has chosen these
+        for (const auto& [key, value] : values) {
+            if (warned_.size() == warned_count_max) return;
+            const auto warning = dynamic_setting_warning(resource.type, key);
+            if (warning && warned_.insert(*warning).second)
+                trace::log(sink_, trace::LogLevel::warning, "broker", *warning);
+        }
+    }
+
+    runtime::Trace& sink_;
+    Configs seen_;
+    std::set<std::string> warned_;
+};
+
+}  // namespace
+
+std::vector<std::string> static_setting_warnings(const broker::Config& config) {
+    std::vector<std::string> warnings = unknown_setting_warnings(config);
+    Diagnoses found;
+    diagnose_unused_settings(config, found);
+    diagnose_advertised_ports(config, found);
+    for (const Diagnosis& one : found)
+        warnings.push_back(one.text);
+    return warnings;
+}
+
+metadata::MetadataFeed dynamic_setting_watch(runtime::Trace& sink) {
+    return SettingWatch(sink);
+}
+
+}  // namespace glasslog::cli

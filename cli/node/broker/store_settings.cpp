@@ -1,0 +1,210 @@
+#include "cli/node/broker/store_settings.hpp"
+
+#include "core/base/text/parse.hpp"
+#include "core/broker/config/node_options.hpp"
+#include "core/os/process.hpp"
+#include "core/os/store/directory_store.hpp"
+#include "core/os/trace/trace_files.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+namespace glasslog::cli {
+namespace {
+
+// True if the text has only letters, digits and these characters.
+bool is_plain_text(std::string_view text, std::string_view others) {
+    return std::ranges::all_of(text, [others](char c) {
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.find(c) != others.npos;
+    });
+}
+
+// No message contains the value of a setting of S3: a secret can stand in the wrong line.
+class StoreSettingReader {
+public:
+    StoreSettingReader(const broker::Config& config, const std::string& where)
+        : config_(config), where_(where) {}
+
+    Expected<std::optional<StoreSettings>, InputError> read() const {
+        if (text("remote.log.storage.system.enable") != "true")
+            return std::optional<StoreSettings>();
+        TRY(check_supported());
+        if (!config_.roles.is_broker) return std::optional<StoreSettings>();
+        StoreSettings settings;
+        settings.threads.reader_count = TRY(thread_count("remote.log.reader.threads"));
+        settings.threads.writer_count =
+            TRY(thread_count("remote.log.manager.copier.thread.pool.size"));
+        settings.threads.stall_max =
+            Duration::milliseconds(TRY(positive_number("rsm.config.timeout.ms", 30'000)));
+        const auto first = config_.properties.lower_bound("rsm.config.s3.");
+        if (first != config_.properties.end() && first->first.starts_with("rsm.config.s3.")) {
+            settings.s3 = TRY(read_s3());
+            settings.s3->stall_max = settings.threads.stall_max;
+        } else {
+            TRY(read_directory(settings));
+        }
+        return std::optional(std::move(settings));
+    }
+
+private:
+    Unexpected<InputError> reject(std::string what, std::string hint) const {
+        return Unexpected{InputError{where_, std::move(what), {}, std::move(hint)}};
+    }
+
+    std::string text(const std::string& key, std::string otherwise = {}) const {
+        const auto found = config_.properties.find(key);
+        const bool is_set = found != config_.properties.end() && !trim(found->second).empty();
+        return is_set ? std::string(trim(found->second)) : otherwise;
+    }
+
+    Expected<std::int32_t, InputError> positive_number(const std::string& key,
+                                                       std::int32_t otherwise) const {
+        if (text(key).empty()) return otherwise;
+        const auto number = parse_number<std::int32_t>(text(key));
+        if (number && *number > 0) return *number;
+        return reject(fmt::format("{}={} is not valid", key, text(key)),
+                      "set a positive number, or remove the setting to use its default");
+    }
+
+    Expected<std::int32_t, InputError> thread_count(const std::string& key) const {
+        return std::min(TRY(positive_number(key, 10)), 64);
+    }
+
+    Expected<void, InputError> check_supported() const {
+        if (config_.zookeeper) {
+            return reject("tiered storage is not supported in ZooKeeper mode",
+                          "remove remote.log.storage.system.enable, or use KRaft");
+        }
+        if (!text("remote.log.storage.manager.class.name").empty()) {
+            return reject(
+                "remote.log.storage.manager.class.name names a Java plug-in, which Glasslog "
+                "cannot load",
+                "remove the setting, and choose a built-in store with rsm.config.dir or "
+                "rsm.config.s3.bucket; they do not read what a plug-in has written");
+        }
+        const std::string metadata = text("remote.log.metadata.manager.class.name");
+        if (!metadata.empty() && !metadata.ends_with(".TopicBasedRemoteLogMetadataManager")) {
+            return reject(
+                "remote.log.metadata.manager.class.name names a Java plug-in, which Glasslog "
+                "cannot load",
+                "remove the setting: the metadata is in the topic __remote_log_metadata");
+        }
+        for (const char* key : {"num.partitions", "replication.factor", "min.isr"})
+            TRY(positive_number(fmt::format("rlmm.config.remote.log.metadata.topic.{}", key), 1));
+        return {};
+    }
+
+    Expected<void, InputError> read_directory(StoreSettings& settings) const {
+        settings.directory = text("rsm.config.dir");
+        if (!settings.directory.empty()) {
+            if (os::is_directory(settings.directory)) return {};
+            return reject(fmt::format("rsm.config.dir={} is not a directory", settings.directory),
+                          "mount its file system; if the store is new, create the directory");
+        }
+        if (broker::is_part_of_cluster(config_)) {
+            return reject("tiered storage in a cluster needs a store that all brokers share",
+                          "set rsm.config.dir to a shared directory, or set rsm.config.s3.bucket");
+        }
+        settings.directory = default_store_directory(config_.log_directory);
+        settings.creates_directory = true;
+        return {};
+    }
+
+    Expected<os::S3Options, InputError> read_s3() const {
+        if (!text("rsm.config.dir").empty())
+            return reject("both rsm.config.dir and rsm.config.s3.* are set", "keep only one store");
+        os::S3Options s3{.region = text("rsm.config.s3.region", os::environment("AWS_REGION")),
+                         .access_key_id = text("rsm.config.s3.access.key.id"),
+                         .secret_access_key = text("rsm.config.s3.secret.access.key"),
+                         .ca_file = text("rsm.config.s3.ca.file")};
+        if (s3.region.empty()) s3.region = "us-east-1";
+        if (!is_plain_text(s3.region, "-_"))
+            return reject("rsm.config.s3.region is not valid", "use a name such as eu-west-1");
+        s3.base_url = TRY(bucket_url(s3.region));
+        s3.base_url += TRY(key_prefix());
+        if (s3.access_key_id.empty() && s3.secret_access_key.empty()) {
+            s3.access_key_id = os::environment("AWS_ACCESS_KEY_ID");
+            s3.secret_access_key = os::environment("AWS_SECRET_ACCESS_KEY");
+            s3.session_token = trim(os::environment("AWS_SESSION_TOKEN"));
+        }
+        if (s3.access_key_id.empty() || s3.secret_access_key.empty()) {
+            return reject("the credentials of S3 are missing",
+                          "set both rsm.config.s3.access.key.id and "
+                          "rsm.config.s3.secret.access.key, or the environment variables "
+                          "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+        }
+        if (!s3.ca_file.empty() && !os::path_exists(s3.ca_file))
+            return reject("rsm.config.s3.ca.file does not exist", "name a PEM file with the CAs");
+        return s3;
+    }
+
+    // Ends with a slash.
+    Expected<std::string, InputError> bucket_url(const std::string& region) const {
+        const std::string bucket = text("rsm.config.s3.bucket");
+        if (bucket.empty() || !is_plain_text(bucket, "._-")) {
+            return reject("rsm.config.s3.bucket is missing or not valid",
+                          "set it to the name of an existing bucket, without s3://");
+        }
+        const std::string own = text("rsm.config.s3.endpoint");
+        std::string host = own.empty() ? fmt::format("https://s3.{}.amazonaws.com", region) : own;
+        const std::string scheme = host.starts_with("http://") ? "http://" : "https://";
+        const bool has_scheme = host.starts_with(scheme);
+        host.erase(0, scheme.size());
+        if (host.ends_with('/')) host.pop_back();
+        if (!has_scheme || host.empty() || !is_plain_text(host, "._-:[]")) {
+            return reject("rsm.config.s3.endpoint is not valid",
+                          "use https://HOST[:PORT] or http://HOST[:PORT], without a user or path");
+        }
+        // The certificate of AWS does not cover a host name with a bucket that has a dot.
+        const bool prefers_path = !own.empty() || bucket.find('.') != bucket.npos;
+        const std::string style = text("rsm.config.s3.addressing", prefers_path ? "path" : "host");
+        if (style == "path") return fmt::format("{}{}/{}/", scheme, host, bucket);
+        if (style == "host") return fmt::format("{}{}.{}/", scheme, bucket, host);
+        return reject("rsm.config.s3.addressing is not valid", "use path or host");
+    }
+
+    // Empty, or ends with a slash.
+    Expected<std::string, InputError> key_prefix() const {
+        const std::string written = text("rsm.config.s3.prefix");
+        std::string prefix;
+        for (const std::string_view part : split_list(written, '/')) {
+            if (!is_plain_text(part, "._-") || part == "." || part == "..") {
+                return reject("rsm.config.s3.prefix is not valid",
+                              "use names of letters, digits and ._- with slashes between them");
+            }
+            if (!part.empty()) prefix += fmt::format("{}/", part);
+        }
+        return prefix;
+    }
+
+    const broker::Config& config_;
+    const std::string& where_;
+};
+
+}  // namespace
+
+Expected<std::optional<StoreSettings>, InputError> read_store_settings(const broker::Config& config,
+                                                                       const std::string& where) {
+    return StoreSettingReader(config, where).read();
+}
+
+std::string default_store_directory(const std::string& log_directory) {
+    return os::absolute_path(log_directory) + "-store";
+}
+
+Expected<std::shared_ptr<os::BlockingStore>, InputError> open_store(const StoreSettings& settings) {
+    using Store = std::shared_ptr<os::BlockingStore>;
+    if (settings.s3) return Store(os::make_s3_store(*settings.s3));
+    if (settings.creates_directory) {
+        const auto made = os::make_directories(settings.directory);
+        if (!made) {
+            return Unexpected{InputError{"rsm.config.dir",
+                                         made.error().text(),
+                                         {},
+                                         "set it to a directory that this user can write"}};
+        }
+    }
+    return Store(os::make_directory_store(settings.directory));
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,119 @@
+// glasslog doctor: checks whether this machine can run a node with a given configuration.
+
+#include "cli/common/commands.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/messages.hpp"
+#include "cli/node/broker/broker_id.hpp"
+#include "cli/node/broker/node_flags.hpp"
+#include "cli/node/broker/node_security.hpp"
+#include "cli/node/broker/start_checks.hpp"
+#include "cli/node/broker/store_settings.hpp"
+#include "cli/node/doctor/checks.hpp"
+#include "cli/node/doctor/reach.hpp"
+#include "core/os/disk/directory_work.hpp"
+#include "core/os/os_clock.hpp"
+
+#include <algorithm>
+#include <memory>
+
+namespace glasslog::cli {
+namespace {
+
+struct DoctorFlags {
+    NodeFlags node;
+    bool is_json = false;
+};
+
+constexpr const char* doctor_examples =
+    "Examples:\n"
+    "  glasslog doctor\n"
+    "  glasslog doctor --config server.properties --json\n"
+    "Run it before the node starts, with the options of 'glasslog broker'. Without --data and\n"
+    "--config it checks /tmp/glasslog. Exit code 1 if a check fails; warnings do not count.";
+
+void examine_ports(const broker::Config& config, Diagnoses& out) {
+    for (const auto& [listener, error] : try_ports(config)) {
+        const std::string text =
+            error ? error->text()
+                  : fmt::format("{} can listen on {}", listener.name, listener.endpoint.text());
+        out.push_back({error ? Severity::failure : Severity::ok, "ports", text});
+    }
+    diagnose_advertised(config, out);
+    examine_reach(config, out);
+}
+
+void examine_disk(const broker::Config& config, Diagnoses& out) {
+    if (const auto usable = check_node_directory(config); !usable) {
+        out.push_back({Severity::failure, "disk", usable.error().text()});
+    } else if (const auto id = plan_broker_id(config, usable->node_id, config.log_directory); !id) {
+        out.push_back({Severity::failure, "disk", id.error().text()});
+    }
+    if (const auto unlocked = check_lock(config); !unlocked)
+        out.push_back({Severity::failure, "disk", unlocked.error().text()});
+    const auto facts = os::measure_disk(config.log_directory);
+    if (!facts) return out.push_back({Severity::failure, "disk", facts.error().text()});
+    diagnose_disk(*facts, out);
+}
+
+void examine_clock(const broker::Config& config, Diagnoses& out) {
+    ClockFacts facts{.is_synchronized = os::is_clock_synchronized(), .now = os::OsClock().wall()};
+    // Not the data directory itself, whose time examine_disk() changes.
+    const auto written = os::modification_time(config.log_directory + "/__cluster_metadata-0");
+    if (written) facts.last_write = *written;
+    diagnose_clock(facts, out);
+}
+
+Diagnoses examine_node(const broker::Config& config) {
+    Diagnoses all;
+    examine_ports(config, all);
+    diagnose_limits(config, {os::descriptors_max(), os::processor_count()}, all);
+    examine_disk(config, all);
+    examine_clock(config, all);
+    broker::Config secured = config;
+    if (const auto security = read_node_security(secured, "security"); !security)
+        all.push_back({Severity::failure, "settings", security.error().text()});
+    if (const auto store = read_store_settings(config, "tiered storage"); !store)
+        all.push_back({Severity::failure, "settings", store.error().text()});
+    for (const std::string& warning : unknown_setting_warnings(config))
+        all.push_back({Severity::warning, "settings", warning});
+    diagnose_unused_settings(config, all);
+    return all;
+}
+
+const char* severity_name(Severity severity) {
+    if (severity == Severity::ok) return "ok";
+    return severity == Severity::warning ? "warning" : "failure";
+}
+
+ExitCode run_doctor(DoctorFlags flags) {
+    if (flags.node.config_file.empty()) {
+        std::vector<std::string>& settings = flags.node.properties;  // later ones override this one
+        settings.insert(settings.begin(),
+                        fmt::format("log.dir={}", broker::Config().log_directory));
+    }
+    const auto config = config_of(flags.node);
+    if (!config) return complain("doctor", config.error());
+    const Diagnoses all = examine_node(*config);
+    Json list = Json::array();
+    for (const Diagnosis& one : all) {
+        const char* const result = severity_name(one.severity);
+        list.push_back({{"check", one.check}, {"result", result}, {"message", one.text}});
+        if (!flags.is_json) fmt::print("{:7}  {:8}  {}\n", result, one.check, one.text);
+    }
+    if (flags.is_json) fmt::print("{}\n", to_text(list));
+    const bool has_failed = std::ranges::count(all, Severity::failure, &Diagnosis::severity) > 0;
+    return has_failed ? ExitCode::failed : ExitCode::done;
+}
+
+}  // namespace
+
+void add_doctor_verb(CLI::App& app, Action& action) {
+    CLI::App* verb = app.add_subcommand("doctor", "Check ports, limits, disk and clock for a node");
+    auto flags = std::make_shared<DoctorFlags>();
+    add_node_flags(*verb, flags->node);
+    verb->add_flag("--json", flags->is_json, "Print a JSON array");
+    verb->footer(doctor_examples);
+    verb->callback([flags, &action] { action = [flags] { return run_doctor(*flags); }; });
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,191 @@
+#include "cli/sim/campaign.hpp"
+
+#include "cli/sim/workers.hpp"
+#include "core/base/text/parse.hpp"
+#include "sim/run/run.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <unistd.h>
+#include <vector>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr std::size_t shown_findings_max = 10;
+
+// Sorted by seed; findings without a seed come last.
+struct Finding {
+    std::uint64_t seed = 0;
+    std::string text;
+};
+
+constexpr std::uint64_t no_seed = UINT64_MAX;
+
+class Campaign {
+public:
+    Campaign(SeedRange seeds, Output output) : seeds_(seeds), output_(output), next_(seeds.first) {}
+
+    void take(const JobResult& result) {
+        fmt::print(stderr, "{}", result.errors);
+        queue_json(result.job, result.line.value_or(""));
+        if (result.line) return take_report(result.job, *result.line);
+        worst_ = std::max(worst_, 1);
+        findings_.push_back({result.job, "the simulator process " + result.status});
+        ++aborted_;
+    }
+
+    ExitCode finish() {
+        const std::uint64_t all = seeds_.last - seeds_.first + 1;
+        if (done_ + aborted_ < all) {
+            worst_ = std::max(worst_, 1);
+            findings_.push_back(
+                {no_seed,
+                 fmt::format("{} of {} seeds returned no report", all - done_ - aborted_, all)});
+        }
+        for (const auto& [seed, line] : waiting_)
+            print_json(line);
+        std::ranges::stable_sort(findings_, {}, &Finding::seed);
+        if (worst_ == 0 && !inconclusive_text(bites_, marks_).empty()) worst_ = 4;
+        if (output_ == Output::text) print_summary();
+        return static_cast<ExitCode>(worst_);
+    }
+
+private:
+    void take_report(std::uint64_t seed, const std::string& line) {
+        const nlohmann::json report = nlohmann::json::parse(line, nullptr, false);
+        if (report.is_discarded()) return;
+        ++done_;
+        hashes_.insert(report["hash"].get<std::string>());
+        events_ += report["events"].get<std::uint64_t>();
+        for (const nlohmann::json& fault : report["faults"]) {
+            // Each kind of random fault must have an effect, not each target.
+            const bool is_random = fault.contains("random");
+            const std::string name = fault[is_random ? "random" : "fault"].get<std::string>();
+            bites_[is_random ? "random " + name : name] += fault["bites"].get<std::uint64_t>();
+        }
+        for (const nlohmann::json& mark : report.value("sometimes", nlohmann::json::array()))
+            marks_[mark["mark"].get<std::string>()] += mark["is_reached"].get<bool>() ? 1U : 0U;
+        // A fault without effect in one seed may have one in another; finish() checks them all.
+        const int code = report["code"].get<int>();
+        if (code != 0 && code != 4) {
+            worst_ = std::max(worst_, code);
+            findings_.push_back({seed, report["verdict"].get<std::string>()});
+        }
+        print_progress();
+    }
+
+    // Prints the lines in the order of the seeds. line: empty for a seed without a report.
+    void queue_json(std::uint64_t seed, const std::string& line) {
+        if (output_ != Output::json) return;
+        waiting_[seed] = line;
+        while (!waiting_.empty() && waiting_.begin()->first == next_) {
+            print_json(waiting_.extract(waiting_.begin()).mapped());
+            ++next_;
+        }
+    }
+
+    static void print_json(const std::string& line) {
+        if (!line.empty()) fmt::print("{}\n", line);
+    }
+
+    void print_progress() const {
+        if (isatty(STDERR_FILENO) == 0) return;
+        const std::uint64_t all = seeds_.last - seeds_.first + 1;
+        fmt::print(stderr, "\r{} of {} seeds, {} findings", done_, all, findings_.size());
+        if (done_ == all) fmt::print(stderr, "\n");
+    }
+
+    void print_summary() const {
+        fmt::print("{} seeds, {} different hashes, {} events, {} findings\n",
+                   done_,
+                   hashes_.size(),
+                   events_,
+                   findings_.size());
+        for (const auto& [name, count] : bites_)
+            fmt::print("  {}: took effect {} time{}\n", name, count, count == 1 ? "" : "s");
+        for (const auto& [mark, count] : marks_)
+            fmt::print("  sometimes {}: reached in {} of {} seeds\n", mark, count, done_);
+        for (std::size_t i = 0; i < std::min(findings_.size(), shown_findings_max); ++i) {
+            const auto& [seed, text] = findings_[i];
+            if (seed == no_seed) {
+                fmt::print("  {}\n", text);
+            } else {
+                fmt::print("  seed {}: {}\n", seed, text);
+            }
+        }
+        if (findings_.size() > shown_findings_max)
+            fmt::print("  … and {} more\n", findings_.size() - shown_findings_max);
+        if (!findings_.empty() && findings_.front().seed != no_seed)
+            fmt::print("  repeat one with --seed {}\n", findings_.front().seed);
+        fmt::print("{}", inconclusive_text(bites_, marks_));
+    }
+
+    SeedRange seeds_;
+    Output output_;
+    std::uint64_t next_;                            // the seed whose line is printed next
+    std::map<std::uint64_t, std::string> waiting_;  // later lines, by seed
+    std::uint64_t done_ = 0;
+    std::uint64_t aborted_ = 0;
+    std::uint64_t events_ = 0;
+    int worst_ = 0;
+    std::set<std::string> hashes_;
+    Counts bites_;  // by the text of the fault, or its kind
+    Counts marks_;
+    std::vector<Finding> findings_;
+};
+
+}  // namespace
+
+std::string inconclusive_text(const Counts& bites, const Counts& marks) {
+    std::string text;
+    for (const auto& [name, count] : bites) {
+        if (count > 0) continue;
+        text +=
+            fmt::format("  inconclusive: '{}' had no effect in any seed, so it tested nothing\n",
+                        name);
+    }
+    for (const auto& [mark, count] : marks) {
+        if (count == 0)
+            text += fmt::format("  inconclusive: no seed reached 'sometimes {}'\n", mark);
+    }
+    return text;
+}
+
+std::optional<SeedRange> parse_seeds(std::string_view text) {
+    const std::size_t dots = text.find("..");
+    if (dots == std::string_view::npos) return std::nullopt;
+    const auto first = parse_number<std::uint64_t>(text.substr(0, dots));
+    const auto last = parse_number<std::uint64_t>(text.substr(dots + 2));
+    if (!first || !last || *first > *last) return std::nullopt;
+    return SeedRange{*first, *last};
+}
+
+ExitCode run_campaign(const sim::Scenario& scenario, SeedRange seeds, int jobs, Output output) {
+    const RunSeed run = [&](std::uint64_t seed) {
+        return sim::report_json(sim::run_scenario(scenario, seed));
+    };
+    return run_campaign(run, seeds, jobs, output);
+}
+
+ExitCode run_campaign(const RunSeed& run, SeedRange seeds, int jobs, Output output) {
+    Campaign campaign(seeds, output);
+    const auto ran = run_jobs({.first = seeds.first,
+                               .last = seeds.last,
+                               .worker_count = jobs,
+                               .run = run,
+                               .take = [&](const JobResult& result) { campaign.take(result); }});
+    if (!ran) {
+        fmt::print(stderr, "glasslog sim run: {}\n", ran.error().text());
+        return ExitCode::internal;
+    }
+    return campaign.finish();
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,44 @@
+#pragma once
+
+// Runs many seeds of one scenario in forked processes. If a seed aborts its process, that is
+// reported as a finding, and the other seeds still run.
+
+#include "cli/common/exit_code.hpp"
+#include "sim/language/scenario.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace glasslog::cli {
+
+// Both inclusive.
+struct SeedRange {
+    std::uint64_t first = 1;
+    std::uint64_t last = 1;
+};
+
+// Parses "A..B". Empty unless A <= B.
+std::optional<SeedRange> parse_seeds(std::string_view text);
+
+using Counts = std::map<std::string, std::uint64_t>;
+
+// A line for each fault without an effect, and each `sometimes` mark that no seed has reached.
+std::string inconclusive_text(const Counts& bites, const Counts& marks);
+
+enum class Output : std::uint8_t { text, json };
+
+// Runs every seed. Prints a summary, or one JSON line per seed, to standard output; progress goes
+// to standard error if it is a terminal. Returns the worst outcome of all seeds; false_green if a
+// requested fault had no effect in any seed.
+ExitCode run_campaign(const sim::Scenario& scenario, SeedRange seeds, int jobs, Output output);
+
+// Runs one seed in a forked process, and returns its report in the format of sim::report_json().
+using RunSeed = std::function<std::string(std::uint64_t seed)>;
+
+ExitCode run_campaign(const RunSeed& run, SeedRange seeds, int jobs, Output output);
+
+}  // namespace glasslog::cli

@@ -1,0 +1,198 @@
+// glasslog sim page: writes lessons and exercises into one HTML file that plays them.
+
+#include "cli/sim/course/course.hpp"
+#include "core/base/text/json.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <memory>
+#include <utility>
+
+namespace glasslog::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view marker = "@SCENARIOS@";
+constexpr std::size_t template_bytes_max = 64 << 20;
+constexpr std::size_t page_bytes_goal = 3'000'000;
+
+struct PageFlags {
+    std::vector<std::string> lessons;
+    std::string out;
+    std::string template_path;
+};
+
+// A scenario of the page.
+struct Entry {
+    std::string name;
+    bool is_installed = false;
+    Lesson lesson;
+};
+
+Entry entry_of(Lesson lesson, const std::string& own_prefix) {
+    for (const char* folder : {"", "twins/", "exercises/"}) {
+        const std::string name = folder + lesson.name;
+        const auto installed = read_scenario_file(lessons_directory() + "/" + name + ".scenario");
+        if (installed && installed->text == lesson.text) return {name, true, std::move(lesson)};
+    }
+    return {own_prefix + lesson.name, false, std::move(lesson)};
+}
+
+// Skips a scenario that the page has already.
+Expected<void, InputError> add_entry(std::vector<Entry>& entries, Entry entry) {
+    const auto found = std::ranges::find(entries, entry.name, &Entry::name);
+    if (found == entries.end()) {
+        entries.push_back(std::move(entry));
+    } else if (found->lesson.text != entry.lesson.text) {
+        return Unexpected{
+            InputError{entry.lesson.path,
+                       fmt::format("{} also has the name '{}'", found->lesson.path, entry.name),
+                       "a different name for each scenario of a page",
+                       "rename one of the files"}};
+    }
+    return {};
+}
+
+Expected<void, InputError> add_with_twin(std::vector<Entry>& entries, const Lesson& lesson) {
+    TRY(add_entry(entries, entry_of(lesson, "")));
+    if (lesson.twin.empty()) return {};
+    Lesson twin = TRY(read_lesson(lesson.twin));
+    twin.scenario.course = lesson.scenario.course;
+    return add_entry(entries, entry_of(std::move(twin), "twins/"));
+}
+
+// The scenarios that one argument names; for "", all installed lessons.
+Expected<std::vector<Lesson>, InputError> lessons_of(const std::string& argument) {
+    if (argument.empty() || argument == "exercises")
+        return read_valid_course(fs::path(lessons_directory()) / argument);
+    std::string path = argument;
+    if (!argument.ends_with(".scenario")) {
+        auto installed = installed_path(argument);
+        if (!installed) installed.error().where = "LESSON";
+        path = TRY(std::move(installed));
+    }
+    Lesson lesson = TRY(read_lesson(path));
+    return std::vector{std::move(lesson)};
+}
+
+const char* kind_of(const sim::Scenario& scenario) {
+    if (!scenario.offers.empty() || !scenario.task.empty()) return "exercise";
+    return scenario.twin_of.empty() ? "lesson" : "twin";
+}
+
+std::string entry_json(const Entry& entry) {
+    const sim::Scenario& scenario = entry.lesson.scenario;
+    return fmt::format(R"({{"name":{},"kind":"{}","is_installed":{},"session":{},"title":{},)"
+                       R"("title_pt":{},"about":{},"about_pt":{},"level":{},"minutes":{},)"
+                       R"("text":{}}})",
+                       json_string(entry.name),
+                       kind_of(scenario),
+                       entry.is_installed,
+                       scenario.course.session,
+                       json_string(scenario.title),
+                       json_string(scenario.title_pt),
+                       json_string(scenario.about),
+                       json_string(scenario.about_pt),
+                       json_string(scenario.level),
+                       scenario.minutes,
+                       json_string(entry.lesson.text));
+}
+
+// Has no "<", so that no text can end the script element around it.
+std::string entries_json(const std::vector<Entry>& entries) {
+    std::string out = "[";
+    for (const Entry& entry : entries) {
+        if (out.size() > 1) out += ",\n";
+        for (const char c : entry_json(entry))
+            out += c == '<' ? std::string_view("\\u003c") : std::string_view(&c, 1);
+    }
+    return out + "]";
+}
+
+Expected<std::vector<Entry>, InputError> read_entries(std::vector<std::string> arguments) {
+    if (arguments.empty()) arguments = {"", "exercises"};
+    std::vector<Entry> entries;
+    for (const std::string& argument : arguments) {
+        const std::vector<Lesson> lessons = TRY(lessons_of(argument));
+        for (const Lesson& lesson : lessons)
+            TRY(add_with_twin(entries, lesson));
+    }
+    return entries;
+}
+
+// That of an installation, or else that of the source tree.
+std::string default_template() {
+    const fs::path bin = fs::path(os::executable_path()).parent_path();
+    const fs::path installed = (bin / "../share/glasslog/page.html").lexically_normal();
+    const auto root = source_tree();
+    if (os::path_exists(installed) || !root) return installed;
+    return *root + "/build/wasm/bin/page.html";
+}
+
+Expected<std::string, InputError> read_template(const std::string& path) {
+    const std::string hint = "run ./run page in the source tree to build it";
+    const auto content = os::read_file(path, template_bytes_max);
+    if (!content) {
+        InputError error = unreadable(content.error(), "the template of the page");
+        error.hint = hint;
+        return Unexpected{std::move(error)};
+    }
+    const std::string_view text = as_text(content->view());
+    if (text.find(marker) != std::string::npos && text.find(marker) == text.rfind(marker))
+        return std::string(text);
+    return Unexpected{InputError{path,
+                                 "the file is not a template of the page",
+                                 fmt::format("exactly one marker {}", marker),
+                                 hint}};
+}
+
+ExitCode write_page(const PageFlags& flags) {
+    auto page =
+        read_template(flags.template_path.empty() ? default_template() : flags.template_path);
+    if (!page) return complain("sim page", page.error());
+    const auto entries = read_entries(flags.lessons);
+    if (!entries) return complain("sim page", entries.error());
+    page->replace(page->find(marker), marker.size(), entries_json(*entries));
+    if (const auto written = write_output(flags.out, *page); !written)
+        return complain("sim page", fmt::format("--out: {}", written.error().text()));
+    const bool is_piped = flags.out == "-";
+    fmt::print(is_piped ? stderr : stdout,
+               "wrote {}: {} scenario{}, {} bytes\n",
+               is_piped ? "standard output" : flags.out,
+               entries->size(),
+               entries->size() == 1 ? "" : "s",
+               page->size());
+    if (page->size() > page_bytes_goal) {
+        fmt::print(stderr,
+                   "glasslog sim page: warning: the page is larger than {} bytes, so phones load "
+                   "it slowly; name fewer lessons\n",
+                   page_bytes_goal);
+    }
+    return ExitCode::done;
+}
+
+}  // namespace
+
+void add_page_verb(CLI::App& sim, Action& action) {
+    auto flags = std::make_shared<PageFlags>();
+    CLI::App* verb = sim.add_subcommand("page", "Write one HTML file that plays lessons");
+    verb->add_option("lesson",
+                     flags->lessons,
+                     "Name of a lesson, a .scenario file, or the word exercises; a lesson brings "
+                     "its twin (default: all lessons and exercises)");
+    verb->add_option("--out FILE", flags->out, "The HTML file; - is standard output")->required();
+    verb->add_option("--template FILE",
+                     flags->template_path,
+                     "The page without scenarios (default: that of this program)");
+    verb->footer(
+        "Examples:\n"
+        "  glasslog sim page --out course.html\n"
+        "  glasslog sim page acks leader-crash exercises/one-copy --out week-5.html\n"
+        "  glasslog sim page my.scenario exercises --out homework.html");
+    verb->callback([flags, &action] { action = [flags] { return write_page(*flags); }; });
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,70 @@
+#pragma once
+
+// The matrix of exhibits and strategies: how long each strategy searches until it finds each bug. A
+// file has one JSON line for each cell.
+
+#include "cli/sim/exhibits/specimen.hpp"
+
+#include <map>
+
+namespace glasslog::cli {
+
+// One search, until its first violation or its limit.
+struct Search {
+    bool is_found = false;
+    std::uint64_t seed_count = 0;
+    std::int64_t cpu_ms = 0;
+    Attempt last;
+};
+
+// Each repetition has other seeds.
+Search search_for(const Specimen& specimen,
+                  const std::string& strategy,
+                  std::uint64_t repetition,
+                  Duration cpu_time_max);
+
+// The figures are medians of the repetitions.
+struct Cell {
+    std::string exhibit;
+    std::string strategy;
+    std::string build;
+    std::string input_hash;  // of the exhibit's texts
+    std::int64_t repetition_count = 0;
+    std::int64_t found_count = 0;
+    std::uint64_t seed_count = 0;
+    std::int64_t cpu_ms = 0;
+    std::size_t shrunk_length = 0;  // of those that have found it
+
+    bool is_found() const { return 2 * found_count > repetition_count; }
+};
+
+// By exhibit and strategy.
+using Matrix = std::map<std::pair<std::string, std::string>, Cell>;
+
+// Omits invalid lines, and the cells of exhibits that have changed. A missing file has no cells.
+Expected<Matrix, InputError> read_matrix(const std::string& path,
+                                         const std::vector<Exhibit>& exhibits);
+
+// The ten whose search with the portfolio takes the most time, the hardest first.
+std::vector<Exhibit> hardest_of(std::vector<Exhibit> exhibits, const Matrix& matrix);
+
+struct MatrixOptions {
+    std::string path;
+    int job_count = 2;
+    Duration cell_time_max = Duration::seconds(60);  // of CPU, without shrinking
+    std::function<void(const Cell&)> on_cell;
+};
+
+// Measures what the file lacks, and adds each cell to it at once: the portfolio and `uniform` for
+// all exhibits, then every strategy for the hardest.
+Expected<Matrix, InputError> measure_matrix(const std::vector<Exhibit>& exhibits,
+                                            const MatrixOptions& options);
+
+// "12 / 0.3 / 2": seeds, seconds and length.
+std::string cell_text(const Cell& cell);
+
+// docs/exhibits.md.
+Expected<std::string, InputError> exhibits_page(const std::vector<Exhibit>& exhibits,
+                                                const Matrix& matrix);
+
+}  // namespace glasslog::cli

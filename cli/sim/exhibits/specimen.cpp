@@ -1,0 +1,224 @@
+#include "cli/sim/exhibits/specimen.hpp"
+
+#include "cli/sim/explore/explorer.hpp"
+#include "core/base/text/parse.hpp"
+#include "sim/direct/exhibits/narration.hpp"
+#include "sim/direct/exhibits/script_trace.hpp"
+#include "sim/direct/raft/shrink.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/search/shrink.hpp"
+#include "sim/search/story.hpp"
+
+#include <fmt/format.h>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr std::uint64_t exhibit_replays_max = 20'000;
+constexpr std::int64_t exhibit_shrink_runs_max = 150;
+
+// --- scenarios
+
+Showing show_scenario(const sim::Scenario& scenario) {
+    RecordedRun run = record_run(scenario);
+    Showing showing{.verdict = run.report.verdict};
+    showing.holds = run.report.code != sim::RunCode::violated;
+    for (const sim::Violation& violation : run.report.violations)
+        showing.detectors.push_back(violation.promise);
+    trace::Timeline timeline;
+    if (!showing.holds && timeline.append(std::move(run.events)))
+        showing.story = sim::story_of(timeline);
+    return showing;
+}
+
+// The window plays a scenario with narration from its start, as a lesson.
+sim::Scenario narrated(sim::Scenario scenario, const Exhibit& exhibit) {
+    std::string text = exhibit.explanation;
+    std::ranges::replace(text, '"', '\'');
+    scenario.blocks.insert(scenario.blocks.begin(), {sim::At{}, {sim::SayStep{text}}});
+    for (sim::Block& block : scenario.blocks) {
+        const auto fault = std::ranges::find_if(block.steps, [](const sim::Step& step) {
+            return std::holds_alternative<sim::FaultStep>(step);
+        });
+        if (fault != block.steps.end())
+            block.steps.emplace_back(sim::SayStep{"Now: " + print(*fault)});
+    }
+    return scenario;
+}
+
+// The search for a bug demands only its detector, and else all promises of the scenario.
+Expected<Specimen, InputError> of_scenario(const Exhibit& exhibit,
+                                           const std::string& text,
+                                           Variant variant) {
+    const sim::Scenario scenario = TRY(sim::parse_scenario(text, exhibit.file));
+    sim::Scenario bare = scenario;
+    bare.blocks.clear();
+    bare.expects.clear();
+    const std::string wanted = variant == Variant::wrong ? exhibit.detector : "";
+    if (!wanted.empty()) bare.always = {{.name = wanted}};
+    const sim::Scenario search =
+        TRY(sim::parse_scenario(print(bare) + exhibit.search, "the search of " + exhibit.name));
+    Specimen specimen{"full",
+                      text,
+                      print(narrated(scenario, exhibit)),
+                      print(search),
+                      {"portfolio"}};
+    for (auto one = sim::Strategy::uniform; one != sim::Strategy::portfolio;
+         one = static_cast<sim::Strategy>(static_cast<int>(one) + 1))
+        specimen.strategies.emplace_back(name_of(one));
+    specimen.show = [scenario] { return show_scenario(scenario); };
+    specimen.write_trace = [scenario](trace::Sink& sink) -> Expected<void, IoError> {
+        const sim::RunReport report = sim::run_scenario(scenario, scenario.seed, {.sink = &sink});
+        if (report.unread_trace.empty()) return {};
+        return Unexpected{IoError{.subject = "the trace", .detail = report.unread_trace.front()}};
+    };
+    const auto varied = [search](const Attempt& attempt) {
+        return sim::vary(search, *sim::find_strategy(attempt.strategy), attempt.seed);
+    };
+    specimen.attempt = [varied, wanted](const Attempt& attempt) -> std::optional<std::string> {
+        const auto run = varied(attempt);
+        const auto failure = run ? sim::run_trial(*run, {}).failure : std::nullopt;
+        if (!failure || (!wanted.empty() && failure->name != wanted)) return std::nullopt;
+        return failure->name + ": " + failure->text;
+    };
+    specimen.shrunk_length = [varied](const Attempt& attempt) {
+        sim::ShrinkOptions options;
+        options.may_continue = [](const sim::Scenario&, std::int64_t run_count) {
+            return run_count < exhibit_shrink_runs_max;
+        };
+        return sim::fault_count(sim::shrink(*varied(attempt), options)->scenario);
+    };
+    return specimen;
+}
+
+// --- scripts of the direct simulations
+
+template <typename Finding>
+std::optional<std::string> text_of(const std::optional<Finding>& finding) {
+    if (!finding) return std::nullopt;
+    const sim::TheoremName name = name_of(finding->theorem);
+    return fmt::format("{} {}: {}", name.id, name.name, finding->text);
+}
+
+template <typename Finding>
+Showing showing_of(const std::optional<Finding>& finding) {
+    if (!finding) return {{}, "every theorem holds", true};
+    return {{std::string(name_of(finding->theorem).id)}, *text_of(finding), false};
+}
+
+// The script's text, with a comment for each command.
+std::string with_comments(const std::string& text, const auto& commands, const auto& narrate) {
+    std::vector<std::string_view> lines = split_list(text, '\n');
+    std::erase_if(lines, [](std::string_view line) { return line.empty() || line == "#"; });
+    std::string commented;
+    for (std::size_t at = 0; at < lines.size(); ++at) {
+        const std::size_t left = lines.size() - at;
+        if (left > commands.size()) commented += fmt::format("{}\n", lines[at]);
+        if (left <= commands.size())
+            commented +=
+                fmt::format("{:<36} # {}\n", lines[at], narrate(commands[commands.size() - left]));
+    }
+    return commented;
+}
+
+// The search for a mistake watches these theorems, and else all. Options: the ExploreOptions of its
+// simulation.
+template <typename Options, std::size_t strategy_count>
+auto add_search(Specimen& specimen,
+                const auto& script,
+                const std::string& introduction,
+                auto watched) {
+    using Strategy = typename decltype(Options::strategy)::value_type;
+    specimen.strategies = {"portfolio"};
+    for (std::size_t i = 0; i < strategy_count; ++i)
+        specimen.strategies.emplace_back(name_of(static_cast<Strategy>(i)));
+    Options planted{.rules = script.world.rules};
+    if (!script.planted.empty()) planted.watched = watched;
+    const auto run = [planted, names = specimen.strategies](const Attempt& attempt) {
+        Options options = planted;
+        const auto at = std::ranges::find(names, attempt.strategy) - names.begin();
+        if (at > 0) options.strategy = static_cast<Strategy>(at - 1);
+        return explore(options, attempt.seed);
+    };
+    specimen.attempt = [run](const Attempt& attempt) { return text_of(run(attempt).finding); };
+    specimen.write_trace = [script, introduction](trace::Sink& sink) {
+        return sim::write_trace(script, introduction, sink);
+    };
+    return run;
+}
+
+Expected<Specimen, InputError> of_raft(const Exhibit& exhibit, const std::string& text) {
+    namespace direct = sim::direct;
+    const direct::Script script = TRY(direct::parse_script(text, exhibit.file));
+    const direct::Script searched =
+        TRY(direct::parse_script(exhibit.search.empty() ? text : exhibit.search, exhibit.name));
+    Specimen specimen{"raft", text};
+    specimen.narrated = with_comments(text, script.commands, [&](const direct::Command& command) {
+        return sim::narration_of(command, script.world.voters + script.world.spares);
+    });
+    const auto run =
+        add_search<direct::ExploreOptions, direct::strategy_count>(specimen,
+                                                                   script,
+                                                                   exhibit.explanation,
+                                                                   searched.world.watched);
+    specimen.show = [script] {
+        return showing_of(direct::replay(script.world, script.pace, script.commands).finding);
+    };
+    specimen.shrunk_length = [run, planted = script.planted](const Attempt& attempt) {
+        const direct::Script found = direct::script_of(run(attempt), planted);
+        return direct::shrink(found, exhibit_replays_max).script.commands.size();
+    };
+    return specimen;
+}
+
+Expected<Specimen, InputError> of_partitions(const Exhibit& exhibit, const std::string& text) {
+    namespace partitions = sim::partitions;
+    const partitions::Script script = TRY(partitions::parse_script(text, exhibit.file));
+    const partitions::Script searched =
+        TRY(partitions::parse_script(exhibit.search.empty() ? text : exhibit.search, exhibit.name));
+    Specimen specimen{"partitions", text};
+    specimen.narrated =
+        with_comments(text, script.commands, [](const partitions::Command& command) {
+            return sim::narration_of(command);
+        });
+    const auto run =
+        add_search<partitions::ExploreOptions, partitions::strategy_count>(specimen,
+                                                                           script,
+                                                                           exhibit.explanation,
+                                                                           searched.world.watched);
+    specimen.show = [script] {
+        return showing_of(partitions::replay(script.world, script.commands).finding);
+    };
+    specimen.shrunk_length = [run, planted = script.planted](const Attempt& attempt) {
+        const partitions::Script found = partitions::script_of(run(attempt), planted);
+        return partitions::shrink(found, exhibit_replays_max).script.commands.size();
+    };
+    return specimen;
+}
+
+// Without the lines that describe the bug: comments, and the `expect` of a script.
+std::string corrected_text(const Exhibit& exhibit) {
+    std::string text = exhibit.text;
+    text.replace(text.rfind(exhibit.wrong), exhibit.wrong.size(), exhibit.right);
+    std::string kept;
+    for (std::string_view rest = text; !rest.empty();) {
+        const std::string_view line =
+            rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);
+        const bool is_of_bug = line.starts_with('#') || line == "expect " + exhibit.detector + "\n";
+        if (!is_of_bug) kept += line;
+        rest.remove_prefix(line.size());
+    }
+    return kept;
+}
+
+}  // namespace
+
+Expected<Specimen, InputError> specimen_of(const Exhibit& exhibit, Variant variant) {
+    std::string text = exhibit.text;
+    if (variant == Variant::corrected) text = corrected_text(exhibit);
+    if (exhibit.file.ends_with(".direct")) return of_raft(exhibit, text);
+    if (exhibit.file.ends_with(".partitions")) return of_partitions(exhibit, text);
+    return of_scenario(exhibit, text, variant);
+}
+
+}  // namespace glasslog::cli

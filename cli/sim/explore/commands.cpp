@@ -1,0 +1,106 @@
+#include "cli/sim/explore/commands.hpp"
+
+#include "cli/sim/scenario_file.hpp"
+#include "sim/search/strategy.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+
+namespace glasslog::cli {
+
+void add_testing_verbs(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    add_run_verb(sim, action, extensions);
+    add_explore_verb(sim, action, extensions);
+    add_report_verb(sim, action);
+    add_shrink_verb(sim, action, extensions);
+    add_replay_verb(sim, action, extensions);
+    add_selfcheck_verb(sim, action, extensions);
+    add_serve_verb(sim, action, extensions);
+}
+
+Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
+                                                    const sim::Extensions& extensions,
+                                                    const std::string& where) {
+    std::vector<std::string> names;
+    for (const sim::Extension& extension : extensions)
+        names.push_back(extension.name);
+    for (const sim::Use& use : scenario.uses) {
+        if (std::ranges::count(names, use.name) > 0) continue;
+        return Unexpected{InputError{
+            where,
+            fmt::format("this program has no extension '{}'", use.name),
+            names.empty() ? "no use line" : fmt::format("one of {}", fmt::join(names, ", ")),
+            "run the scenario with the program that defines it; see docs/extending.md"}};
+    }
+    scenario.extensions = extensions;
+    return scenario;
+}
+
+Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& header,
+                                                 const std::string& path,
+                                                 const sim::Extensions& extensions) {
+    if (header.build != "glasslog sim") {
+        return Unexpected{InputError{path,
+                                     "this is not the trace of a scenario",
+                                     "a file from glasslog sim run --trace or --tape",
+                                     {}}};
+    }
+    sim::Scenario scenario = TRY(sim::parse_scenario(header.configuration, path + ", scenario"));
+    scenario.seed = header.seed;
+    return with_extensions(std::move(scenario), extensions, path);
+}
+
+Expected<void, InputError> check_output(const std::string& option,
+                                        const std::string& output,
+                                        const std::vector<std::string>& inputs) {
+    for (const std::string& input : inputs) {
+        std::error_code missing;
+        if (!std::filesystem::equivalent(output, input, missing)) continue;
+        return Unexpected{InputError{option, "this would overwrite " + input, "another file", {}}};
+    }
+    return {};
+}
+
+ExitCode exit_of(const sim::RunReport& report) {
+    for (const std::string& problem : report.unread_trace)
+        fmt::print(stderr, "glasslog sim: the trace is incomplete: {}\n", problem);
+    const bool holds = report.code == sim::RunCode::holds;
+    if (holds && !report.unread_trace.empty()) return ExitCode::failed;
+    return static_cast<ExitCode>(report.code);
+}
+
+CLI::Option* add_strategy_option(CLI::App& verb, std::string& strategy, const std::string& about) {
+    return verb.add_option("--strategy NAME", strategy, about)
+        ->check(CLI::IsMember({"portfolio",
+                               "uniform",
+                               "swarm",
+                               "paired",
+                               "triggered",
+                               "priority",
+                               "random-order",
+                               "exhaustive"}));
+}
+
+Expected<sim::Scenario, InputError> read_run(const std::string& file,
+                                             const std::string& strategy,
+                                             std::optional<std::uint64_t> seed,
+                                             const sim::Extensions& extensions) {
+    sim::Scenario scenario = TRY(read_scenario(file));
+    scenario = TRY(with_extensions(std::move(scenario), extensions, file));
+    const std::uint64_t number = seed.value_or(scenario.seed);
+    if (strategy.empty()) {
+        scenario.seed = number;
+        return scenario;
+    }
+    if (auto varied = sim::vary(std::move(scenario), *sim::find_strategy(strategy), number))
+        return std::move(*varied);
+    return Unexpected{InputError{"--seed",
+                                 fmt::format("the strategy {} has no run {}", strategy, number),
+                                 "a seed that glasslog sim explore has printed",
+                                 {}}};
+}
+
+}  // namespace glasslog::cli

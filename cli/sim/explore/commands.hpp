@@ -1,0 +1,53 @@
+#pragma once
+
+// The verbs of `glasslog sim` that test a scenario, which a program with extensions has, too
+// (cli/sim/program.hpp).
+
+#include "cli/common/commands.hpp"
+#include "core/trace/file/writer.hpp"
+#include "sim/run/run.hpp"
+
+#include <optional>
+#include <string>
+
+namespace glasslog::cli {
+
+// All of those below.
+void add_testing_verbs(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+
+void add_run_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_explore_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_report_verb(CLI::App& sim, Action& action);
+void add_shrink_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_replay_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_selfcheck_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_serve_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+
+CLI::Option* add_strategy_option(CLI::App& verb, std::string& strategy, const std::string& about);
+
+// Fails if a `use` line names no extension of these.
+Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
+                                                    const sim::Extensions& extensions,
+                                                    const std::string& where);
+
+// Reads a scenario as read_scenario() does, and returns it with this seed, as the strategy varies
+// it. seed: empty for that of the file. strategy: empty for none.
+Expected<sim::Scenario, InputError> read_run(const std::string& file,
+                                             const std::string& strategy,
+                                             std::optional<std::uint64_t> seed,
+                                             const sim::Extensions& extensions = {});
+
+// The scenario and the seed in the header of a simulated run.
+Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& header,
+                                                 const std::string& path,
+                                                 const sim::Extensions& extensions = {});
+
+// Fails if the output is the same file as one of the inputs. option: "--trace".
+Expected<void, InputError> check_output(const std::string& option,
+                                        const std::string& output,
+                                        const std::vector<std::string>& inputs);
+
+// A run that holds also fails if its trace is incomplete.
+ExitCode exit_of(const sim::RunReport& report);
+
+}  // namespace glasslog::cli

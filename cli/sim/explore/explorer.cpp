@@ -1,0 +1,147 @@
+#include "cli/sim/explore/explorer.hpp"
+
+#include "cli/sim/workers.hpp"
+#include "core/base/random.hpp"
+#include "sim/search/coverage.hpp"
+#include "sim/search/story.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace glasslog::cli {
+namespace {
+
+// The world counts the effects of other faults; these two are steps of the cluster.
+bool always_takes_effect(const std::string& verb) {
+    return verb == "stop" || verb == "upgrade";
+}
+
+// Each kind of random fault must take effect in some run, not on each of its targets.
+Counts bites_of(const sim::Scenario& requested, const RecordedRun& run) {
+    Counts bites;
+    for (const sim::Chaos& line : requested.chaos) {
+        for (const sim::ChaosKind& kind : line.kinds)
+            bites["random " + kind.verb];
+    }
+    const auto add = [&](const std::string& verb, std::uint64_t count) {
+        if (const auto kind = bites.find("random " + verb); kind != bites.end())
+            kind->second += count;
+    };
+    for (const auto& [verb, count] : run.random_verbs)
+        add(verb, always_takes_effect(verb) ? count : 0);
+    const sim::RunReport& report = run.report;
+    for (std::size_t at = 0; at < report.faults.size(); ++at) {
+        const std::uint64_t count = report.faults[at].bites;
+        if (report.are_random[at]) add(kind_of(report.faults[at].fault), count);
+        if (!report.are_random[at]) bites[report.fault_texts[at]] += count;
+    }
+    return bites;
+}
+
+class Explorer {
+public:
+    Explorer(const Exploration& exploration, Summary& summary)
+        : exploration_(exploration), summary_(summary) {
+        for (const NamedScenario& one : exploration.scenarios)
+            hashes_.push_back(scenario_hash(one.scenario));
+    }
+
+    Expected<void, IoError> run_all() {
+        std::uint64_t last_seed = 0;
+        for (const NamedScenario& one : exploration_.scenarios)
+            last_seed = std::max(last_seed, sim::last_seed(one.scenario, exploration_.strategy));
+        if (last_seed < exploration_.first_seed) return {};
+        const std::uint64_t run_count =
+            hashes_.size() *
+            std::min(exploration_.seed_count, last_seed - exploration_.first_seed + 1);
+        const Part part = exploration_.part;
+        if (run_count < part.number) return {};
+        return run_jobs({.first = 0,
+                         .last = (run_count - part.number) / part.count,
+                         .worker_count = exploration_.job_count,
+                         .run = [this](std::uint64_t job) { return run(job); },
+                         .take = [this](const JobResult& result) { take(result); },
+                         .may_continue = exploration_.may_continue});
+    }
+
+private:
+    struct Planned {
+        const sim::Scenario& scenario;
+        RunResult result;  // without what the run finds
+    };
+
+    // The order of the scenarios rotates, or a worker could get the same one for every seed.
+    Planned plan(std::uint64_t job) const {
+        const std::uint64_t number = job * exploration_.part.count + exploration_.part.number - 1;
+        const std::uint64_t round = number / hashes_.size();
+        const auto at = static_cast<std::size_t>((number + round) % hashes_.size());
+        const std::uint64_t seed = exploration_.first_seed + round;
+        const std::string strategy(name_of(sim::strategy_of(exploration_.strategy, seed)));
+        const NamedScenario& named = exploration_.scenarios[at];
+        return {named.scenario,
+                {.key = {build_, hashes_[at], strategy, seed}, .scenario = named.path}};
+    }
+
+    // In a worker. Returns "" if there is nothing to run.
+    std::string run(std::uint64_t job) {
+        auto [scenario, result] = plan(job);
+        if (summary_.has(result.key)) return {};
+        const auto varied = sim::vary(scenario, exploration_.strategy, result.key.seed);
+        if (!varied) return {};
+        RecordedRun run = record_run(*varied);
+        result.hash = fmt::format("{:016x}", run.report.hash);
+        result.simulated_ms = run.report.simulated.milliseconds();
+        result.bites = bites_of(scenario, run);
+        for (const sim::Mark& mark : run.report.marks)
+            result.marks[mark.text] = mark.is_reached ? 1 : 0;
+        result.coverage = coverage_.add(run.events);
+        result.failure = sim::first_failure(run.report);
+        trace::Timeline timeline;
+        if (result.failure && timeline.append(std::move(run.events)))
+            result.shape = sim::causal_shape(timeline);
+        return line_of(result);
+    }
+
+    void take(const JobResult& ended) {
+        if (ended.line == "") return;
+        std::optional<RunResult> result = parse_result(ended.line.value_or(""));
+        if (!result) {
+            result = plan(ended.job).result;
+            result->failure = sim::abort_failure(ended.errors, ended.status);
+        }
+        summary_.add(*result);
+        if (exploration_.on_result) exploration_.on_result(*result);
+    }
+
+    const Exploration& exploration_;
+    Summary& summary_;
+    std::string build_ = build_name();
+    std::vector<std::string> hashes_;  // of the scenarios
+    sim::Coverage coverage_;           // of one worker
+};
+
+}  // namespace
+
+std::string scenario_hash(const sim::Scenario& scenario) {
+    return fmt::format("{:016x}", StableHash().add(print(scenario)).value());
+}
+
+Expected<void, IoError> explore(const Exploration& exploration, Summary& summary) {
+    return Explorer(exploration, summary).run_all();
+}
+
+RecordedRun record_run(const sim::Scenario& scenario) {
+    RecordedRun run;
+    sim::RunOptions options;
+    options.observe = [&run](const trace::Event& event) {
+        if (run.events.size() < trace::Timeline::events_max) run.events.push_back(event);
+    };
+    options.on_random_fault = [&run](const sim::TimedFault& fault) {
+        ++run.random_verbs[fault.step.verb];
+    };
+    run.report = sim::run_scenario(scenario, scenario.seed, std::move(options));
+    return run;
+}
+
+}  // namespace glasslog::cli

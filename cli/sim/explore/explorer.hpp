@@ -1,0 +1,49 @@
+#pragma once
+
+// Explorer: runs the seeds of some scenarios with a strategy, in forked processes.
+
+#include "cli/sim/explore/results.hpp"
+#include "sim/search/strategy.hpp"
+
+namespace glasslog::cli {
+
+struct NamedScenario {
+    std::string path;
+    sim::Scenario scenario;
+};
+
+// `--part 2/5`: every fifth run, beginning with the second.
+struct Part {
+    std::uint64_t number = 1;
+    std::uint64_t count = 1;
+};
+
+struct Exploration {
+    std::vector<NamedScenario> scenarios;
+    sim::Strategy strategy = sim::Strategy::portfolio;
+    std::uint64_t first_seed = 1;
+    std::uint64_t seed_count = 1'000;  // of each scenario
+    Part part;
+    int job_count = 2;
+
+    std::function<void(const RunResult&)> on_result;  // optional; after the summary has it
+    std::function<bool()> may_continue;               // optional; several times a second
+};
+
+// Identifies the text of a scenario in results.
+std::string scenario_hash(const sim::Scenario& scenario);
+
+// Adds the runs that the summary lacks, in the order of the seeds, with the scenarios in turn.
+Expected<void, IoError> explore(const Exploration& exploration, Summary& summary);
+
+// Runs the scenario with its own seed in this process, and keeps its events; of a run that has too
+// many for a timeline, the first ones.
+struct RecordedRun {
+    sim::RunReport report;
+    std::vector<trace::Event> events;
+    Counts random_verbs;  // how often each kind was injected
+};
+
+RecordedRun record_run(const sim::Scenario& scenario);
+
+}  // namespace glasslog::cli

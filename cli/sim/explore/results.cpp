@@ -1,0 +1,246 @@
+#include "cli/sim/explore/results.hpp"
+
+#include "core/base/random.hpp"
+#include "core/os/process.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr std::size_t shown_shapes_max = 3;
+constexpr std::int64_t simulated_ms_max = 100'000'000'000;  // of one run
+
+std::string counted(std::uint64_t count, const char* noun) {
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string time_text(std::int64_t ms) {
+    const std::int64_t seconds = ms / 1'000;
+    if (seconds < 600) return fmt::format("{} s", seconds);
+    if (seconds < 36'000) return fmt::format("{} min", seconds / 60);
+    return fmt::format("{} h", seconds / 3'600);
+}
+
+// The options that repeat the run.
+std::string arguments_of(const RunResult& run) {
+    return fmt::format("{} --strategy {} --seed {}", run.scenario, run.key.strategy, run.key.seed);
+}
+
+void add_counts(Counts& sums, const Counts& counts) {
+    for (const auto& [name, count] : counts)
+        sums[name] += count;
+}
+
+Json json_of_group(std::uint64_t count, const RunResult& first) {
+    return {{"runs", count},
+            {"scenario", first.scenario},
+            {"strategy", first.key.strategy},
+            {"seed", first.key.seed},
+            {"text", first.failure->text}};
+}
+
+}  // namespace
+
+std::string program_name() {
+    const std::string path = os::executable_path();
+    return path.substr(path.rfind('/') + 1);
+}
+
+std::string build_name() {
+    const auto program = os::read_file(os::executable_path());
+    const std::uint64_t hash = program ? StableHash().add(program->view()).value() : 0;
+    return fmt::format("{}+{:08x}", GLASSLOG_VERSION, hash >> 32);
+}
+
+std::string line_of(const RunResult& result) {
+    Json json{{"scenario", result.scenario},
+              {"strategy", result.key.strategy},
+              {"seed", result.key.seed},
+              {"scenario_hash", result.key.scenario_hash},
+              {"build", result.key.build},
+              {"hash", result.hash},
+              {"simulated_ms", result.simulated_ms},
+              {"faults", result.bites},
+              {"sometimes", result.marks},
+              {"coverage", result.coverage}};
+    if (result.failure) {
+        json["failure"] = {{"name", result.failure->name},
+                           {"text", result.failure->text},
+                           {"shape", result.shape}};
+    }
+    return to_line(json);
+}
+
+std::optional<RunResult> parse_result(std::string_view line) try {
+    const Json json = Json::parse(line);
+    RunResult result;
+    json.at("scenario").get_to(result.scenario);
+    json.at("strategy").get_to(result.key.strategy);
+    json.at("seed").get_to(result.key.seed);
+    json.at("scenario_hash").get_to(result.key.scenario_hash);
+    json.at("build").get_to(result.key.build);
+    json.at("hash").get_to(result.hash);
+    json.at("simulated_ms").get_to(result.simulated_ms);
+    json.at("faults").get_to(result.bites);
+    json.at("sometimes").get_to(result.marks);
+    json.at("coverage").get_to(result.coverage);
+    if (result.simulated_ms < 0 || result.simulated_ms > simulated_ms_max) return std::nullopt;
+    if (json.contains("failure")) {
+        json["failure"].at("name").get_to(result.failure.emplace().name);
+        json["failure"].at("text").get_to(result.failure->text);
+        json["failure"].at("shape").get_to(result.shape);
+    }
+    return result;
+} catch (const Json::exception&) {
+    return std::nullopt;
+}
+
+Expected<std::uint64_t, IoError> read_results(const std::string& directory,
+                                              const std::function<void(RunResult)>& take) {
+    std::error_code error;
+    std::set<std::filesystem::path> files;
+    std::filesystem::recursive_directory_iterator entry(directory, error);
+    for (; !error && entry != std::filesystem::end(entry); entry.increment(error)) {
+        if (entry->path().extension() == ".jsonl" && entry->is_regular_file(error))
+            files.insert(entry->path());
+    }
+    if (error) return Unexpected{IoError{.subject = directory, .detail = error.message()}};
+    std::uint64_t invalid_count = 0;
+    for (const std::filesystem::path& path : files) {
+        std::ifstream file(path);
+        if (!file) return Unexpected{IoError{.subject = path, .detail = "cannot be read"}};
+        for (std::string line; std::getline(file, line);) {
+            std::optional<RunResult> result = parse_result(line);
+            if (result) take(std::move(*result));
+            invalid_count += result ? 0U : 1U;
+        }
+    }
+    return invalid_count;
+}
+
+void Summary::Group::add(const RunResult& result) {
+    const auto rank = [](const RunResult& one) { return std::tie(one.key.seed, one.key); };
+    if (count++ == 0 || rank(result) < rank(first)) first = result;
+}
+
+// The coverage of a repeated run counts, because its worker may have seen other runs before.
+bool Summary::add(const RunResult& result) {
+    coverage_.insert(result.coverage.begin(), result.coverage.end());
+    const auto [run, is_new] = runs_.try_emplace(result.key, result.hash);
+    if (run->second != result.hash && !diverged_) diverged_ = result;
+    if (!is_new) return false;
+    const std::string& path =
+        paths_.try_emplace(result.key.scenario_hash, result.scenario).first->second;
+    builds_.insert(result.key.build);
+    simulated_ms_ += result.simulated_ms;
+    ++by_strategy_[result.key.strategy];
+    add_counts(bites_[path], result.bites);
+    add_counts(marks_[path], result.marks);
+    if (result.failure) {
+        Finding& finding = findings_[result.failure->name];
+        finding.all.add(result);
+        finding.shapes[result.shape].add(result);
+    }
+    return true;
+}
+
+Counts Summary::joined(const std::map<std::string, Counts>& by_scenario) {
+    Counts all;
+    for (const auto& [path, counts] : by_scenario) {
+        for (const auto& [name, count] : counts)
+            all[by_scenario.size() == 1 ? name : name + " in " + path] = count;
+    }
+    return all;
+}
+
+std::string Summary::progress() const {
+    const Counts bites = joined(bites_);
+    const auto has_effect = [](const auto& entry) { return entry.second > 0; };
+    return fmt::format("{}, {} simulated, coverage {}, {} of {} took effect, {}",
+                       counted(runs_.size(), "run"),
+                       time_text(simulated_ms_),
+                       coverage_.size(),
+                       std::ranges::count_if(bites, has_effect),
+                       counted(bites.size(), "fault"),
+                       counted(findings_.size(), "failure"));
+}
+
+std::string Summary::text_of(const Finding& finding) {
+    const RunResult& first = finding.all.first;
+    std::string text = fmt::format("\n{}, in {}\n  {}\n",
+                                   first.failure->name,
+                                   counted(finding.all.count, "run"),
+                                   first.failure->text);
+    std::vector<const Group*> shapes;
+    for (const auto& [shape, group] : finding.shapes) {
+        if (!shape.empty()) shapes.push_back(&group);
+    }
+    std::ranges::stable_sort(shapes, std::greater(), &Group::count);
+    for (std::size_t i = 0; i < std::min(shapes.size(), shown_shapes_max); ++i) {
+        const RunResult& run = shapes[i]->first;
+        text += fmt::format("  {} after {}; the first: {} seed {}{}\n",
+                            counted(shapes[i]->count, "run"),
+                            run.shape,
+                            run.key.strategy,
+                            run.key.seed,
+                            run.scenario == first.scenario ? "" : " of " + run.scenario);
+    }
+    if (shapes.size() > shown_shapes_max)
+        text +=
+            fmt::format("  … and {}\n", counted(shapes.size() - shown_shapes_max, "other shape"));
+    return text +
+           fmt::format("  shrink it: {} sim shrink {}\n", program_name(), arguments_of(first));
+}
+
+std::string Summary::text() const {
+    std::string text = progress() + "\n";
+    std::vector<std::string> strategies;
+    for (const auto& [strategy, count] : by_strategy_)
+        strategies.push_back(fmt::format("{} {}", strategy, count));
+    if (strategies.size() > 1) text += fmt::format("  runs: {}\n", fmt::join(strategies, ", "));
+    if (builds_.size() > 1) text += fmt::format("  builds: {}\n", fmt::join(builds_, ", "));
+    for (const auto& [mark, count] : joined(marks_))
+        text += fmt::format("  sometimes {}: reached in {}\n", mark, counted(count, "run"));
+    text += inconclusive_text(joined(bites_), joined(marks_));
+    if (diverged_)
+        text += fmt::format("  diverged: two results of {} differ\n", arguments_of(*diverged_));
+    for (const auto& [name, finding] : findings_)
+        text += text_of(finding);
+    return text;
+}
+
+Json Summary::json() const {
+    Json failures = Json::array();
+    for (const auto& [name, finding] : findings_) {
+        Json failure{{"name", name}};
+        failure.update(json_of_group(finding.all.count, finding.all.first));
+        for (const auto& [shape, group] : finding.shapes)
+            failure["shapes"][shape] = json_of_group(group.count, group.first);
+        failures.push_back(std::move(failure));
+    }
+    return {{"builds", builds_},
+            {"runs", runs_.size()},
+            {"strategies", by_strategy_},
+            {"simulated_ms", simulated_ms_},
+            {"coverage", coverage_.size()},
+            {"faults", joined(bites_)},
+            {"sometimes", joined(marks_)},
+            {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
+            {"failures", std::move(failures)}};
+}
+
+ExitCode Summary::exit_code() const {
+    if (diverged_) return ExitCode::nondeterminism;
+    if (!findings_.empty()) return ExitCode::failed;
+    const bool is_conclusive =
+        !runs_.empty() && inconclusive_text(joined(bites_), joined(marks_)).empty();
+    return is_conclusive ? ExitCode::done : ExitCode::false_green;
+}
+
+}  // namespace glasslog::cli

@@ -1,0 +1,100 @@
+#pragma once
+
+// The results of `glasslog sim explore`: one JSON line for each run (docs/exploring.md, "Results").
+// Files of such lines merge, because a run counts once, however often it is added.
+
+#include "cli/common/exit_code.hpp"
+#include "cli/common/json.hpp"
+#include "cli/sim/campaign.hpp"
+#include "sim/search/failure.hpp"
+
+#include <set>
+
+namespace glasslog::cli {
+
+// The version of this program and a checksum of its file: "0.1.0+9f2c41d7".
+std::string build_name();
+
+// For commands in hints: "glasslog", or a program with extensions.
+std::string program_name();
+
+// Two runs with the same key have the same events.
+struct RunKey {
+    std::string build;
+    std::string scenario_hash;  // of its printed text
+    std::string strategy;       // never "portfolio"
+    std::uint64_t seed = 0;
+
+    friend auto operator<=>(const RunKey&, const RunKey&) = default;
+};
+
+struct RunResult {
+    RunKey key;
+    std::string scenario;  // its path
+    std::string hash;      // of the trace
+    std::int64_t simulated_ms = 0;
+    Counts bites;                         // by the text of a fault, or its kind
+    Counts marks;                         // 1 if reached
+    std::vector<std::uint32_t> coverage;  // the pairs that were new to its worker
+    std::optional<sim::Failure> failure;
+    std::string shape;  // of the failure
+};
+
+std::string line_of(const RunResult& result);
+
+// Empty unless the line is complete and valid.
+std::optional<RunResult> parse_result(std::string_view line);
+
+// Calls `take` for each result in the files *.jsonl in the directory and below it. Returns the
+// number of lines that are not valid, such as the last one of a process that was killed.
+Expected<std::uint64_t, IoError> read_results(const std::string& directory,
+                                              const std::function<void(RunResult)>& take);
+
+class Summary {
+public:
+    // False if it has this run already.
+    bool add(const RunResult& result);
+
+    bool has(const RunKey& key) const { return runs_.contains(key); }
+
+    std::uint64_t run_count() const { return runs_.size(); }
+
+    // "312 runs, 1.2 h simulated, 840 pairs covered, 12 of 13 faults took effect, 1 failure".
+    std::string progress() const;
+
+    std::string text() const;
+    Json json() const;
+    ExitCode exit_code() const;
+
+private:
+    // Runs with one failure, or with one of its shapes.
+    struct Group {
+        std::uint64_t count = 0;
+        RunResult first;  // with the lowest seed
+
+        void add(const RunResult& result);
+    };
+
+    struct Finding {
+        Group all;
+        std::map<std::string, Group> shapes;
+    };
+
+    static std::string text_of(const Finding& finding);
+
+    // Of all scenarios. With several, each name ends with the path of its scenario.
+    static Counts joined(const std::map<std::string, Counts>& by_scenario);
+
+    std::map<RunKey, std::string> runs_;  // their hashes
+    std::optional<RunResult> diverged_;   // the first run that has had two hashes
+    std::set<std::string> builds_;
+    std::set<std::uint32_t> coverage_;
+    std::int64_t simulated_ms_ = 0;
+    Counts by_strategy_;
+    std::map<std::string, std::string> paths_;  // of the scenarios, by their hashes
+    std::map<std::string, Counts> bites_;       // by these paths
+    std::map<std::string, Counts> marks_;
+    std::map<std::string, Finding> findings_;  // by Failure::name
+};
+
+}  // namespace glasslog::cli

@@ -1,0 +1,214 @@
+// glasslog sim run|serve: runs scenarios in the deterministic simulator.
+
+#include "cli/common/commands.hpp"
+#include "cli/common/messages.hpp"
+#include "cli/sim/campaign.hpp"
+#include "cli/sim/course/course.hpp"
+#include "cli/sim/explore/commands.hpp"
+#include "cli/sim/scenario_file.hpp"
+#include "core/os/process.hpp"
+#include "core/os/trace/file_sink.hpp"
+#include "sim/run/run.hpp"
+#include "sim/run/serve.hpp"
+#include "sim/search/tape.hpp"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <unistd.h>
+
+namespace glasslog::cli {
+namespace {
+
+struct SimFlags {
+    std::string file;
+    std::optional<std::uint64_t> seed;
+    std::string seeds;  // "A..B"
+    std::string strategy;
+    int jobs = 2;
+    std::string trace;
+    std::string tape;
+    bool is_json = false;
+    bool is_checked = false;  // --check-determinism
+    std::string language = "en";
+    sim::Extensions extensions;
+};
+
+constexpr const char* run_examples =
+    "Examples:\n"
+    "  glasslog sim run power-loss\n"
+    "  glasslog sim run my.scenario --seeds 1..1000 --jobs 2\n"
+    "  glasslog sim run my.scenario --trace my.trace && glasslog-gui my.trace\n"
+    "  glasslog sim run my.scenario --seed 7 --check-determinism\n"
+    "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
+    "run,\n"
+    "4 a requested fault had no effect.";
+
+// Prints a line of narration with its virtual time.
+void narrate(const SimFlags& flags,
+             Instant at,
+             const std::string& english,
+             const std::string& portuguese) {
+    const bool is_portuguese = flags.language == "pt_BR" && !portuguese.empty();
+    fmt::print("{:>9}  {}\n", fmt::format("{}", at), is_portuguese ? portuguese : english);
+}
+
+void suggest_explanation(const SimFlags& flags) {
+    if (flags.trace.empty()) {
+        fmt::print("to find the cause, run it again with --trace run.trace\n");
+    } else {
+        fmt::print(
+            "find the cause with: glasslog sim trace why {0}\n"
+            "or watch the run:    glasslog-gui {0}\n",
+            flags.trace);
+    }
+}
+
+Expected<void, std::string> save_tape(const sim::TapeRecorder& recorder, const std::string& path) {
+    const auto tape = recorder.finish();
+    if (!tape) return Unexpected{std::string("the run has too many choices; shorten it")};
+    const auto written = write_output(path, as_text(*tape));
+    if (!written) return Unexpected{written.error().text()};
+    return {};
+}
+
+ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
+    std::unique_ptr<os::FileSink> sink;
+    if (!flags.trace.empty()) {
+        auto created = os::FileSink::create(flags.trace);
+        if (!created) return complain("sim", fmt::format("--trace: {}", created.error().text()));
+        sink = std::move(*created);
+    }
+    sim::RunOptions options;
+    options.sink = sink.get();
+    sim::TapeRecorder recorder;
+    if (!flags.tape.empty()) recorder.attach(options);
+    if (!flags.is_json) {
+        options.say = [&](Instant at, const std::string& en, const std::string& pt) {
+            narrate(flags, at, en, pt);
+        };
+        options.note = [&](Instant at, const std::string& en, const std::string& pt) {
+            narrate(flags, at, "· " + en, "· " + pt);
+        };
+    }
+    const std::uint64_t seed = scenario.seed;
+    const sim::RunReport report = flags.is_checked
+                                      ? sim::check_determinism(scenario, seed)
+                                      : sim::run_scenario(scenario, seed, std::move(options));
+    fmt::print("{}\n", flags.is_json ? sim::report_json(report) : sim::report_text(report));
+    if (flags.is_checked && !flags.is_json && report.code != sim::RunCode::diverged)
+        fmt::print("  two runs of seed {} had the same events\n", seed);
+    if (report.code == sim::RunCode::violated && !flags.is_json && !flags.is_checked)
+        suggest_explanation(flags);
+    if (flags.tape.empty()) return exit_of(report);
+    if (const auto saved = save_tape(recorder, flags.tape); !saved)
+        return complain("sim", "--tape: " + saved.error());
+    return exit_of(report);
+}
+
+ExitCode run(const SimFlags& flags) {
+    const auto scenario = read_run(flags.file, flags.strategy, flags.seed, flags.extensions);
+    if (!scenario) return complain("sim", scenario.error());
+    const bool has_tape = !flags.tape.empty();
+    const auto apart = check_output(has_tape ? "--tape" : "--trace",
+                                    has_tape ? flags.tape : flags.trace,
+                                    {flags.file});
+    if (!apart) return complain("sim", apart.error());
+    if (flags.seeds.empty()) return run_one(*scenario, flags);
+    const auto seeds = parse_seeds(flags.seeds);
+    if (!seeds)
+        return complain(
+            "sim",
+            fmt::format("--seeds: '{}' is not a range; expected A..B, for example 1..1000",
+                        flags.seeds));
+    if (!flags.trace.empty())
+        return complain("sim", "--trace: cannot be used with --seeds; use --seed N");
+    return run_campaign(*scenario, *seeds, flags.jobs, flags.is_json ? Output::json : Output::text);
+}
+
+// Reads commands from standard input, and writes the trace to standard output.
+ExitCode serve(const SimFlags& flags) {
+    const auto scenario = read_run(flags.file, "", flags.seed, flags.extensions);
+    if (!scenario) return complain("sim", scenario.error());
+    os::FileSink sink{os::Descriptor(STDOUT_FILENO)};
+    sim::Serve serve(*scenario, scenario->seed, sink);
+    std::string pending;
+    while (!serve.is_ended()) {
+        const auto bytes = os::read_some(STDIN_FILENO, 4096);
+        if (!bytes || bytes->empty()) break;
+        pending += as_text(bytes->view());
+        if (pending.size() > scenario_bytes_max)
+            return complain("sim", "standard input: a line is longer than 1 MiB");
+        for (std::size_t end = 0; (end = pending.find('\n')) != std::string::npos;) {
+            const auto taken = serve.line(pending.substr(0, end));
+            if (!taken) fmt::print(stderr, "{}\n", taken.error().text());
+            pending.erase(0, end + 1);
+        }
+    }
+    return serve.report() ? exit_of(*serve.report()) : ExitCode::interrupted;
+}
+
+using Flags = std::shared_ptr<SimFlags>;
+
+void add_action(CLI::App& verb,
+                const Flags& flags,
+                Action& action,
+                ExitCode (*perform)(const SimFlags&)) {
+    verb.callback(
+        [flags, &action, perform] { action = [flags, perform] { return perform(*flags); }; });
+}
+
+}  // namespace
+
+void add_run_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    auto flags = std::make_shared<SimFlags>(SimFlags{.extensions = extensions});
+    CLI::App* verb = sim.add_subcommand("run", "Run a scenario and check what it expects");
+    verb->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")->required();
+    auto* seed =
+        verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    auto* seeds =
+        verb->add_option("--seeds A..B",
+                         flags->seeds,
+                         "Run all seeds from A to B, and list the findings: the seeds that fail")
+            ->excludes(seed);
+    add_strategy_option(*verb, flags->strategy, "Repeat a run of glasslog sim explore")
+        ->excludes(seeds);
+    verb->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")
+        ->check(CLI::Range(1, 256));
+    auto* trace = verb->add_option("--trace FILE", flags->trace, "Write all events to FILE");
+    auto* tape =
+        verb->add_option("--tape FILE",
+                         flags->tape,
+                         "Write all events and random choices to FILE, for glasslog sim replay")
+            ->excludes(seeds)
+            ->excludes(trace);
+    verb->add_option("--lang LANGUAGE", flags->language, "Language of the narration: en or pt_BR")
+        ->check(CLI::IsMember({"en", "pt_BR"}));
+    verb->add_flag("--json", flags->is_json, "Print a JSON object for each run");
+    verb->add_flag("--check-determinism",
+                   flags->is_checked,
+                   "Run the seed twice, and compare all events")
+        ->excludes(seeds)
+        ->excludes(trace)
+        ->excludes(tape);
+    verb->footer(run_examples);
+    add_action(*verb, flags, action, run);
+}
+
+void add_serve_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    auto flags = std::make_shared<SimFlags>(SimFlags{.extensions = extensions});
+    CLI::App* verb = sim.add_subcommand(
+        "serve",
+        "Control a run by commands on standard input; write the trace to standard output");
+    verb->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")->required();
+    verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    verb->footer(
+        "Commands: run until 3s | run for 20ms | crash b1 | at 3.2s crash b1 | end\n"
+        "Example: printf 'run until 3s\\ncrash b1\\nend\\n' | glasslog sim serve my.scenario "
+        ">my.trace");
+    add_action(*verb, flags, action, serve);
+}
+
+}  // namespace glasslog::cli

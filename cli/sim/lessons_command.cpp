@@ -1,0 +1,87 @@
+// glasslog sim lessons: lists the lessons in the order of the course.
+
+#include "cli/common/commands.hpp"
+#include "cli/sim/course/course.hpp"
+#include "core/base/text/json.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <memory>
+#include <vector>
+
+namespace glasslog::cli {
+namespace {
+
+struct LessonsFlags {
+    std::string directory;
+    bool lists_exercises = false;
+    bool is_json = false;
+    std::string language = "en";
+};
+
+std::string lesson_json(const Lesson& lesson) {
+    const sim::Scenario& scenario = lesson.scenario;
+    return fmt::format(R"({{"name":{},"path":{},"twin":{},"session":{},"title":{},"title_pt":{},)"
+                       R"("about":{},"about_pt":{},"level":{},"minutes":{}}})",
+                       json_string(lesson.name),
+                       json_string(lesson.path),
+                       json_string(lesson.twin),
+                       scenario.course.session,
+                       json_string(scenario.title),
+                       json_string(scenario.title_pt),
+                       json_string(scenario.about),
+                       json_string(scenario.about_pt),
+                       json_string(scenario.level),
+                       scenario.minutes);
+}
+
+std::string lesson_line(const Lesson& lesson, const std::string& language) {
+    const sim::Scenario& scenario = lesson.scenario;
+    const auto [session, position] = scenario.course;
+    const bool is_portuguese = language == "pt_BR" && !scenario.title_pt.empty();
+    return fmt::format("{:<5} {:<20} {:>2} min  {}\n",
+                       session == 0 ? "-" : fmt::format("{}.{}", session, position),
+                       lesson.name,
+                       scenario.minutes,
+                       is_portuguese ? scenario.title_pt : scenario.title);
+}
+
+ExitCode list_lessons(const LessonsFlags& flags) {
+    const std::string directory = flags.directory.empty() ? lessons_directory() : flags.directory;
+    const auto course = read_course(flags.lists_exercises ? directory + "/exercises" : directory);
+    if (!course) return complain("sim lessons", course.error());
+    // An invalid file is only reported, so that the other lessons can still be used.
+    for (const InputError& error : course->errors)
+        complain("sim lessons", error);
+    std::vector<std::string> items;
+    for (const Lesson& lesson : course->lessons)
+        items.push_back(flags.is_json ? lesson_json(lesson) : lesson_line(lesson, flags.language));
+    if (flags.is_json) {
+        fmt::print("[{}]\n", fmt::join(items, ",\n "));
+    } else {
+        fmt::print("{}", fmt::join(items, ""));
+    }
+    return ExitCode::done;
+}
+
+}  // namespace
+
+void add_lessons_verb(CLI::App& sim, Action& action) {
+    auto flags = std::make_shared<LessonsFlags>();
+    CLI::App* verb = sim.add_subcommand("lessons", "List the lessons in the order of the course");
+    verb->add_option("directory",
+                     flags->directory,
+                     "Directory of scenario files (default: the lessons of this program)");
+    verb->add_option("--lang LANGUAGE", flags->language, "Language of the titles: en or pt_BR")
+        ->check(CLI::IsMember({"en", "pt_BR"}));
+    verb->add_flag("--exercises", flags->lists_exercises, "List the exercises instead");
+    verb->add_flag("--json", flags->is_json, "Print a JSON array, with paths and both languages");
+    verb->footer(
+        "Examples:\n"
+        "  glasslog sim lessons\n"
+        "  glasslog sim lessons my-lessons --lang pt_BR");
+    verb->callback([flags, &action] { action = [flags] { return list_lessons(*flags); }; });
+}
+
+}  // namespace glasslog::cli

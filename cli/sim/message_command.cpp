@@ -1,0 +1,138 @@
+// glasslog sim message: prints the fields and bytes of one message of a simulated run.
+
+#include "cli/common/commands.hpp"
+#include "cli/common/frame_json.hpp"
+#include "cli/sim/scenario_file.hpp"
+#include "core/base/text/json.hpp"
+#include "core/protocol/frame.hpp"
+#include "sim/run/sent_message.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+
+namespace glasslog::cli {
+namespace {
+
+struct MessageFlags {
+    std::string file;
+    std::optional<std::uint64_t> seed;
+    std::uint64_t event = 0;
+    bool is_json = false;
+};
+
+constexpr std::size_t shown_bytes_max = 4096;
+constexpr std::size_t line_bytes = 16;
+
+// Empty for the messages of Kafka.
+std::optional<zookeeper::OpCode> opcode_of(const sim::SentMessage& message) {
+    const zookeeper::OpCode op{message.event.api_key - zookeeper::api_key_base};
+    return op >= zookeeper::OpCode::close_session ? std::optional(op) : std::nullopt;
+}
+
+Expected<DecodedMessage, DecodeError> decode_message(const sim::SentMessage& message) {
+    const protocol::ApiKey key{message.event.api_key};
+    const protocol::Version version{message.event.api_version};
+    const std::size_t start = std::min(protocol::length_prefix_size, message.bytes.size());
+    const Bytes frame = message.bytes.slice(start, message.bytes.size() - start);
+    if (const auto op = opcode_of(message)) {
+        const auto sender =
+            message.event.is_response ? zookeeper::Sender::server : zookeeper::Sender::client;
+        return describe_zookeeper_frame(frame.view(), *op, sender);
+    }
+    if (message.event.is_response) {
+        const auto response = TRY(protocol::decode_response_frame(key, version, frame));
+        return DecodedMessage{
+            fmt::format(R"({{"correlation_id":{}}})", response.correlation_id),
+            TRY(protocol::describe(key, version, protocol::Side::response, response.body))};
+    }
+    const auto request = TRY(protocol::decode_request_frame(frame));
+    const auto& client = request.header.client_id;
+    return DecodedMessage{
+        fmt::format(R"({{"api_key":{},"api_version":{},"correlation_id":{},"client_id":{}}})",
+                    message.event.api_key,
+                    message.event.api_version,
+                    request.header.correlation_id,
+                    client ? json_string(*client) : "null"),
+        TRY(protocol::describe(key, version, protocol::Side::request, request.body))};
+}
+
+void print_message(const sim::SentMessage& message,
+                   const DecodedMessage& decoded,
+                   const MessageFlags& flags) {
+    const auto op = opcode_of(message);
+    const std::string api =
+        op ? name(*op) : std::string(protocol::api_name(protocol::ApiKey{message.event.api_key}));
+    const std::size_t size = message.bytes.size();
+    const ByteView shown = message.bytes.view().first(std::min(size, shown_bytes_max));
+    if (flags.is_json) {
+        fmt::print(R"({{"api":{},"version":{},"is_response":{},"size":{},)"
+                   R"("message":{{"header":{},"body":{}}},"hex":"{:02x}"}})"
+                   "\n",
+                   json_string(api),
+                   message.event.api_version,
+                   message.event.is_response,
+                   size,
+                   decoded.header,
+                   decoded.body,
+                   fmt::join(shown, ""));
+        return;
+    }
+    fmt::print("{} {}, version {}, {} bytes\nheader {}\nbody   {}\n",
+               api,
+               message.event.is_response ? "response" : "request",
+               message.event.api_version,
+               size,
+               decoded.header,
+               decoded.body);
+    for (std::size_t at = 0; at < shown.size(); at += line_bytes) {
+        const ByteView line = shown.subspan(at, std::min(line_bytes, shown.size() - at));
+        fmt::print("{:04x}   {:02x}\n", at, fmt::join(line, " "));
+    }
+    if (shown.size() < size) fmt::print("and {} more bytes\n", size - shown.size());
+}
+
+ExitCode show_message(const MessageFlags& flags) {
+    const auto scenario = read_scenario(flags.file);
+    if (!scenario) return complain("sim message", scenario.error());
+    const std::uint64_t seed = flags.seed.value_or(scenario->seed);
+    const auto message = sim::find_sent_message(*scenario, seed, trace::EventId{flags.event});
+    if (!message) {
+        return complain(
+            "sim message",
+            InputError{"EVENT",
+                       fmt::format("no message has the id {} with seed {}", flags.event, seed),
+                       "the id of a message_sent event",
+                       "glasslog sim trace show TRACE --kind message_sent lists them"});
+    }
+    const auto decoded = decode_message(*message);
+    if (!decoded) {
+        fmt::print(stderr, "glasslog sim message: {}\n", decoded.error().text());
+        return ExitCode::failed;
+    }
+    print_message(*message, *decoded, flags);
+    return ExitCode::done;
+}
+
+}  // namespace
+
+void add_message_verb(CLI::App& sim, Action& action) {
+    auto flags = std::make_shared<MessageFlags>();
+    CLI::App* verb =
+        sim.add_subcommand("message", "Run a scenario again, and print one of its messages");
+    verb->add_option("scenario", flags->file, "Scenario file")->required();
+    verb->add_option("event", flags->event, "Id of a message_sent event in the trace of this seed")
+        ->required();
+    verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    verb->add_flag("--json", flags->is_json, "Print a JSON object");
+    verb->footer(
+        "Examples:\n"
+        "  glasslog sim trace show my.trace --kind message_sent\n"
+        "  glasslog sim message my.scenario --seed 7 1234");
+    verb->callback([flags, &action] { action = [flags] { return show_message(*flags); }; });
+}
+
+}  // namespace glasslog::cli

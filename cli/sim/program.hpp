@@ -1,0 +1,13 @@
+#pragma once
+
+// The main() of a program that adds extensions to the simulator (docs/extending.md).
+
+#include "sim/language/extension.hpp"
+
+namespace glasslog::cli {
+
+// Offers `PROGRAM sim run|explore|report|shrink|replay|selfcheck|serve`, as glasslog does, for
+// scenarios whose `use` lines name these extensions. Returns the exit code.
+int simulator_main(int argc, char** argv, const sim::Extensions& extensions);
+
+}  // namespace glasslog::cli

@@ -1,0 +1,159 @@
+#include "cli/sim/scenario_file.hpp"
+
+#include "cli/common/embedded_scenarios.hpp"
+#include "core/base/encoding/form_encoding.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/os/trace/trace_files.hpp"
+#include "sim/language/parser/token_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace glasslog::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The `from` line of a file.
+struct From {
+    std::string path;  // of the installed scenario
+    std::int32_t line = 0;
+    std::string_view rest;  // the lines after it
+};
+
+// Sorted. A name in a file is only compared with these, so it cannot refer to any other file.
+std::vector<std::string> installed_names() {
+    const fs::path directory = lessons_directory();
+    std::vector<std::string> names;
+    std::error_code error;
+    for (fs::recursive_directory_iterator entry(directory, error), end; !error && entry != end;
+         entry.increment(error)) {
+        if (entry.depth() > 1 || entry->path().extension() != ".scenario") continue;
+        names.push_back(entry->path().lexically_relative(directory).replace_extension());
+    }
+    std::ranges::sort(names);
+    return names;
+}
+
+Expected<std::string, InputError> read_text(const std::string& path) {
+    const auto content = os::read_file(path, scenario_bytes_max);
+    if (!content) return Unexpected{unreadable(content.error(), "a readable scenario file")};
+    return scenario_text(as_text(content->view()));
+}
+
+// Empty if the first statement is not `from`.
+Expected<std::optional<From>, InputError> find_from(std::string_view text,
+                                                    const std::string& path) {
+    for (std::int32_t number = 1; !text.empty(); ++number) {
+        const std::size_t end = std::min(text.find('\n'), text.size());
+        sim::TokenReader line = TRY(sim::TokenReader::split(text.substr(0, end), path, number));
+        text.remove_prefix(std::min(end + 1, text.size()));
+        if (line.is_empty()) continue;
+        if (!line.skip("from")) break;
+        const sim::TextPlace place = line.place();
+        const std::string name = TRY(line.take_word("the name of a lesson, such as acks"));
+        TRY(line.take_end());
+        const auto found = installed_path(name);
+        if (found) return std::optional(From{*found, number, text});
+        const InputError& error = found.error();
+        return Unexpected{line.error_at(place, error.what, error.expected, error.hint)};
+    }
+    return std::optional<From>();
+}
+
+Expected<ScenarioFile, InputError> expand(const From& from, const std::string& path) {
+    std::string text = TRY(read_text(from.path));
+    if (!text.ends_with('\n')) text += '\n';
+    const std::int64_t line_count = std::ranges::count(text, '\n');
+    text += from.rest;
+    auto scenario = sim::parse_scenario(text, "");
+    if (scenario) return ScenarioFile{std::move(text), std::move(*scenario)};
+
+    // The position is ":LINE:COLUMN" in the joined text.
+    InputError error = scenario.error();
+    const std::size_t colon = std::min(error.where.find(':', 1), error.where.size());
+    const std::string digits = colon > 0 ? error.where.substr(1, colon - 1) : "";
+    const std::int64_t line = parse_number<std::int64_t>(digits).value_or(0);
+    if (line <= line_count) {
+        error.where = from.path + error.where;
+    } else {
+        const std::int64_t own_line = line - line_count + from.line;
+        error.where = fmt::format("{}:{}{}", path, own_line, error.where.substr(colon));
+    }
+    return Unexpected{std::move(error)};
+}
+
+}  // namespace
+
+std::optional<std::string> source_tree() {
+    const fs::path preset = fs::path(os::executable_path()).parent_path().parent_path();
+    const fs::path builds = preset.parent_path();
+    if (builds.filename() != "build" || !os::path_exists(preset / "CMakeCache.txt"))
+        return std::nullopt;
+    return builds.parent_path();
+}
+
+std::string lessons_directory() {
+    const fs::path bin = fs::path(os::executable_path()).parent_path();
+    const fs::path installed = (bin / "../share/glasslog/lessons").lexically_normal();
+    if (os::is_directory(installed)) return installed;
+    // In a source tree, a lesson that is being written needs no build.
+    if (const auto root = source_tree(); root && os::is_directory(*root + "/scenarios/lessons"))
+        return *root + "/scenarios/lessons";
+    const auto unpacked = unpack_scenarios();
+    if (unpacked) return *unpacked + "/lessons";
+    fmt::print(stderr,
+               "glasslog: cannot unpack the lessons: {}; "
+               "set XDG_CACHE_HOME to a writable directory\n",
+               unpacked.error().text());
+    return installed;
+}
+
+Expected<std::string, InputError> installed_path(const std::string& name) {
+    const std::vector<std::string> names = installed_names();
+    if (std::ranges::binary_search(names, name))
+        return fmt::format("{}/{}.scenario", lessons_directory(), name);
+    const std::string exercise = "exercises/" + name;
+    const std::string meant =
+        std::ranges::binary_search(names, exercise) ? exercise : sim::nearest_word(name, names);
+    return Unexpected{InputError{{},
+                                 fmt::format("there is no installed scenario '{}'", name),
+                                 "a name such as acks, twins/acks or exercises/one-copy",
+                                 meant.empty() ? "glasslog sim lessons lists them"
+                                               : fmt::format("did you mean '{}'?", meant)}};
+}
+
+std::string scenario_text(std::string_view content) {
+    constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+    if (content.starts_with(byte_order_mark)) content.remove_prefix(byte_order_mark.size());
+    return scenario_in_link(content).value_or(std::string(content));
+}
+
+Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path) {
+    std::string text = TRY(read_text(path));
+    const std::optional<From> from = TRY(find_from(text, path));
+    if (from) return expand(*from, path);
+    sim::Scenario scenario = TRY(sim::parse_scenario(text, path));
+    return ScenarioFile{std::move(text), std::move(scenario)};
+}
+
+Expected<sim::Scenario, InputError> read_scenario(const std::string& given) {
+    std::error_code error;
+    const bool is_name = given.find('.') == given.npos && !given.starts_with('/') &&
+                         (!fs::exists(given, error) || os::is_directory(given));
+    Expected<std::string, InputError> path = given;
+    if (is_name) path = installed_path(given);
+    if (!path) {
+        const InputError& unknown = path.error();
+        return Unexpected{InputError{"SCENARIO", unknown.what, unknown.expected, unknown.hint}};
+    }
+    ScenarioFile file = TRY(read_scenario_file(*path));
+    return std::move(file.scenario);
+}
+
+}  // namespace glasslog::cli

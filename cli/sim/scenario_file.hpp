@@ -1,0 +1,44 @@
+#pragma once
+
+// Reads the scenario files of `glasslog sim`. Resolves `from NAME` and links to the page, which the
+// parser cannot, because it reads no files.
+
+#include "cli/common/messages.hpp"
+#include "core/os/process.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace glasslog::cli {
+
+inline constexpr std::size_t scenario_bytes_max = 1 << 20;
+
+// A valid scenario and its text.
+struct ScenarioFile {
+    std::string text;  // with `from` expanded
+    sim::Scenario scenario;
+};
+
+// The root of the source tree, if this program is in its build/PRESET/bin. Above any other program,
+// a folder with the right name could be anybody's.
+std::optional<std::string> source_tree();
+
+// That of an installation, or of the source tree, or else a copy of the embedded lessons.
+std::string lessons_directory();
+
+// The path of the installed scenario `name`: "acks", "twins/acks", "exercises/one-copy". The error
+// has no `where`, and suggests a similar name.
+Expected<std::string, InputError> installed_path(const std::string& name);
+
+// The content of a file without its byte order mark; if it is a link, the scenario in the link.
+std::string scenario_text(std::string_view content);
+
+// An error has the name and the line of the file that contains the mistake.
+Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path);
+
+// given: a path, or, if there is no such file, a name as for installed_path().
+Expected<sim::Scenario, InputError> read_scenario(const std::string& given);
+
+}  // namespace glasslog::cli

@@ -1,0 +1,303 @@
+// glasslog up: runs a cluster on this machine, one process per node.
+
+#include "cli/common/commands.hpp"
+#include "cli/common/messages.hpp"
+#include "cli/sim/explore/commands.hpp"
+#include "cli/up/commands.hpp"
+#include "cli/up/run.hpp"
+#include "core/os/disk/directory_work.hpp"
+#include "core/os/network/listening_sockets.hpp"
+#include "core/os/os_node.hpp"
+#include "core/os/process.hpp"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace glasslog::cli {
+namespace {
+
+constexpr std::size_t descriptors_needed = 256;  // for each node, and for this process
+
+struct UpFlags {
+    PlanWish wish{.directory = "/tmp/glasslog-cluster"};
+    std::int64_t reactors = 0;  // 0: from the configuration files
+    std::vector<std::string> properties;
+    bool has_trace = false;
+    bool is_json = false;
+    std::int64_t start_timeout_s = 60;
+    std::int64_t stop_timeout_s = 15;
+    std::string program;
+    std::string scenario;
+    std::optional<std::uint64_t> seed;
+    // Commands for a running cluster.
+    bool wants_status = false;
+    bool wants_stop = false;
+    std::optional<std::int32_t> kill;
+    std::optional<std::int32_t> pause;
+    std::optional<std::int32_t> resume;
+    std::optional<std::int32_t> restart;
+};
+
+constexpr const char* up_examples =
+    "Examples:\n"
+    "  glasslog up --nodes 3 --data /tmp/cluster\n"
+    "  glasslog up --nodes 6 --zones 3 --data /tmp/zones\n"
+    "  glasslog up --controllers 3 --brokers 2 --data /tmp/cluster --trace\n"
+    "  glasslog up --zookeeper 3 --data /tmp/zk   three ZooKeeper servers, three brokers\n"
+    "  glasslog up --zookeeper 3 --brokers 0      an ensemble alone\n"
+    "  glasslog up --data /tmp/cluster            starts the existing cluster again\n"
+    "  glasslog up --scenario my.scenario         plays its faults on real processes\n"
+    "From another terminal:\n"
+    "  glasslog up --status --data /tmp/cluster\n"
+    "  glasslog up --kill 2 --data /tmp/cluster\n"
+    "  glasslog up --restart 2 --data /tmp/cluster\n"
+    "  glasslog up --stop --data /tmp/cluster\n"
+    "Node i listens for clients on PORT+i-1, and for the controller quorum on PORT+1000+i-1.\n"
+    "ZooKeeper servers have the ids after the brokers; without --port, clients find them\n"
+    "on the ports from 2181 on.\n"
+    "A node that has ended stays down until you restart it.";
+
+Launch launch_of(const UpFlags& flags) {
+    Launch launch{.program = flags.program, .arguments = {}, .has_trace = flags.has_trace};
+    // The program file may be replaced before a restart; this link still refers to the old one.
+    if (launch.program.empty()) launch.program = "/proc/self/exe";
+    if (flags.reactors > 0) {
+        launch.arguments.emplace_back("--reactors");
+        launch.arguments.push_back(fmt::format("{}", flags.reactors));
+    }
+    for (const std::string& property : flags.properties) {
+        launch.arguments.emplace_back("--set");
+        launch.arguments.push_back(property);
+    }
+    return launch;
+}
+
+InputError unavailable(const NodePlan& node,
+                       const runtime::Endpoint& endpoint,
+                       const IoError& error) {
+    const std::string what = error.code == IoCode::exists
+                                 ? fmt::format("port {} is already in use", endpoint.port)
+                                 : error.text();
+    return {
+        "--port",
+        fmt::format("node {}: {}", node.id, what),
+        {},
+        "stop the program that uses it, or create a new cluster with another --port and --data"};
+}
+
+// Finds errors before a node starts, because the node could report them only in its log.
+Expected<void, InputError> check_machine(const ClusterPlan& plan) {
+    const std::size_t most = os::descriptors_max();
+    if (most < descriptors_needed) {
+        return Unexpected{
+            InputError{"ulimit -n",
+                       fmt::format("a process can open only {} files and sockets", most),
+                       fmt::format("{} or more", descriptors_needed),
+                       "raise the limit, for example with: ulimit -n 4096"}};
+    }
+    os::ListeningSockets sockets;
+    std::vector<os::ListeningSockets::Opened> opened;
+    for (const NodePlan& node : plan.nodes) {
+        for (const auto& endpoint : {node.broker, node.controller, node.zookeeper, node.ensemble}) {
+            if (!endpoint) continue;
+            auto one = sockets.open(ReactorId(0), *endpoint);
+            if (!one) return Unexpected{unavailable(node, *endpoint, one.error())};
+            opened.push_back(std::move(*one));
+        }
+    }
+    return {};
+}
+
+ExitCode refuse_second(const std::string& directory, const IoError& error) {
+    if (error.code != IoCode::exists) {
+        return complain("up",
+                        InputError{"--data",
+                                   error.text(),
+                                   "a directory that this user can write",
+                                   "choose another one with --data, or change its owner"});
+    }
+    const auto record = load_record(directory);
+    fmt::print(stderr,
+               "glasslog up: a cluster is already running in {0}{1}\n"
+               "  show it with: glasslog up --status --data {0}\n"
+               "  to start a second cluster, choose another --data and --port\n",
+               directory,
+               record ? fmt::format(", started by process {}", record->up.pid) : "");
+    return ExitCode::failed;
+}
+
+Expected<LiveScenario, InputError> read_live_scenario(const UpFlags& flags) {
+    sim::Scenario scenario = TRY(read_run(flags.scenario, "", flags.seed));
+    return live_scenario(std::move(scenario), flags.scenario);
+}
+
+ExitCode run_cluster(UpFlags flags) {
+    std::optional<LiveScenario> scenario;
+    if (!flags.scenario.empty()) {
+        auto live = read_live_scenario(flags);
+        if (!live) return complain("up", live.error());
+        scenario = std::move(*live);
+        add_nodes(scenario->scenario, flags.wish);
+        if (flags.reactors == 0) flags.reactors = scenario->scenario.reactors;
+    } else if (flags.seed) {
+        return complain("up", "--seed: needs --scenario");
+    }
+    const std::string& directory = flags.wish.directory;
+    if (const auto made = create_directory(directory); !made) return complain("up", made.error());
+    const auto lock = os::lock_file(lock_path(directory));
+    if (!lock) return refuse_second(directory, lock.error());
+    const auto cluster = prepare(flags.wish, &check_machine);
+    if (!cluster) return complain("up", cluster.error());
+    for (const NodeId node : cluster->replaced) {
+        fmt::print(
+            stderr,
+            "glasslog up: the data directory of node {0} was empty and has been formatted with "
+            "a new directory id. If the node is a controller, make it a voter again with: "
+            "glasslog quorum remove {0}, then glasslog quorum add --config "
+            "{1}/node-{0}/server.properties\n",
+            node,
+            directory);
+    }
+    UpRun run(*cluster,
+              {.launch = launch_of(flags),
+               .form = UpScreen::form_for(flags.is_json),
+               .start_limit = Duration::seconds(flags.start_timeout_s),
+               .stop_limit = Duration::seconds(flags.stop_timeout_s),
+               .scenario = std::move(scenario)});
+    return run.run();
+}
+
+std::optional<UpOrder> order_of(const UpFlags& flags) {
+    UpOrder order{.directory = flags.wish.directory, .is_json = flags.is_json};
+    const std::pair<UpCommand, std::optional<std::int32_t>> with_node[] = {
+        {UpCommand::kill, flags.kill},
+        {UpCommand::pause, flags.pause},
+        {UpCommand::resume, flags.resume},
+        {UpCommand::restart, flags.restart}};
+    for (const auto& [command, node] : with_node) {
+        if (!node) continue;
+        order.command = command;
+        order.node = node;
+        return order;
+    }
+    if (!flags.wants_status && !flags.wants_stop) return std::nullopt;
+    order.command = flags.wants_stop ? UpCommand::stop : UpCommand::status;
+    return order;
+}
+
+ExitCode run(UpFlags flags) {
+    flags.wish.directory = os::absolute_path(flags.wish.directory);
+    if (const auto order = order_of(flags)) return carry_out(*order);
+    return run_cluster(flags);
+}
+
+void add_node_flags(CLI::App& verb, UpFlags& flags) {
+    auto* nodes = verb.add_option("--nodes N",
+                                  flags.wish.nodes,
+                                  "Number of nodes, each broker and controller (default: 3)")
+                      ->check(CLI::Range(1, 100));
+    auto* controllers =
+        verb.add_option("--controllers N",
+                        flags.wish.controllers,
+                        "Number of nodes that are only controllers; needs --brokers")
+            ->check(CLI::Range(1, 100))
+            ->excludes(nodes);
+    verb.add_option("--zookeeper N",
+                    flags.wish.zookeeper_servers,
+                    "Number of ZooKeeper servers; the brokers (default: 3) run in ZooKeeper mode")
+        ->check(CLI::Range(1, 9))
+        ->excludes(nodes)
+        ->excludes(controllers);
+    verb.add_option("--brokers N",
+                    flags.wish.brokers,
+                    "Number of nodes that are only brokers; needs --controllers or --zookeeper")
+        ->check(CLI::Range(0, 100))
+        ->excludes(nodes);
+    verb.add_option(
+            "--zones N",
+            flags.wish.zones,
+            "Spread the brokers over the racks zone-1 to zone-N (broker.rack); the replicas "
+            "of a partition are on different racks")
+        ->check(CLI::Range(1, 100));
+    verb.add_flag("--tiered",
+                  flags.wish.is_tiered,
+                  "Enable tiered storage, with DIR/store as the store of all brokers")
+        ->excludes("--zookeeper");
+    verb.add_option("--scenario FILE",
+                    flags.scenario,
+                    "Start the cluster and the topics of a scenario, and play its crashes, pauses, "
+                    "cuts and slow links")
+        ->excludes(nodes)
+        ->excludes(controllers)
+        ->excludes("--zookeeper")
+        ->excludes("--brokers");
+    verb.add_option("--seed N", flags.seed, "Random seed of the scenario's chaos lines");
+}
+
+void add_start_flags(CLI::App& verb, UpFlags& flags) {
+    verb.add_option("--data DIR", flags.wish.directory, "Directory of the cluster")
+        ->capture_default_str();
+    verb.add_option("--port PORT", flags.wish.port, "Port of node 1 for clients (default: 9092)")
+        ->check(CLI::Range(1, 65'535));
+    verb.add_option("--reactors N",
+                    flags.reactors,
+                    "Threads of each node that serve requests (default: 1)")
+        ->check(CLI::Range(1, 64));
+    verb.add_option("--set KEY=VALUE",
+                    flags.properties,
+                    "Setting for every node, as in server.properties; can be repeated");
+    verb.add_flag("--trace",
+                  flags.has_trace,
+                  "Write all events of each node to DIR/node-N/trace; show them with glasslog-gui "
+                  "DIR");
+    verb.add_option("--start-timeout S",
+                    flags.start_timeout_s,
+                    "Time limit for the start of the whole cluster, in seconds")
+        ->capture_default_str()
+        ->check(CLI::Range(1, 3600));
+    verb.add_option("--stop-timeout S",
+                    flags.stop_timeout_s,
+                    "Time limit for a node to stop before it is killed, in seconds")
+        ->capture_default_str()
+        ->check(CLI::Range(1, 3600));
+    verb.add_option("--program PROGRAM",
+                    flags.program,
+                    "Start each node with PROGRAM instead of this program");
+    verb.add_flag("--json", flags.is_json, "Print changes and results as JSON objects");
+}
+
+// At most one of these can be used.
+void add_order_flags(CLI::App& verb, UpFlags& flags) {
+    auto* orders = verb.add_option_group("Commands for a running cluster");
+    orders->require_option(0, 1);
+    orders->add_flag("--status", flags.wants_status, "Show the state of all nodes");
+    orders->add_option("--kill ID", flags.kill, "Kill a node (SIGKILL)")
+        ->check(CLI::NonNegativeNumber);
+    orders->add_option("--pause ID", flags.pause, "Pause a node (SIGSTOP)")
+        ->check(CLI::NonNegativeNumber);
+    orders->add_option("--resume ID", flags.resume, "Resume a paused node (SIGCONT)")
+        ->check(CLI::NonNegativeNumber);
+    orders->add_option("--restart ID", flags.restart, "Stop a node if it is running, then start it")
+        ->check(CLI::NonNegativeNumber);
+    orders->add_flag("--stop", flags.wants_stop, "Stop all nodes and `glasslog up`");
+}
+
+}  // namespace
+
+void add_up_verb(CLI::App& app, Action& action) {
+    CLI::App* verb =
+        app.add_subcommand("up", "Run a cluster on this machine, one process per node");
+    auto flags = std::make_shared<UpFlags>();
+    add_node_flags(*verb, *flags);
+    add_start_flags(*verb, *flags);
+    add_order_flags(*verb, *flags);
+    verb->footer(up_examples);
+    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+}
+
+}  // namespace glasslog::cli

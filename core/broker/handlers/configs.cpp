@@ -1,0 +1,270 @@
+// DescribeConfigs and ListConfigResources, from the image of this reactor.
+
+#include "core/broker/handlers/auto_create.hpp"
+#include "core/broker/handlers/routes.hpp"
+#include "core/broker/reactor.hpp"
+#include "core/metadata/configs/values.hpp"
+#include "core/metadata/controller/topic_name.hpp"
+#include "core/protocol/messages/configs/describe_configs.hpp"
+#include "core/protocol/messages/configs/list_config_resources.hpp"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+#include <utility>
+
+namespace glasslog::broker {
+namespace {
+
+using metadata::ConfigEntry;
+using protocol::ConfigResourceType;
+using protocol::DescribeConfigsRequest;
+using protocol::DescribeConfigsResponse;
+using protocol::WireError;
+
+// Groups and client metrics need not exist to be described, so the size of the cluster does not
+// limit their part of a response.
+constexpr std::size_t described_non_topics_max = 10'000;
+
+struct Refusal {
+    WireError error;
+    std::string message;
+};
+
+using Entries = Expected<std::vector<ConfigEntry>, Refusal>;
+
+Entries topic_entries(const metadata::ConfigLayers& layers, const std::string& name) {
+    if (layers.image.find_topic(name) != nullptr) return metadata::describe_topic(layers, name);
+    if (auto complaint = metadata::topic_name_complaint(name)) {
+        return Unexpected{Refusal{WireError::invalid_topic_exception, std::move(*complaint)}};
+    }
+    return Unexpected{Refusal{WireError::unknown_topic_or_partition,
+                              fmt::format("topic '{}' does not exist", name)}};
+}
+
+Entries broker_entries(const metadata::ConfigLayers& layers, const std::string& name) {
+    if (name.empty()) return metadata::describe_default_broker(layers);
+    // A resource has only one name: "01" is not broker 1.
+    const bool is_this = name == std::to_string(layers.broker.value());
+    if (is_this) return metadata::describe_broker(layers);
+    return Unexpected{
+        Refusal{WireError::invalid_request,
+                fmt::format("Unexpected broker id, expected {} or empty string, but received {}",
+                            layers.broker,
+                            name)}};
+}
+
+// The log of a broker has one level, and no loggers with names.
+Entries logger_entries(const metadata::ConfigLayers& layers, const std::string& name) {
+    if (name == std::to_string(layers.broker.value())) return std::vector<ConfigEntry>();
+    return Unexpected{Refusal{
+        WireError::invalid_request,
+        fmt::format("Unexpected broker id, expected {}, but received {}", layers.broker, name)}};
+}
+
+Entries missing_name(std::string_view kind) {
+    return Unexpected{
+        Refusal{WireError::invalid_request, fmt::format("the name of the {} is missing", kind)}};
+}
+
+Entries entries_of(const metadata::ConfigLayers& layers,
+                   const DescribeConfigsRequest::Resource& resource) {
+    switch (resource.resource_type) {
+        case ConfigResourceType::topic:
+            return topic_entries(layers, resource.resource_name);
+        case ConfigResourceType::broker:
+            return broker_entries(layers, resource.resource_name);
+        case ConfigResourceType::group:
+            if (resource.resource_name.empty()) return missing_name("group");
+            return metadata::describe_group(layers, resource.resource_name);
+        case ConfigResourceType::client_metrics:
+            if (resource.resource_name.empty()) return missing_name("client metrics resource");
+            return metadata::describe_client_metrics(layers, resource.resource_name);
+        case ConfigResourceType::broker_logger:
+            return logger_entries(layers, resource.resource_name);
+        case ConfigResourceType::unknown:
+            break;
+    }
+    return Unexpected{Refusal{WireError::invalid_request,
+                              fmt::format("resource type {} cannot be described",
+                                          static_cast<int>(resource.resource_type))}};
+}
+
+// The settings whose default differs from Kafka's, or whose value the start can lower.
+Properties values_in_effect(const Reactor& reactor) {
+    const Config& config = reactor.config();
+    std::vector<std::string> listeners;
+    for (const ListenerAddress& one : config.listeners)
+        listeners.push_back(fmt::format("{}://{}", one.bind.name, one.bind.endpoint.text()));
+    const auto text = [](auto value) { return fmt::format("{}", value); };
+    const auto& transactions = config.transactions.topic;
+    const auto& shares = config.groups.share.state;
+    return {{"broker.id", text(config.node_id)},
+            {"controller.quorum.fetch.max.bytes", text(config.quorum.fetch_bytes_max)},
+            {"controller.quorum.fetch.snapshot.max.bytes", text(config.quorum.snapshot_bytes_max)},
+            {"listeners", fmt::format("{}", fmt::join(listeners, ","))},
+            {"log.dir", config.log_directory},
+            {"max.connections", text(config.connection_count_max)},
+            {"node.id", text(config.node_id)},
+            {"offsets.topic.replication.factor", text(offsets_replication_factor(reactor))},
+            {"queued.max.request.bytes", text(config.queued_request_bytes_max)},
+            {"sasl.enabled.mechanisms", ""},
+            {"sasl.mechanism.controller.protocol", ""},
+            {"sasl.mechanism.inter.broker.protocol", ""},
+            {"sasl.server.max.receive.size", text(config.security.login_bytes_max)},
+            {"share.coordinator.state.topic.min.isr", text(shares.min_isr)},
+            {"share.coordinator.state.topic.replication.factor", text(shares.replication_factor)},
+            {"transaction.state.log.min.isr", text(transactions.min_isr)},
+            {"transaction.state.log.replication.factor", text(transactions.replication_factor)}};
+}
+
+// An operator plans by the described values, so they must be the ones that this broker uses.
+void show_values_in_effect(const Reactor& reactor, std::vector<ConfigEntry>& entries) {
+    using protocol::ConfigSource;
+    constexpr std::string_view lowered_keys[] = {"max.connections",
+                                                 "queued.max.request.bytes",
+                                                 "sasl.server.max.receive.size"};
+    const Properties values = values_in_effect(reactor);
+    for (ConfigEntry& entry : entries) {
+        const auto value = values.find(entry.name);
+        if (value == values.end()) continue;
+        const bool is_lowered = std::ranges::count(lowered_keys, entry.name) > 0 &&
+                                (entry.source == ConfigSource::static_broker ||
+                                 metadata::parse_integer(entry.value.value_or("")) >
+                                     metadata::parse_integer(value->second));
+        if (entry.source != ConfigSource::default_value && !is_lowered) continue;
+        entry.value = value->second;
+        if (!entry.synonyms.empty()) entry.synonyms.front().value = value->second;
+    }
+}
+
+// The requested settings of a resource. An absent or empty list requests all.
+class WantedKeys {
+public:
+    explicit WantedKeys(const DescribeConfigsRequest::Resource& resource) {
+        if (resource.configuration_keys) keys_ = *resource.configuration_keys;
+        std::ranges::sort(keys_);
+    }
+
+    bool contains(const std::string& name) const {
+        return keys_.empty() || std::ranges::binary_search(keys_, name);
+    }
+
+private:
+    std::vector<std::string> keys_;
+};
+
+DescribeConfigsResponse::Config describe(ConfigEntry&& entry, bool with_synonyms) {
+    DescribeConfigsResponse::Config out;
+    out.name = std::move(entry.name);
+    out.value = std::move(entry.value);
+    out.read_only = entry.is_read_only;
+    out.config_source = entry.source;
+    out.is_sensitive = entry.is_sensitive;
+    out.config_type = entry.type;
+    if (!with_synonyms) return out;
+    for (metadata::ConfigSynonym& synonym : entry.synonyms) {
+        out.synonyms.push_back({std::move(synonym.name), std::move(synonym.value), synonym.source});
+    }
+    return out;
+}
+
+void handle_describe_configs(Reactor& reactor, Call<DescribeConfigsRequest> call) {
+    const metadata::ConfigLayers layers{reactor.image(),
+                                        reactor.config().properties,
+                                        reactor.config().node_id};
+    DescribeConfigsResponse response;
+    std::set<std::pair<ConfigResourceType, std::string_view>> answered;
+    std::size_t non_topic_count = 0;
+    for (const DescribeConfigsRequest::Resource& resource : call.body.resources) {
+        // Describe each resource only once: 5 bytes of a request cause 60 KB of the response.
+        if (!answered.insert({resource.resource_type, resource.resource_name}).second) continue;
+        DescribeConfigsResponse::Resource& out = response.results.emplace_back();
+        out.resource_type = resource.resource_type;
+        out.resource_name = resource.resource_name;
+        if (resource.resource_type != ConfigResourceType::topic &&
+            ++non_topic_count > described_non_topics_max) {
+            out.error_code = WireError::invalid_request;
+            out.error_message = "too many resources; split the request";
+            continue;
+        }
+        Entries entries = entries_of(layers, resource);
+        if (!entries) {
+            out.error_code = entries.error().error;
+            out.error_message = std::move(entries.error().message);
+            continue;
+        }
+        if (resource.resource_type == ConfigResourceType::broker)
+            show_values_in_effect(reactor, *entries);
+        const WantedKeys wanted(resource);
+        for (ConfigEntry& entry : *entries) {
+            if (!wanted.contains(entry.name)) continue;
+            out.configs.push_back(describe(std::move(entry), call.body.include_synonyms));
+        }
+    }
+    call.answer(response);
+}
+
+// All topics and brokers, and the groups and client metrics that have settings. Empty for an
+// unknown type.
+std::optional<std::vector<std::string>> resource_names(const metadata::Image& image,
+                                                       ConfigResourceType type) {
+    std::vector<std::string> names;
+    switch (type) {
+        case ConfigResourceType::topic:
+            image.topics.for_each(
+                [&](const std::string& name, const auto&) { names.push_back(name); });
+            return names;
+        case ConfigResourceType::broker:
+        case ConfigResourceType::broker_logger:
+            image.brokers.for_each(
+                [&](NodeId id, const auto&) { names.push_back(std::to_string(id.value())); });
+            return names;
+        case ConfigResourceType::group:
+        case ConfigResourceType::client_metrics:
+            image.configs.for_each([&](const metadata::ConfigResource& resource, const auto&) {
+                if (resource.type == type) names.push_back(resource.name);
+            });
+            return names;
+        case ConfigResourceType::unknown:
+            break;
+    }
+    return std::nullopt;
+}
+
+std::set<ConfigResourceType> listed_types(const Call<protocol::ListConfigResourcesRequest>& call) {
+    if (call.version == protocol::Version(0)) return {ConfigResourceType::client_metrics};
+    const auto& types = call.body.resource_types;
+    if (!types.empty()) return {types.begin(), types.end()};
+    return {ConfigResourceType::topic,
+            ConfigResourceType::broker,
+            ConfigResourceType::broker_logger,
+            ConfigResourceType::client_metrics,
+            ConfigResourceType::group};
+}
+
+void handle_list_config_resources(Reactor& reactor,
+                                  Call<protocol::ListConfigResourcesRequest> call) {
+    protocol::ListConfigResourcesResponse response;
+    for (const ConfigResourceType type : listed_types(call)) {
+        auto names = resource_names(reactor.image(), type);
+        if (!names) {
+            response.error_code = WireError::unsupported_version;
+            response.config_resources.clear();
+            break;
+        }
+        for (std::string& name : *names)
+            response.config_resources.push_back({std::move(name), type});
+    }
+    call.answer(response);
+}
+
+}  // namespace
+
+Routes configs_routes() {
+    return routes_to<handle_describe_configs, handle_list_config_resources>;
+}
+
+}  // namespace glasslog::broker

@@ -1,0 +1,60 @@
+#pragma once
+
+// GroupShard: the Coordinator as core/shard runs it. It supplies the context of each step, encodes
+// the records, and writes the events to the trace once the log has accepted the records.
+
+#include "core/coordinator/group/machine/coordinator.hpp"
+#include "core/coordinator/group/machine/log_format.hpp"
+#include "core/replication/maintenance/retention_clock.hpp"
+#include "core/replication/shard_log.hpp"
+#include "core/runtime/runtime.hpp"
+#include "core/shard/shard.hpp"
+
+namespace glasslog::coordinator {
+
+// What all shards of a reactor share.
+struct Surroundings {
+    runtime::Runtime runtime;
+    Options options;
+    metadata::ImagePtr image;
+    std::uint64_t topics_version = 0;
+    replication::RetentionClock wall_clock = {};
+    bool is_full = false;  // the memory of all shards, before the last request
+};
+
+class GroupShard {
+public:
+    using Request = coordinator::Request;
+    using Response = coordinator::Response;
+    using Reply = coordinator::Reply;
+    using Batch = replication::ShardBatch;
+    using Decision = shard::Decision<GroupShard>;
+
+    GroupShard(Surroundings& surroundings, StoredGroups loaded);
+
+    Decision begin(Instant now);
+
+    // Empties a JoinGroup or SyncGroup, because the shard keeps the request while it waits.
+    Decision handle(Request& request, Token token, Instant now, Offset log_end);
+    Decision on_timer(Instant now, Offset log_end);
+    void replay(const Batch& batch, const shard::Appended& appended);
+    Decision roll_back(Instant now);
+    static Response refuse(const Request& request, shard::Refusal why);
+
+    Coordinator& coordinator() { return coordinator_; }
+
+private:
+    Context context(Instant now);
+    Decision decide(Outcome outcome, const Context& context, const BatchProducer& producer = {});
+    void emit_events();
+    void report_memory();
+
+    Surroundings& surroundings_;
+    StoredGroups loaded_;  // until begin()
+    Coordinator coordinator_;
+    std::vector<GroupEvent> events_;         // of the last step, until its records are appended
+    std::optional<CompleteOffsets> marker_;  // the same
+    bool is_full_ = false;
+};
+
+}  // namespace glasslog::coordinator

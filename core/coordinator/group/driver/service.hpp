@@ -1,0 +1,74 @@
+#pragma once
+
+// Service: the group coordinators of one reactor, one for each partition of __consumer_offsets that
+// the reactor leads. A new leader reads the whole partition before it handles requests.
+
+#include "core/base/unique_function.hpp"
+#include "core/coordinator/group/machine/options.hpp"
+#include "core/coordinator/group/machine/requests.hpp"
+#include "core/coordinator/hosts.hpp"
+#include "core/metadata/image/image.hpp"
+#include "core/runtime/gate.hpp"
+#include "core/runtime/runtime.hpp"
+
+#include <map>
+#include <memory>
+#include <string_view>
+
+namespace glasslog::replication {
+class ReplicaManager;
+}
+
+namespace glasslog::coordinator {
+
+inline constexpr std::string_view offsets_topic = "__consumer_offsets";
+
+// They are handled in one task. A request with more closes its connection.
+inline constexpr std::size_t groups_per_request_max = 50'000;
+
+// The partition that stores a group: Java's String.hashCode() of its id, without the sign, modulo
+// the number of partitions.
+PartitionIndex partition_of(std::string_view group, std::size_t partition_count);
+
+struct State;
+struct Surroundings;
+
+class Service {
+public:
+    // replicas: of the same reactor; must outlive the service.
+    Service(const runtime::Runtime& runtime,
+            NodeId node,
+            replication::ReplicaManager& replicas,
+            Options options);
+    ~Service();
+
+    // The cost is proportional to the difference from the previous image.
+    void apply(metadata::ImagePtr image);
+
+    // Calls `done` once, never from inside this call. Fails with NOT_COORDINATOR unless this
+    // reactor leads the partition, and with COORDINATOR_LOAD_IN_PROGRESS while it reads the log,
+    // or if the response would be large while many large ones wait.
+    void ask(PartitionIndex partition, Request request, UniqueFunction<void(Response)> done);
+
+    // Fails all waiting and later requests with NOT_COORDINATOR.
+    void stop();
+
+    // Of the partitions that are loaded. Valid until the next task.
+    std::vector<const State*> states() const;
+
+private:
+    class Host;
+
+    void update_hosts(const metadata::Topic* topic);
+    std::int64_t memory_bytes() const;
+
+    NodeId node_;
+    replication::ReplicaManager& replicas_;
+    std::unique_ptr<Surroundings> surroundings_;
+    Hosts<Host> hosts_;
+    std::int64_t copied_bytes_ = 0;  // estimated, in the responses that wait
+    bool is_stopped_ = false;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::coordinator

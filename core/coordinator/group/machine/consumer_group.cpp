@@ -1,0 +1,277 @@
+// The three epochs of a consumer group. The group epoch grows when members, subscriptions or topics
+// change. The assignment epoch follows when a new target is computed. A member's epoch follows when
+// the member has revoked what is not in its target.
+
+#include "core/coordinator/group/machine/step.hpp"
+#include "core/coordinator/group/machine/subscriptions.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace glasslog::coordinator {
+namespace {
+
+// As in Kafka, the first assignment of a member does not contain the topics of a new expression.
+void resolve_regexes(Step& step) {
+    const StoredGroup& stored = step.group.stored;
+    const bool has_same_topics = step.group.topics_version == step.context.topics_version;
+    step.group.topics_version = step.context.topics_version;
+    for (const auto& [regex, count] : stored.subscribed_regexes) {
+        const auto known = stored.regexes.find(regex);
+        if (known != stored.regexes.end() ? has_same_topics : step.has_new_member) continue;
+        RegexMatches matches{.topics = matching_topics(regex, step.context.image),
+                             .version = step.context.image.offset.value(),
+                             .timestamp = step.context.wall.milliseconds()};
+        if (known == stored.regexes.end() || known->second.topics != matches.topics)
+            step.write(RegexRecord{regex, std::move(matches)});
+    }
+    for (auto next = stored.regexes.begin(); next != stored.regexes.end();) {
+        const std::string regex = (next++)->first;
+        if (!stored.subscribed_regexes.contains(regex)) step.write(RegexRecord{regex});
+    }
+}
+
+void begin_epoch(Step& step, std::string reason) {
+    step.reason = std::move(reason);
+    resolve_regexes(step);
+    const std::int32_t epoch = step.group.stored.epoch.value_or(GroupEpoch{1}).epoch;
+    step.write(GroupEpochRecord{GroupEpoch{next_epoch(epoch), metadata_hash(step)}});
+}
+
+// Also adds the topics of the member to `sizes`.
+Subscriber subscriber_of(const Step& step, const std::string& id, TopicSizes& sizes) {
+    const StoredGroup& stored = step.group.stored;
+    const ConsumerMember& member = stored.members.at(id);
+    Subscriber subscriber{.previous = stored.target_of(id)};
+    const auto add = [&](const std::string& name) {
+        const metadata::Topic* topic = step.context.image.find_topic(name);
+        if (topic == nullptr) return;
+        subscriber.topics.insert(topic->id);
+        sizes[topic->id] = static_cast<std::int32_t>(topic->partitions.size());
+    };
+    std::ranges::for_each(member.subscribed_topic_names, add);
+    const auto matches = stored.regexes.find(member.subscribed_topic_regex.value_or(""));
+    if (matches != stored.regexes.end()) std::ranges::for_each(matches->second.topics, add);
+    return subscriber;
+}
+
+void compute_target(Step& step) {
+    const StoredGroup& stored = step.group.stored;
+    // Static members first and by instance id, so that their ranges survive restarts.
+    std::vector<std::string> ids;
+    for (const auto& [instance, id] : stored.static_members)
+        ids.push_back(id);
+    for (const auto& [id, member] : stored.members) {
+        if (find_static(step.group, member.instance_id) != id) ids.push_back(id);
+    }
+    TopicSizes sizes;
+    std::vector<Subscriber> subscribers;
+    for (const std::string& id : ids)
+        subscribers.push_back(subscriber_of(step, id, sizes));
+    const auto assign = assignor_of(step) == "range" ? assign_range : assign_uniform;
+    std::vector<Partitions> targets = assign(subscribers, sizes);
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+        if (!stored.targets.contains(ids[i]) || targets[i] != subscribers[i].previous)
+            step.write(TargetRecord{ids[i], std::move(targets[i])});
+    }
+    step.write(
+        TargetEpochRecord{TargetEpoch{stored.epoch->epoch, step.context.wall.milliseconds()}});
+    step.group.assigned_at = step.context.now;
+}
+
+bool is_target_due(const Step& step) {
+    const Group& group = step.group;
+    if (group.stored.epoch->epoch == group.stored.assignment_epoch()) return false;
+    return may_assign(step,
+                      group.stored.members.size(),
+                      step.settings().time("consumer.assignment.interval.ms",
+                                           step.options.consumer.assignment_interval));
+}
+
+// The target of a member without the topics that it no longer subscribes to. They differ while the
+// next target is postponed. Source: KAFKA-19431.
+Partitions subscribed_target(const Step& step, const std::string& id) {
+    TopicSizes sizes;
+    Subscriber subscriber = subscriber_of(step, id, sizes);
+    std::erase_if(subscriber.previous, [&](const TopicIdPartition& partition) {
+        return !subscriber.topics.contains(partition.topic);
+    });
+    return std::move(subscriber.previous);
+}
+
+// Kafka requires this order when it loads the records.
+void delete_member_records(Step& step, const std::string& id) {
+    step.write(AssignmentRecord{id});
+    step.write(TargetRecord{id});
+    step.write(MemberRecord{id});
+    step.group.timers.cancel({TimerKind::session, id});
+    step.group.timers.cancel({TimerKind::rebalance, id});
+}
+
+}  // namespace
+
+bool has_unresolved_regex(const StoredGroup& stored) {
+    return stored.regexes.size() != stored.subscribed_regexes.size();
+}
+
+std::int64_t metadata_hash(const Step& step) {
+    return metadata_hash(*subscribed_topics(step.group, step.context.image), step.context.image);
+}
+
+Status check_room(const Step& step) {
+    const std::int64_t limit = step.options.consumer.member_count_max;
+    if (std::ssize(step.group.stored.members) < limit) return check_memory(step);
+    return fail(WireError::group_max_size_reached,
+                fmt::format("The group has reached group.consumer.max.size: {} members.", limit));
+}
+
+void update_member(Step& step, const std::string& id, ConsumerMember member) {
+    auto& names = member.subscribed_topic_names;
+    std::ranges::sort(names);
+    names.erase(std::unique(names.begin(), names.end()), names.end());
+    const auto wishes = [](const ConsumerMember& one) {
+        return std::tie(one.subscribed_topic_names,
+                        one.subscribed_topic_regex,
+                        one.server_assignor);
+    };
+    const auto before = step.group.stored.members.find(id);
+    const bool is_new = before == step.group.stored.members.end();
+    if (!is_new && before->second == member) return;
+    const bool has_new_wishes = is_new || wishes(before->second) != wishes(member);
+    step.has_new_member = is_new;
+    if (is_new) step.emit(trace::kinds::MemberJoined{step.id(), id, member.client_id});
+    step.write(MemberRecord{id, std::move(member)});
+    if (has_new_wishes)
+        begin_epoch(step, is_new ? "a member has joined" : "a subscription has changed");
+}
+
+void notice_new_topics(Step& step) {
+    const bool has_same_topics = step.group.topics_version == step.context.topics_version;
+    if (has_same_topics && !has_unresolved_regex(step.group.stored)) return;
+    // The matches of an expression can change although the group keeps the same topics.
+    const std::size_t record_count = step.outcome.records.size();
+    resolve_regexes(step);
+    if (step.outcome.records.size() > record_count ||
+        metadata_hash(step) != step.group.stored.epoch->metadata_hash)
+        begin_epoch(step, "a subscribed topic has changed");
+}
+
+void advance_member(Step& step, const std::string& id, const std::optional<Partitions>& reported) {
+    const StoredGroup& stored = step.group.stored;
+    step.set_timer({TimerKind::session, id}, session_timeout_of(step, id));
+    notice_new_topics(step);
+    if (is_target_due(step)) compute_target(step);
+    const bool is_postponed = stored.assignment_epoch() != stored.epoch->epoch;
+    const Partitions subscribed = is_postponed ? subscribed_target(step, id) : Partitions();
+    const OwnerCounts nobody;
+    auto next =
+        reconcile(stored.assignment_of(id),
+                  {stored.assignment_epoch(), is_postponed ? subscribed : stored.target_of(id)},
+                  reported,
+                  step.options.rules.handover == Handover::at_once ? nobody : stored.owners);
+    if (!next) return;
+    step.group.timers.cancel({TimerKind::rebalance, id});
+    if (next->state == MemberState::unrevoked_partitions) start_rebalance_timeout(step, id);
+    step.write(AssignmentRecord{id, std::move(next)});
+    report_consumer_assignment(step, id);
+}
+
+void replace_consumer_member(Step& step, const Identity& old, const std::string& id) {
+    const StoredGroup& stored = step.group.stored;
+    ConsumerMember member = stored.members.at(old.member_id);
+    Partitions target = stored.target_of(old.member_id);
+    CurrentAssignment current = stored.assignment_of(old.member_id);
+    current.epoch = current.previous_epoch = 0;
+    delete_member_records(step, old.member_id);
+    step.write(MemberRecord{id, std::move(member)});
+    step.write(TargetRecord{id, std::move(target)});
+    step.write(AssignmentRecord{id, std::move(current)});
+    step.emit(
+        trace::kinds::MemberRemoved{step.id(), old.member_id, "its instance has joined again"});
+    step.emit(trace::kinds::MemberJoined{step.id(), id, step.client.id});
+}
+
+void remove_consumer_members(Step& step,
+                             const std::set<std::string>& ids,
+                             const std::string& reason) {
+    for (const std::string& id : ids) {
+        delete_member_records(step, id);
+        step.emit(trace::kinds::MemberRemoved{step.id(), id, reason});
+    }
+    if (downgrade_group(step)) return;
+    begin_epoch(step, "a member has left");
+    // The time of the empty target is the start of the retention of offsets.
+    if (step.group.stored.members.empty()) compute_target(step);
+}
+
+void delete_consumer_records(Step& step) {
+    const StoredGroup& stored = step.group.stored;
+    while (!stored.members.empty())
+        delete_member_records(step, std::string(stored.members.begin()->first));
+    while (!stored.regexes.empty())
+        step.write(RegexRecord{stored.regexes.begin()->first});
+    step.write(TargetEpochRecord{});
+    step.write(GroupEpochRecord{});
+}
+
+Duration session_timeout_of(const Step& step, const std::string& id) {
+    if (const auto& classic = step.group.stored.members.at(id).classic_member_metadata)
+        return Duration::milliseconds(classic->session_timeout_ms);
+    return step.settings().time("consumer.session.timeout.ms",
+                                step.options.consumer.session_timeout);
+}
+
+Duration heartbeat_interval_of(const Step& step) {
+    return step.settings().time("consumer.heartbeat.interval.ms",
+                                step.options.consumer.heartbeat_interval);
+}
+
+// The one that most members have requested.
+std::string assignor_of(const Step& step) {
+    NameCounts votes;
+    for (const auto& [id, member] : step.group.stored.members) {
+        if (member.server_assignor) ++votes[*member.server_assignor];
+    }
+    return *std::ranges::max_element(step.options.consumer.assignors,
+                                     {},
+                                     [&](const std::string& name) { return votes[name]; });
+}
+
+void start_rebalance_timeout(Step& step, const std::string& id) {
+    const std::int32_t ms = std::max(step.group.stored.members.at(id).rebalance_timeout_ms, 100);
+    step.group.timers.set_if_absent({TimerKind::rebalance, id},
+                                    step.context.now + Duration::milliseconds(ms));
+}
+
+void resume_consumer_timers(Step& step) {
+    Group& group = step.group;
+    for (const auto& [id, member] : group.stored.members) {
+        const Duration session = std::max(session_timeout_of(step, id), Duration::milliseconds(1));
+        group.timers.set_if_absent({TimerKind::session, id}, step.context.now + session);
+        if (group.stored.assignment_of(id).state == MemberState::unrevoked_partitions) {
+            start_rebalance_timeout(step, id);
+        } else {
+            group.timers.cancel({TimerKind::rebalance, id});
+        }
+    }
+}
+
+void on_consumer_timer(Step& step, const TimerKey& timer) {
+    if (!step.group.stored.members.contains(timer.member)) return;
+    remove_consumer_members(step,
+                            {timer.member},
+                            timer.kind == TimerKind::session
+                                ? "its session has timed out"
+                                : "it did not revoke its partitions within the rebalance timeout");
+}
+
+void report_consumer_assignment(Step& step, const std::string& id) {
+    const CurrentAssignment& current = step.group.stored.assignment_of(id);
+    step.emit(trace::kinds::MemberAssigned{
+        step.id(),
+        id,
+        current.epoch,
+        partitions_text(partitions_of(current.assigned), step.context.image)});
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,295 @@
+#include "core/coordinator/group/machine/coordinator.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "core/coordinator/group/machine/step.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace glasslog::coordinator {
+namespace {
+
+// Retention continues after this time if the log has refused its tombstones.
+constexpr Duration retention_retry = Duration::seconds(10);
+
+std::int64_t group_bytes(const std::string& id, const Group& group) {
+    return 8 * row_bytes + 3 * std::ssize(id) + std::ssize(group.classic.protocol_type) +
+           group.memory_bytes() + group.streams.memory_bytes;
+}
+
+bool has_only_offsets(const std::vector<Record>& records) {
+    return std::ranges::all_of(records, [](const Record& record) {
+        return std::holds_alternative<OffsetRecord>(record) ||
+               std::holds_alternative<PendingRecord>(record);
+    });
+}
+
+// Makes the state in memory agree with what is stored.
+void resume(Step& step) {
+    Group& group = step.group;
+    if (group.is_consumer_group()) {
+        clear_classic_group(step);
+        group.topics_version.reset();
+        resume_consumer_timers(step);
+    } else if (group.type() == GroupType::share) {
+        resume_share_group(step);
+    } else if (group.type() == GroupType::streams) {
+        resume_streams_group(step);
+    } else if (group.classic.members.empty() && group.classic.generation == 0) {
+        restore_generation(step);
+    } else {
+        restore_assignments(group);
+    }
+    report_group(step);
+}
+
+}  // namespace
+
+// -------------------------------------------------------------------------------------------- Step
+
+// An offset or its tombstone replaces the older offsets of open transactions.
+void Step::write(Record record) {
+    const auto* offset = std::get_if<OffsetRecord>(&record);
+    if (offset != nullptr && group.stored.pending.contains(offset->key))
+        undo.push_back(group.stored.apply(PendingRecord{offset->key}));
+    undo.push_back(group.stored.apply(record));
+    outcome.records.push_back(std::move(record));
+}
+
+void Step::reply(Response response) {
+    reply_to(token, std::move(response));
+}
+
+void Step::reply_to(Token waiting, Response response) {
+    outcome.replies.push_back({waiting, std::move(response)});
+}
+
+void Step::emit(GroupEvent event) {
+    outcome.events.push_back(std::move(event));
+}
+
+void Step::set_timer(const TimerKey& key, Duration delay) {
+    group.timers.set(key, context.now + delay);
+}
+
+void Step::report_state() {
+    GroupSummary summary = group.summary();
+    if (is_deleted) summary.state = "Dead";
+    if (std::exchange(group.reported, summary) == summary) return;
+    emit(trace::kinds::GroupChanged{.group = id(),
+                                    .protocol = std::string(summary.type),
+                                    .state = std::string(summary.state),
+                                    .generation = summary.generation,
+                                    .members = static_cast<std::int32_t>(summary.member_count),
+                                    .reason = std::exchange(reason, {})});
+}
+
+Unexpected<Failure> fail(WireError error, std::optional<std::string> message) {
+    return Unexpected{Failure{error, std::move(message)}};
+}
+
+Unexpected<Failure> group_not_found(const Step& step) {
+    return fail(WireError::group_id_not_found, fmt::format("Group {} not found.", step.id()));
+}
+
+Status check_type(const Step& step, GroupType type) {
+    constexpr std::array names{"classic", "consumer", "share", "streams"};
+    if (step.is_new) return group_not_found(step);
+    if (step.group.type() == type) return {};
+    return fail(WireError::group_id_not_found,
+                fmt::format("Group {} is not a {} group.",
+                            step.id(),
+                            names.at(static_cast<std::size_t>(type))));
+}
+
+// Smaller groups get a new target at once. For larger ones, a target for each joining member would
+// take quadratic time (KIP-1263).
+bool may_assign(const Step& step, std::size_t member_count, Duration interval) {
+    constexpr std::size_t small_group_members_max = 32;
+    const std::optional<Instant>& last = step.group.assigned_at;
+    return !last || member_count <= small_group_members_max || step.context.now - *last >= interval;
+}
+
+std::int64_t metadata_hash(const std::set<std::string>& topics, const metadata::Image& image) {
+    std::uint64_t hash = 0;
+    for (const std::string& name : topics) {
+        if (const metadata::Topic* topic = image.find_topic(name))
+            hash += StableHash()
+                        .add(topic->id.high)
+                        .add(topic->id.low)
+                        .add(topic->partitions.size())
+                        .value();
+    }
+    return static_cast<std::int64_t>(hash);
+}
+
+Status check_memory(const Step& step) {
+    if (!step.is_full) return {};
+    return fail(WireError::coordinator_not_available,
+                "The coordinator has reached glasslog.groups.memory.bytes.");
+}
+
+Status check_growth(const Step& step, Growth bytes) {
+    constexpr std::size_t subscription_bytes_max = 2 << 20;
+    constexpr std::size_t usual_bytes_max = 4096;  // it varies with the partitions of the member
+    if (bytes.after > subscription_bytes_max)
+        return fail(WireError::invalid_request, "The subscription is larger than 2 MiB.");
+    return bytes.after > std::max(bytes.before, usual_bytes_max) ? check_memory(step) : Status();
+}
+
+std::optional<std::string> find_static(const Group& group,
+                                       const std::optional<std::string>& instance_id) {
+    if (!instance_id) return std::nullopt;
+    for (const auto& [id, member] : group.stored.streams.members) {
+        if (member.instance_id == instance_id) return id;
+    }
+    const auto& ids =
+        group.is_consumer_group() ? group.stored.static_members : group.classic.static_members;
+    if (!ids.contains(*instance_id)) return std::nullopt;
+    return ids.at(*instance_id);
+}
+
+Status check_identity(const Group& group, const Identity& who) {
+    const std::optional<std::string> current = find_static(group, who.instance_id);
+    if (current && current != who.member_id) {
+        return fail(WireError::fenced_instance_id,
+                    "Another member has joined with the same group.instance.id.");
+    }
+    const bool is_member = group.stored.members.contains(who.member_id) ||
+                           group.classic.members.contains(who.member_id) ||
+                           group.stored.streams.members.contains(who.member_id);
+    if (is_member && (current || !who.instance_id)) return {};
+    return fail(WireError::unknown_member_id, "The member is not in the group.");
+}
+
+// ------------------------------------------------------------------------------------- Coordinator
+
+Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Context& context) {
+    Step step = begin_step(id, context);
+    step.group.stored = std::move(stored);
+    resume(step);
+    const ClassicGroup& classic = step.group.classic;
+    if (!classic.members.empty() && !classic.members.contains(classic.leader))
+        rebalance(step, "the group has no leader");
+    if (std::ssize(classic.members) > options_.classic.member_count_max)
+        rebalance(step, "the group exceeds group.max.size");
+    return finish_step(step);
+}
+
+Outcome Coordinator::handle(const Request& request, Token token, const Context& context) {
+    if (std::holds_alternative<ListGroups>(request.body))
+        return {.replies = {{token, list_groups(state_)}}};
+    if (std::holds_alternative<CompleteOffsets>(request.body))
+        return {.replies = {{token, OffsetsCompleted{}}}};
+    Step step = begin_step(request.group, context);
+    step.client = request.client;
+    step.token = token;
+    const Status status =
+        std::visit(overloaded{[](const ListGroups&) { return Status(); },
+                              [](const CompleteOffsets&) { return Status(); },
+                              [&](const auto& body) { return coordinator::handle(step, body); }},
+                   request.body);
+    if (!status) step.reply(status.error());
+    return finish_step(step);
+}
+
+Outcome Coordinator::complete(const CompleteOffsets& marker, const Context& context) {
+    Outcome all;
+    for (auto next = state_.with_pending.begin(); next != state_.with_pending.end();) {
+        Step step = begin_step(*next++, context);
+        StoredGroup& stored = step.group.stored;
+        for (const TopicPartition& partition :
+             stored.end_transaction(marker.producer_id, marker.end.kind)) {
+            step.emit(trace::kinds::OffsetCommitted{step.id(),
+                                                    "",
+                                                    -1,
+                                                    partition.topic,
+                                                    partition.index,
+                                                    stored.offsets.at(partition).offset});
+        }
+        step.is_deleted = step.group.is_blank();
+        for (GroupEvent& event : finish_step(step).events)
+            all.events.push_back(std::move(event));
+    }
+    return all;
+}
+
+Outcome Coordinator::on_timer(const Context& context) {
+    const std::optional<std::string> id = state_.timers.take_due(context.now);
+    if (!id) return {};
+    Step step = begin_step(*id, context);
+    const TimerKey timer = *step.group.timers.take_due(context.now);
+    if (timer.kind == TimerKind::retention || timer.kind == TimerKind::deleted_topics) {
+        on_offsets_timer(step, timer);
+    } else if (step.group.is_consumer_group()) {
+        on_consumer_timer(step, timer);
+    } else if (step.group.type() == GroupType::share) {
+        on_share_timer(step, timer);
+    } else if (step.group.type() == GroupType::streams) {
+        on_streams_timer(step, timer);
+    } else {
+        on_classic_timer(step, timer);
+    }
+    return finish_step(step);
+}
+
+Outcome Coordinator::roll_back(const Context& context) {
+    Step step = begin_step(last_group_, context);
+    for (auto record = undo_.rbegin(); record != undo_.rend(); ++record)
+        step.group.stored.apply(*record);
+    if (!has_only_offsets(undo_)) {
+        resume(step);
+        if (step.group.classic.state == ClassicState::stable)
+            rebalance(step, "the group could not be stored");
+    }
+    step.is_new = true;
+    step.group.timers.cancel({TimerKind::deleted_topics});
+    step.set_timer({TimerKind::retention}, retention_retry);
+    CHECK(step.outcome.records.empty());
+    return finish_step(step);
+}
+
+void Coordinator::on_topics_deleted(Instant now) {
+    for (auto& [id, group] : state_.groups) {
+        if (group.stored.offsets.empty()) continue;
+        group.timers.set({TimerKind::deleted_topics}, now);
+        state_.timers.set(id, group.timers.next());
+    }
+}
+
+Step Coordinator::begin_step(const std::string& id, const Context& context) {
+    const bool is_full =
+        context.is_reactor_full || state_.memory_bytes >= options_.memory_bytes_max;
+    const auto [entry, is_new] = state_.groups.try_emplace(id);
+    if (!is_new) state_.memory_bytes -= group_bytes(id, entry->second);
+    return {options_, context, entry->second, {.group = id}, is_new, is_full, state_.share_epoch};
+}
+
+Outcome Coordinator::finish_step(Step& step) {
+    Group& group = step.group;
+    const bool is_unused = step.is_new && group.is_blank();
+    const bool may_differ =
+        group.type() == GroupType::classic || !has_only_offsets(step.outcome.records);
+    if (!is_unused && may_differ) step.report_state();
+    if (const auto& share = group.stored.share.epoch)
+        state_.share_epoch = std::max(state_.share_epoch, share->epoch);
+    if (group.stored.pending.empty()) {
+        state_.with_pending.erase(step.id());
+    } else {
+        state_.with_pending.insert(step.id());
+    }
+    if (is_unused || step.is_deleted) {
+        state_.groups.erase(step.id());
+        state_.timers.cancel(step.id());
+    } else {
+        group.timers.set_if_absent({TimerKind::retention},
+                                   step.context.now + options_.offsets.retention_check_interval);
+        state_.timers.set(step.id(), group.timers.next());
+        state_.memory_bytes += group_bytes(step.id(), group);
+    }
+    last_group_ = step.id();
+    undo_ = std::move(step.undo);
+    return std::move(step.outcome);
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,105 @@
+#pragma once
+
+// Coordinator: the machine for the groups of one partition of __consumer_offsets. Each step
+// concerns one group, and returns records, which are appended as one batch, and replies, which are
+// sent when the log is committed up to its end. The records are already applied; if the log refuses
+// them, roll_back() undoes them. Sources: KIP-345, KIP-394, KIP-848; docs/groups.md.
+
+#include "core/coordinator/group/machine/group.hpp"
+#include "core/coordinator/group/machine/options.hpp"
+#include "core/coordinator/group/machine/requests.hpp"
+#include "core/metadata/image/image.hpp"
+#include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/markers.hpp"
+
+namespace glasslog::coordinator {
+
+// What a step reads besides the state.
+struct Context {
+    Instant now;
+    WallTime wall;
+    const metadata::Image& image;
+    std::uint64_t topics_version = 0;  // changes when topics or partitions are added or deleted
+    Uuid random;                       // for the id of a new member
+    bool is_reactor_full = false;      // its partitions together have reached their memory limit
+};
+
+struct Reply {
+    Token token;
+    Response response;
+};
+
+using GroupEvent = std::variant<trace::kinds::GroupChanged,
+                                trace::kinds::GroupLoaded,
+                                trace::kinds::MemberJoined,
+                                trace::kinds::MemberAssigned,
+                                trace::kinds::MemberRemoved,
+                                trace::kinds::OffsetCommitted,
+                                trace::kinds::OffsetPending,
+                                trace::kinds::CommitRefused>;
+
+struct Outcome {
+    std::string group;  // of the records
+    std::vector<Record> records;
+    std::vector<Reply> replies;
+    std::vector<GroupEvent> events;  // for the trace, if the records are appended
+};
+
+struct State {
+    std::map<std::string, Group> groups;
+    Deadlines<std::string> timers;       // the earliest of each group
+    std::set<std::string> with_pending;  // the groups that have offsets of open transactions
+    std::int64_t memory_bytes = 0;       // an estimate
+
+    // The highest of any share group since loading. A new group continues from it, so that it
+    // fences the leaders that still have the state of a deleted group with its name.
+    std::int32_t share_epoch = 1;
+};
+
+struct Step;
+
+class Coordinator {
+public:
+    explicit Coordinator(Options options) : options_(std::move(options)) {}
+
+    // Takes over a group from the log. Its members get a whole session timeout. Only returns
+    // events.
+    Outcome load(const std::string& id, StoredGroup stored, const Context& context);
+
+    // Every request gets one reply; that of JoinGroup or SyncGroup can come in a later step.
+    Outcome handle(const Request& request, Token token, const Context& context);
+
+    // The log has accepted the marker of a CompleteOffsets, which handle() only replies to. Only
+    // returns events.
+    Outcome complete(const CompleteOffsets& marker, const Context& context);
+
+    // Handles one timer that is due.
+    Outcome on_timer(const Context& context);
+
+    // Undoes the records of the last step, whose replies must be replaced by errors. A classic
+    // group begins a rebalance. Returns no records.
+    Outcome roll_back(const Context& context);
+
+    // Makes the next calls of on_timer() delete the offsets of topics that no longer exist.
+    void on_topics_deleted(Instant now);
+
+    Instant wake_at() const { return state_.timers.next(); }
+
+    const State& state() const { return state_; }
+
+private:
+    Step begin_step(const std::string& id, const Context& context);
+    Outcome finish_step(Step& step);
+
+    Options options_;
+    State state_;
+    std::string last_group_;
+    std::vector<Record> undo_;  // of the last step, to be applied in reverse order
+};
+
+// Both return the name of a violated invariant, or nullopt. `before` and `after` must not have a
+// roll_back() between them.
+std::optional<std::string_view> check_invariants(const State& state);
+std::optional<std::string_view> check_step(const State& before, const State& after);
+
+}  // namespace glasslog::coordinator

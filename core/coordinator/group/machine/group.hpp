@@ -1,0 +1,163 @@
+#pragma once
+
+// Group: the state of one group at its coordinator. Consumer, share and streams groups are in
+// `stored`. A classic group is in `classic`, and only the result of each rebalance is stored. A
+// group that has only offsets is an empty classic group.
+
+#include "core/coordinator/group/machine/deadlines.hpp"
+#include "core/coordinator/group/machine/stored_group.hpp"
+#include "core/coordinator/group/machine/topology.hpp"
+
+#include <set>
+#include <string_view>
+
+namespace glasslog::coordinator {
+
+// Identifies a request, whose reply can come in a later step.
+using Token = Strong<struct GroupTokenTag, std::uint64_t>;
+
+// The protocol type of consumers. Kafka Connect and others use classic groups with their own types.
+inline constexpr std::string_view consumer_protocol_type = "consumer";
+
+//   empty ──> preparing_rebalance ──> completing_rebalance ──> stable
+//     ^─────────────┘      ^───────────────────┴──────────────────┘
+enum class ClassicState : std::uint8_t { empty, preparing_rebalance, completing_rebalance, stable };
+
+// The assignors of a member with its metadata for each; the preferred one first. Names differ.
+using Protocols = std::vector<protocol::ClassicMemberMetadata::Protocol>;
+
+struct ClassicMember {
+    std::optional<std::string> instance_id;  // of a static member (KIP-345)
+    std::string client_id;
+    std::string client_host;
+    Duration session_timeout;
+    Duration rebalance_timeout;
+    Protocols protocols;
+    Bytes assignment;     // of the last stable generation
+    bool is_new = false;  // has not been in a generation yet
+
+    // Empty if the member does not support this protocol.
+    Bytes metadata_for(const std::optional<std::string>& name) const;
+};
+
+// The first rebalance waits while more members arrive, but not beyond `limit` (KIP-134).
+struct InitialDelay {
+    Instant limit;
+    bool has_grown = false;
+};
+
+struct ClassicGroup {
+    ClassicState state = ClassicState::empty;
+    std::int32_t generation = 0;
+    std::string protocol_type;
+    std::optional<std::string> protocol_name;
+    std::string leader;
+    std::map<std::string, ClassicMember> members;
+    std::set<std::string> pending;         // ids from MEMBER_ID_REQUIRED that have not joined yet
+    std::map<std::string, Token> joining;  // members that wait for the response to JoinGroup
+    std::map<std::string, Token> syncing;  // the same for SyncGroup
+    std::set<std::string> unsynced;        // have not sent SyncGroup in this generation
+    std::optional<InitialDelay> initial_delay;
+
+    // Kept up to date by the functions below.
+    std::map<std::string, std::string> static_members;  // the member id of each instance id
+    NameCounts supporters;                              // of each protocol
+    std::int64_t memory_bytes = 0;                      // an estimate
+
+    void insert(const std::string& id, ClassicMember member);
+    ClassicMember extract(const std::string& id);
+    void add_pending(const std::string& id);
+
+    // Returns false if the id is not pending.
+    bool remove_pending(const std::string& id);
+
+    // The longest of all members.
+    Duration rebalance_timeout() const;
+
+    // Each member votes for the first of its protocols that all members support.
+    std::optional<std::string> elect_protocol() const;
+};
+
+enum class TimerKind : std::uint8_t {
+    session,         // of a member or pending id: its next heartbeat
+    rebalance,       // of a member of a consumer group: to revoke partitions, to join, or to sync
+    join,            // of a classic group: all members must have sent JoinGroup
+    sync,            // the same for SyncGroup
+    retention,       // of a group: the next search for expired offsets
+    deleted_topics,  // the same for offsets of deleted topics
+};
+
+struct TimerKey {
+    TimerKind kind = TimerKind::session;
+    std::string member = {};
+
+    friend auto operator<=>(const TimerKey&, const TimerKey&) = default;
+};
+
+// A group as ListGroups and traces show it, with Kafka's names.
+struct GroupSummary {
+    std::string_view type;
+    std::string_view state;
+    std::int32_t generation = 0;
+    std::size_t member_count = 0;
+
+    friend bool operator==(const GroupSummary&, const GroupSummary&) = default;
+};
+
+enum class GroupType : std::uint8_t { classic, consumer, share, streams };
+
+// What the coordinator of a share group has only in memory.
+struct ShareGroup {
+    Instant work_at;      // the earliest time for the next ShareWork
+    Instant busy_until;   // a handler has ShareWork, which other work must not overtake
+    Instant hurry_until;  // members send heartbeats more often while they wait for new partitions
+};
+
+// The states of a member of a streams group in the log.
+inline constexpr std::int8_t streams_member_stable = 1;
+inline constexpr std::int8_t streams_member_revoking = 2;
+inline constexpr std::int8_t streams_member_waiting = 3;
+
+// How far a member has restored the state of its tasks, and how long their changelogs are.
+struct TaskOffsets {
+    std::vector<protocol::StreamsTaskOffset> positions;
+    std::vector<protocol::StreamsTaskOffset> ends;
+};
+
+// What the coordinator of a streams group has only in memory.
+struct StreamsGroup {
+    ResolvedTopology topology;                        // for Group::topics_version
+    Instant assign_at;                                // the end of the initial delay
+    std::optional<std::int32_t> endpoints_epoch;      // nullopt after a change
+    std::optional<std::string> shutdown_by;           // the member that has asked all to end
+    std::map<std::string, TaskOffsets> task_offsets;  // by member
+    Bytes description;              // a protocol::StreamsGroupTopologyDescriptionUpdateRequest
+    Instant ask_description_at;     // the earliest time to ask a member for it
+    std::int64_t memory_bytes = 0;  // of task_offsets and description; an estimate
+};
+
+struct Group {
+    StoredGroup stored;
+    ClassicGroup classic;  // empty in a group of another type
+    ShareGroup share;
+    StreamsGroup streams;
+    Deadlines<TimerKey> timers;
+    WallTime changed_at;                          // when the classic state last changed
+    std::optional<Instant> assigned_at;           // when this coordinator last computed a target
+    std::optional<std::uint64_t> topics_version;  // with which the subscriptions were resolved
+    GroupSummary reported;                        // in the last trace event
+
+    bool is_consumer_group() const { return stored.epoch.has_value(); }
+
+    GroupType type() const;
+    bool has_members() const;
+
+    bool is_blank() const { return memory_bytes() == 0; }
+
+    std::int64_t memory_bytes() const { return stored.memory_bytes + classic.memory_bytes; }
+
+    // Takes time proportional to the members of a consumer group.
+    GroupSummary summary() const;
+};
+
+}  // namespace glasslog::coordinator

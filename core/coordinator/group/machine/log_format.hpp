@@ -1,0 +1,49 @@
+#pragma once
+
+// The bytes of __consumer_offsets, as Apache Kafka writes them. A key is the record type (int16)
+// and a message; a value is a version (int16) and a message, or null for a tombstone.
+
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
+#include "core/coordinator/group/machine/stored_group.hpp"
+#include "core/protocol/batch/record_batch.hpp"
+
+#include <set>
+#include <span>
+#include <string_view>
+
+namespace glasslog::coordinator {
+
+struct BatchProducer {
+    ProducerId id = no_producer_id;
+    ProducerEpoch epoch = no_producer_epoch;
+};
+
+// One batch with the base offset 0, compressed if it is large. nullopt if the records exceed
+// batch_content_bytes_max. records: at least one. producer: of the transaction, if they are
+// PendingRecords.
+std::optional<Bytes> encode_batch(const std::string& group,
+                                  std::span<const Record> records,
+                                  WallTime timestamp,
+                                  const BatchProducer& producer = {});
+
+// Builds the groups from the batches of a partition, in the order of the log. Skips records of
+// unknown types. Offsets in a transaction count when it commits,
+// unless a later record has replaced them.
+class LogReplay {
+public:
+    // After an error, a part of the batch may be applied.
+    Expected<void, DecodeError> add(const protocol::BatchView& batch);
+
+    StoredGroups take_groups() { return std::move(groups_); }
+
+private:
+    Expected<void, DecodeError> add(const protocol::BatchView& batch,
+                                    const protocol::RecordView& record);
+    void end_transaction(ProducerId producer, ByteView marker_key);
+
+    StoredGroups groups_;
+    std::set<std::string> with_pending_;  // groups that may have pending offsets
+};
+
+}  // namespace glasslog::coordinator

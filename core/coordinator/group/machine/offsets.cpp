@@ -1,0 +1,412 @@
+// Committed offsets: commit, fetch, delete, retention (KIP-211, KIP-496); and the end of a group.
+
+#include "core/coordinator/group/machine/step.hpp"
+#include "core/coordinator/group/machine/subscriptions.hpp"
+#include "core/coordinator/record_bytes.hpp"
+
+#include <algorithm>
+
+namespace glasslog::coordinator {
+namespace {
+
+using Commit = protocol::OffsetCommitRequest;
+using Fetched = protocol::OffsetFetchResponse;
+using NewOffsets = std::map<TopicPartition, CommittedOffset>;
+
+// Both OffsetCommit and OffsetFetch.
+constexpr protocol::Version first_with_member_epoch{9};
+constexpr protocol::Version first_with_topic_ids{10};
+
+template <typename Topic>
+const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
+    if (step.client.version >= first_with_topic_ids)
+        return step.context.image.find_topic(topic.topic_id);
+    return step.context.image.find_topic(topic.name);
+}
+
+// False if the topic was deleted, even if a new one has its name. Old records have no topic id.
+bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
+    return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
+}
+
+// ------------------------------------------------------------------------------------------ commit
+
+WireError partition_error(const Step& step,
+                          const metadata::Topic* topic,
+                          const Commit::Partition& partition) {
+    if (topic == nullptr && step.client.version >= first_with_topic_ids)
+        return WireError::unknown_topic_id;
+    if (topic == nullptr || topic->find(partition.partition_index) == nullptr)
+        return WireError::unknown_topic_or_partition;
+    const auto& text = partition.committed_metadata;
+    if (text && std::ssize(*text) > step.options.offsets.metadata_bytes_max)
+        return WireError::offset_metadata_too_large;
+    return WireError::none;
+}
+
+// Adds the valid partitions to `valid`, and returns the errors of the others.
+protocol::OffsetCommitResponse select_offsets(const Step& step,
+                                              const Commit& request,
+                                              NewOffsets& valid) {
+    const std::int64_t now = step.context.wall.milliseconds();
+    const std::int64_t retention = std::min(request.retention_time_ms, INT64_MAX / 2);
+    protocol::OffsetCommitResponse response;
+    for (const Commit::Topic& asked : request.topics) {
+        const metadata::Topic* topic = find_requested(step, asked);
+        response.topics.push_back({asked.name, asked.topic_id});
+        for (const Commit::Partition& partition : asked.partitions) {
+            const WireError error = partition_error(step, topic, partition);
+            response.topics.back().partitions.push_back({partition.partition_index, error});
+            if (error != WireError::none) continue;
+            valid[{topic->name, partition.partition_index}] = {
+                .offset = partition.committed_offset,
+                .leader_epoch = partition.committed_leader_epoch,
+                .metadata = partition.committed_metadata.value_or(""),
+                .commit_timestamp = now,
+                .expire_timestamp = retention < 0 ? -1 : now + retention,
+                .topic_id = retention < 0 ? topic->id : Uuid()};  // a record has one or the other
+        }
+    }
+    return response;
+}
+
+// An older epoch is valid for partitions that the member has owned ever since (KIP-1251).
+bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& offsets) {
+    const std::int32_t epoch = request.generation_id_or_member_epoch;
+    if (step.group.type() == GroupType::streams) {
+        const std::int32_t own =
+            row_or_empty(step.group.stored.streams.assignments, request.member_id).member_epoch;
+        return epoch == own ||
+               (epoch < own && std::ranges::all_of(offsets, [&](const auto& entry) {
+                    return has_task_since(step.group, request.member_id, entry.first, epoch);
+                }));
+    }
+    const CurrentAssignment& current = step.group.stored.assignment_of(request.member_id);
+    if (epoch >= current.epoch) return epoch == current.epoch;
+    return std::ranges::all_of(offsets, [&](const auto& entry) {
+        const TopicIdPartition partition{step.context.image.find_topic(entry.first.topic)->id,
+                                         entry.first.index};
+        const auto& owned =
+            current.assigned.contains(partition) ? current.assigned : current.revoking;
+        return owned.contains(partition) && owned.at(partition) <= epoch;
+    });
+}
+
+// Without a generation, the sender is an admin client or a consumer that assigns its own
+// partitions.
+Status check_committer(const Step& step, const Commit& request, const NewOffsets& offsets) {
+    const Group& group = step.group;
+    const std::int32_t generation = request.generation_id_or_member_epoch;
+    const bool knows_epochs = step.client.version >= first_with_member_epoch;
+    if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
+    if (step.options.rules.commit_fencing == CommitFencing::none) return {};
+    if (generation < 0 && !group.has_members()) return {};
+    if (step.is_new)
+        return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
+    TRY(check_identity(group, {request.member_id, request.group_instance_id}));
+    if (group.type() == GroupType::classic) {
+        if (generation != group.classic.generation) return fail(WireError::illegal_generation);
+        if (group.classic.state != ClassicState::completing_rebalance) return {};
+        return fail(WireError::rebalance_in_progress);
+    }
+    const bool is_classic =
+        row_or_empty(group.stored.members, request.member_id).classic_member_metadata.has_value();
+    if (!is_classic && !knows_epochs) return fail(WireError::unsupported_version);
+    if (is_valid_epoch(step, request, offsets)) return {};
+    return fail(is_classic ? WireError::illegal_generation : WireError::stale_member_epoch);
+}
+
+// A producer need not name a member; then only its epoch fences it (before KIP-447). Its commit is
+// also valid while the group waits for its assignment.
+Status check_producer(const Step& step, const Commit& request, const NewOffsets& offsets) {
+    const Group& group = step.group;
+    const std::int32_t generation = request.generation_id_or_member_epoch;
+    const bool is_anonymous = request.member_id.empty() && !request.group_instance_id;
+    if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
+    if (step.options.rules.commit_fencing == CommitFencing::none) return {};
+    if (generation < 0 && (is_anonymous || !group.has_members())) return {};
+    const bool knows_epochs = step.client.version >= first_with_member_epoch;
+    if (step.is_new)
+        return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
+    TRY(check_identity(group, {request.member_id, request.group_instance_id}));
+    const bool is_current = group.type() == GroupType::classic
+                                ? generation == group.classic.generation
+                                : is_valid_epoch(step, request, offsets);
+    if (is_current) return {};
+    const bool is_classic =
+        group.type() == GroupType::classic ||
+        row_or_empty(group.stored.members, request.member_id).classic_member_metadata;
+    return fail(knows_epochs && !is_classic ? WireError::stale_member_epoch
+                                            : WireError::illegal_generation);
+}
+
+Status check_size(const Step& step, const NewOffsets& offsets) {
+    const auto& stored = step.group.stored.offsets;
+    const auto added =
+        static_cast<std::size_t>(std::ranges::count_if(offsets, [&](const auto& entry) {
+            return !stored.contains(entry.first);
+        }));
+    // The tombstones of all offsets must fit in one batch: about 100,000.
+    constexpr std::size_t tombstone_bytes_max = 300;  // without the group id
+    if (added > 0 && stored.size() + step.group.stored.pending.size() + added + 8 >
+                         batch_content_bytes_max / (step.id().size() + tombstone_bytes_max))
+        return fail(WireError::invalid_commit_offset_size);
+    const auto grows = [&](const auto& entry) {
+        const auto bytes = std::ssize(entry.second.metadata);
+        return bytes > row_bytes && bytes > std::ssize(stored.at(entry.first).metadata);
+    };
+    if (added > 0 || std::ranges::any_of(offsets, grows)) TRY(check_memory(step));
+    return {};
+}
+
+Status store_pending(Step& step, const CommitInTransaction& request, const NewOffsets& offsets) {
+    constexpr std::size_t transactions_per_partition_max = 100;
+    TRY(check_producer(step, request.commit, offsets));
+    TRY(check_size(step, offsets));
+    const StoredGroup& stored = step.group.stored;
+    const auto is_crowded = [&](const auto& entry) {
+        const auto found = stored.pending.find(entry.first);
+        return found != stored.pending.end() &&
+               found->second.size() >= transactions_per_partition_max;
+    };
+    if (std::ranges::any_of(offsets, is_crowded))
+        return fail(WireError::coordinator_load_in_progress);
+    for (const auto& [partition, offset] : offsets) {
+        step.write(stored.with_pending(partition, {request.producer_id, offset}));
+        step.emit(trace::kinds::OffsetPending{step.id(),
+                                              partition.topic,
+                                              partition.index,
+                                              offset.offset,
+                                              request.producer_id});
+    }
+    return {};
+}
+
+// Replies, or reports the failure.
+Status finish_commit(Step& step,
+                     const Commit& request,
+                     Status stored,
+                     protocol::OffsetCommitResponse response) {
+    if (stored) {
+        step.reply(std::move(response));
+    } else {
+        step.emit(trace::kinds::CommitRefused{step.id(),
+                                              request.member_id,
+                                              request.generation_id_or_member_epoch,
+                                              protocol::to_wire(stored.error().error)});
+    }
+    return stored;
+}
+
+Status store_offsets(Step& step, const Commit& request, const NewOffsets& offsets) {
+    TRY(check_committer(step, request, offsets));
+    TRY(check_size(step, offsets));
+    // Each event has a copy. The ids that the coordinator makes are shorter than this.
+    const std::string member = request.member_id.substr(0, 1100);
+    for (const auto& [partition, offset] : offsets) {
+        step.write(OffsetRecord{partition, offset});
+        step.emit(trace::kinds::OffsetCommitted{step.id(),
+                                                member,
+                                                request.generation_id_or_member_epoch,
+                                                partition.topic,
+                                                partition.index,
+                                                offset.offset});
+    }
+    if (step.group.classic.members.contains(request.member_id))
+        renew_classic_session(step, request.member_id);
+    return {};
+}
+
+// ------------------------------------------------------------------------------------------- fetch
+
+Status check_fetcher(const Group& group, const protocol::OffsetFetchRequest::Group& request) {
+    const std::string id = request.member_id.value_or("");
+    const bool is_streams = group.type() == GroupType::streams;
+    if ((!group.is_consumer_group() && !is_streams) || (id.empty() && request.member_epoch < 0))
+        return {};
+    TRY(check_identity(group, {id}));
+    const std::int32_t epoch = is_streams
+                                   ? row_or_empty(group.stored.streams.assignments, id).member_epoch
+                                   : group.stored.assignment_of(id).epoch;
+    if (request.member_epoch == epoch) return {};
+    return fail(WireError::stale_member_epoch);
+}
+
+Fetched::GroupPartition fetch_offset(const Step& step,
+                                     const metadata::Topic* topic,
+                                     PartitionIndex index) {
+    Fetched::GroupPartition absent{index, no_offset, no_leader_epoch, ""};
+    if (topic == nullptr) {
+        if (step.client.version >= first_with_topic_ids)
+            absent.error_code = WireError::unknown_topic_id;
+        return absent;
+    }
+    if (step.client.requires_stable && step.group.stored.pending.contains({topic->name, index})) {
+        absent.error_code = WireError::unstable_offset_commit;
+        return absent;
+    }
+    const auto found = step.group.stored.offsets.find({topic->name, index});
+    if (found == step.group.stored.offsets.end() || !belongs_to(found->second, topic))
+        return absent;
+    return {index, found->second.offset, found->second.leader_epoch, found->second.metadata};
+}
+
+std::vector<Fetched::GroupTopic> fetch_all(const Step& step) {
+    std::vector<Fetched::GroupTopic> topics;
+    for (const auto& [partition, offset] : step.group.stored.offsets) {
+        const metadata::Topic* topic = step.context.image.find_topic(partition.topic);
+        if (!belongs_to(offset, topic)) continue;
+        if (topics.empty() || topics.back().name != topic->name)
+            topics.push_back({topic->name, topic->id});
+        topics.back().partitions.push_back(fetch_offset(step, topic, partition.index));
+    }
+    return topics;
+}
+
+// An offset with metadata is returned once, however often it is requested.
+std::vector<Fetched::GroupTopic> fetch_some(
+    const Step& step, const std::vector<protocol::OffsetFetchRequest::GroupTopic>& requested) {
+    std::vector<Fetched::GroupTopic> topics;
+    Partitions returned;
+    for (const auto& asked : requested) {
+        const metadata::Topic* topic = find_requested(step, asked);
+        topics.push_back({asked.name, asked.topic_id});
+        for (const PartitionIndex index : asked.partition_indexes) {
+            Fetched::GroupPartition partition = fetch_offset(step, topic, index);
+            if (partition.metadata->empty() || returned.insert({topic->id, index}).second)
+                topics.back().partitions.push_back(std::move(partition));
+        }
+    }
+    return topics;
+}
+
+// ------------------------------------------------------------------------------------------ delete
+
+void delete_offset(Step& step, const TopicPartition& partition) {
+    const StoredGroup& stored = step.group.stored;
+    if (!stored.offsets.contains(partition) && !stored.pending.contains(partition)) return;
+    step.emit(trace::kinds::OffsetCommitted{step.id(),
+                                            "",
+                                            -1,
+                                            partition.topic,
+                                            partition.index,
+                                            no_offset});
+    step.write(OffsetRecord{partition});
+}
+
+void delete_group(Step& step, std::string reason) {
+    const StoredGroup& stored = step.group.stored;
+    while (!stored.offsets.empty())
+        delete_offset(step, stored.offsets.begin()->first);
+    while (!stored.pending.empty())
+        delete_offset(step, stored.pending.begin()->first);
+    if (step.group.is_consumer_group()) delete_consumer_records(step);
+    if (stored.share.epoch) delete_share_records(step);
+    if (stored.streams.epoch) delete_streams_records(step);
+    if (stored.classic) step.write(ClassicRecord{});
+    step.reason = std::move(reason);
+    step.is_deleted = true;
+}
+
+// In an empty group, the time counts from when the last member left.
+bool has_expired(const Step& step, const CommittedOffset& offset) {
+    const std::int64_t now = step.context.wall.milliseconds();
+    if (offset.expire_timestamp != -1) return now >= offset.expire_timestamp;
+    const StoredGroup& stored = step.group.stored;
+    std::int64_t changed = step.group.changed_at.milliseconds();
+    if (stored.target_epoch) changed = stored.target_epoch->assignment_timestamp;
+    if (stored.streams.target_epoch) changed = stored.streams.target_epoch->assignment_timestamp;
+    const std::int64_t emptied = step.group.has_members() ? 0 : changed;
+    return now - step.options.offsets.retention_minutes * 60'000 >=
+           std::max(offset.commit_timestamp, emptied);
+}
+
+}  // namespace
+
+Status handle(Step& step, const Commit& request) {
+    NewOffsets offsets;
+    protocol::OffsetCommitResponse response = select_offsets(step, request, offsets);
+    const Status stored = offsets.empty() ? Status() : store_offsets(step, request, offsets);
+    return finish_commit(step, request, stored, std::move(response));
+}
+
+Status handle(Step& step, const CommitInTransaction& request) {
+    NewOffsets offsets;
+    protocol::OffsetCommitResponse response = select_offsets(step, request.commit, offsets);
+    const Status stored = offsets.empty() ? Status() : store_pending(step, request, offsets);
+    return finish_commit(step, request.commit, stored, std::move(response));
+}
+
+Status handle(Step& step, const protocol::OffsetFetchRequest::Group& request) {
+    TRY(check_fetcher(step.group, request));
+    step.reply(
+        Fetched::Group{step.id(),
+                       request.topics ? fetch_some(step, *request.topics) : fetch_all(step)});
+    return {};
+}
+
+Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
+    if (step.id().empty()) return fail(WireError::invalid_group_id);
+    if (step.is_new || step.group.type() == GroupType::share) return group_not_found(step);
+    const auto subscribed = subscribed_topics(step.group, step.context.image);
+    if (!subscribed) return fail(WireError::non_empty_group);
+    protocol::OffsetDeleteResponse response;
+    for (const auto& asked : request.topics) {
+        const metadata::Topic* topic = step.context.image.find_topic(asked.name);
+        const bool is_subscribed = subscribed->contains(asked.name);
+        response.topics.push_back({asked.name});
+        for (const auto& [index] : asked.partitions) {
+            WireError error =
+                is_subscribed ? WireError::group_subscribed_to_topic : WireError::none;
+            if (topic == nullptr || topic->find(index) == nullptr)
+                error = WireError::unknown_topic_or_partition;
+            if (error == WireError::none) delete_offset(step, {asked.name, index});
+            response.topics.back().partitions.push_back({index, error});
+        }
+    }
+    step.reply(std::move(response));
+    return {};
+}
+
+Status handle(Step& step, const DeleteGroup&) {
+    if (step.is_new) return group_not_found(step);
+    if (step.group.has_members()) return fail(WireError::non_empty_group);
+    if (step.group.type() == GroupType::share) TRY(check_idle_share_group(step));
+    if (ShareWork work = delete_share_topics(step); !work.is_empty()) {
+        step.reply(std::move(work));
+        return {};
+    }
+    delete_group(step, "it was deleted");
+    step.reply(GroupDeleted{});
+    return {};
+}
+
+// Offsets of subscribed topics never expire. During a rebalance, their members may be missing.
+void on_offsets_timer(Step& step, const TimerKey& timer) {
+    constexpr std::size_t tombstones_per_step_max = 900;  // fit in a batch, also with long names
+    const Group& group = step.group;
+    if (group.type() == GroupType::share) return;  // it stays until it is deleted
+    const bool is_retention = timer.kind == TimerKind::retention;
+    const ClassicState state = group.classic.state;
+    const bool is_settled = (state == ClassicState::empty || state == ClassicState::stable) &&
+                            !has_unresolved_regex(group.stored);
+    const auto subscribed =
+        is_retention && is_settled ? subscribed_topics(group, step.context.image) : std::nullopt;
+    std::vector<TopicPartition> obsolete;
+    for (const auto& [partition, offset] : group.stored.offsets) {
+        const bool may_expire = subscribed && !subscribed->contains(partition.topic) &&
+                                !group.stored.pending.contains(partition);
+        const bool has_topic = belongs_to(offset, step.context.image.find_topic(partition.topic));
+        if (!has_topic || (may_expire && has_expired(step, offset))) obsolete.push_back(partition);
+        if (obsolete.size() < tombstones_per_step_max) continue;
+        step.set_timer(timer, Duration());
+        break;
+    }
+    for (const TopicPartition& partition : obsolete)
+        delete_offset(step, partition);
+    const bool is_unused = group.stored.offsets.empty() && group.stored.pending.empty() &&
+                           !group.has_members() && group.classic.pending.empty();
+    if (is_retention && is_unused) delete_group(step, "it has no members and no offsets");
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,41 @@
+#pragma once
+
+// Dead letters: records in another topic that say which records a share group has given up, and
+// why. Source: KIP-1191; docs/share-groups.md.
+
+#include "core/coordinator/share/machine/log_read.hpp"
+#include "core/metadata/configs/configs.hpp"
+
+namespace glasslog::coordinator::share {
+
+// Empty if the group has none, or the cluster lacks the feature.
+std::string_view dead_letter_topic(const metadata::Image& image, const std::string& group);
+
+// Why a group may not write to this topic. Otherwise the right to configure a group would allow
+// writes to any topic. nullopt for a missing topic that the broker may create.
+std::optional<std::string> dead_letter_topic_complaint(const metadata::ConfigLayers& layers,
+                                                       std::string_view topic);
+
+// What the letters of one batch have in common.
+struct LetterHead {
+    std::string_view group;
+    std::string_view topic;  // of the original records
+    PartitionIndex index;
+    WallTime now;
+    std::size_t batch_bytes_max = 0;
+    std::int64_t letter_count_max = INT64_MAX;  // at least 1
+};
+
+struct LetterBatch {
+    Bytes bytes;
+    std::vector<OffsetRange> covered;  // the first of the due records; at least one
+    std::int64_t letter_count = 0;
+};
+
+// due: not empty. originals: read at its first offset; the batch ends where they end. A letter gets
+// the key and the value of its original, unless that is missing, damaged or too large.
+LetterBatch letter_batch(const LetterHead& head,
+                         std::span<const DeadLetters> due,
+                         const LogRead& originals);
+
+}  // namespace glasslog::coordinator::share

@@ -1,0 +1,72 @@
+#include "core/coordinator/share/machine/progress.hpp"
+
+#include "core/base/check.hpp"
+
+namespace glasslog::coordinator::share {
+namespace {
+
+// Of two deliveries that are available or archiving.
+bool is_later(const Delivery& one, const Delivery& other) {
+    return std::pair(one.state, one.count) > std::pair(other.state, other.count);
+}
+
+}  // namespace
+
+std::string ShareKey::text() const {
+    return fmt::format("{}:{}:{}", group, topic.text(), index);
+}
+
+std::string_view name(RecordState state) {
+    switch (state) {
+        case RecordState::available:
+            return "available";
+        case RecordState::acquired:
+            return "acquired";
+        case RecordState::acknowledged:
+            return "acknowledged";
+        case RecordState::archiving:
+            return "archiving";
+        case RecordState::archived:
+            return "archived";
+    }
+    UNREACHABLE();
+}
+
+RecordState stored_state(std::int8_t number) {
+    const auto state = static_cast<RecordState>(number);
+    return state <= RecordState::acquired ? RecordState::available
+                                          : std::min(state, RecordState::archived);
+}
+
+void Progress::merge(OffsetRange range, const Delivery& delivery) {
+    range.first = std::max({range.first, start, all_offsets.first});
+    if (range.first > range.last || range.last > all_offsets.last) return;
+    const auto before = deliveries.within(range);
+    deliveries.set(range, delivery);
+    for (const auto& [part, old] : before) {
+        if (old.is_finished() || (!delivery.is_finished() && is_later(old, delivery)))
+            deliveries.set(part, old);
+    }
+}
+
+void Progress::merge(const Progress& other) {
+    raise_start(other.start);
+    for (const auto& [last, piece] : other.deliveries.pieces())
+        merge(piece.range, piece.value);
+}
+
+// Half of all offsets are left, so that sums of offsets and counts cannot overflow.
+void Progress::raise_start(Offset to) {
+    start = std::max(start, std::min(to, Offset(INT64_MAX / 2)));
+    deliveries.erase_below(start);
+}
+
+std::int32_t Progress::finished_count() const {
+    std::int64_t count = 0;
+    for (const auto& [last, piece] : deliveries.pieces()) {
+        if (piece.value.is_finished()) count += piece.range.count();
+    }
+    return static_cast<std::int32_t>(std::min<std::int64_t>(count, INT32_MAX));
+}
+
+}  // namespace glasslog::coordinator::share

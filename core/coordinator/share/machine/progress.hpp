@@ -1,0 +1,95 @@
+#pragma once
+
+// Progress: what is stored about one partition for one share group: where it starts, and what has
+// happened to the records after that. Merging only moves records forward, so a write that is
+// repeated or late changes nothing. Source: KIP-932.
+
+#include "core/base/uuid.hpp"
+#include "core/coordinator/share/machine/offset_ranges.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace glasslog::coordinator::share {
+
+struct ShareKey {
+    std::string group;
+    Uuid topic;
+    PartitionIndex index;
+
+    // "GROUP:TOPIC-ID:PARTITION", as in FindCoordinator.
+    std::string text() const;
+
+    friend auto operator<=>(const ShareKey&, const ShareKey&) = default;
+};
+
+//   available <──> acquired ──> acknowledged
+//                      ├──────> archived
+//                      └──────> archiving ──> archived, when its dead letter is written
+// The numbers are those in __share_group_state, which never has `acquired`.
+enum class RecordState : std::int8_t {
+    available = 0,
+    acquired = 1,
+    acknowledged = 2,
+    archiving = 3,
+    archived = 4
+};
+
+std::string_view name(RecordState state);
+
+// The state for a number in a message. Locks are not stored; unknown states are final.
+RecordState stored_state(std::int8_t number);
+
+struct Delivery {
+    RecordState state = RecordState::available;
+    std::int16_t count = 0;
+
+    bool is_finished() const {
+        return state == RecordState::acknowledged || state == RecordState::archived;
+    }
+
+    friend bool operator==(const Delivery&, const Delivery&) = default;
+};
+
+struct Progress {
+    Offset start = no_offset;           // no_offset until a leader has chosen it
+    OffsetRanges<Delivery> deliveries;  // from `start` on; the others were never delivered
+
+    // Keeps a finished state, or else `archiving`, or else the higher count.
+    void merge(OffsetRange range, const Delivery& delivery);
+    void merge(const Progress& other);
+    void raise_start(Offset to);
+
+    // The finished records from `start` on, up to INT32_MAX. Source: KIP-1226.
+    std::int32_t finished_count() const;
+
+    friend bool operator==(const Progress&, const Progress&) = default;
+};
+
+// Converts from and to the messages that have some of `start_offset`, `delivery_complete_count` and
+// `state_batches`. Batches with invalid offsets are skipped.
+template <typename Message>
+Progress progress_in(const Message& message) {
+    Progress progress;
+    if constexpr (requires { message.start_offset; }) progress.raise_start(message.start_offset);
+    if constexpr (requires { message.state_batches; }) {
+        for (const auto& [first, last, state, count] : message.state_batches)
+            progress.merge({first, last}, {stored_state(state), count});
+    }
+    return progress;
+}
+
+template <typename Message>
+void put_progress(const Progress& progress, std::int32_t finished_count, Message& message) {
+    if constexpr (requires { message.start_offset; }) message.start_offset = progress.start;
+    if constexpr (requires { message.delivery_complete_count; })
+        message.delivery_complete_count = finished_count;
+    if constexpr (requires { message.state_batches; }) {
+        for (const auto& [last, piece] : progress.deliveries.pieces()) {
+            const auto state = static_cast<std::int8_t>(piece.value.state);
+            message.state_batches.push_back({piece.range.first, last, state, piece.value.count});
+        }
+    }
+}
+
+}  // namespace glasslog::coordinator::share

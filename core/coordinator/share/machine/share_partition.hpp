@@ -1,0 +1,192 @@
+#pragma once
+
+// SharePartition: the machine for the records of one partition and one share group, on the leader
+// of the partition. A change counts at once, and is written to __share_group_state afterwards. If
+// the write fails, the driver drops the machine and loads the stored state again.
+//
+//   finished │ available, acquired or finished │ never delivered
+//            └ start                           └ end
+//
+// Sources: KIP-932, KIP-1206 (strict limit), KIP-1222 (renew), KIP-1191 (dead letters);
+// docs/share-groups.md.
+
+#include "core/base/time.hpp"
+#include "core/coordinator/group/machine/rules.hpp"
+#include "core/coordinator/share/machine/progress.hpp"
+#include "core/protocol/errors.hpp"
+
+#include <optional>
+#include <span>
+#include <utility>
+
+namespace glasslog::coordinator::share {
+
+// A share session. Unique among all reactors of a broker.
+using SessionId = Strong<struct ShareSessionTag, std::uint64_t>;
+
+struct LockLimits {
+    Duration lock_duration = Duration::seconds(30);
+    std::int64_t delivery_count_max = 5;
+    std::int64_t lock_count_max = 2000;  // end - start, apart from offsets without records
+    ShareMistake mistake = ShareMistake::none;
+    bool has_dead_letters = false;
+};
+
+// owner, lock_end: only of acquired records.
+struct InFlight {
+    Delivery delivery;
+    SessionId owner = {};
+    Instant lock_end = {};
+
+    friend bool operator==(const InFlight&, const InFlight&) = default;
+};
+
+// A batch of the log. is_hidden: a marker, or aborted records that the group does not read.
+struct LogBatch {
+    OffsetRange range;
+    bool is_hidden = false;
+};
+
+// The result of a read of the log at the offset `from`, and who may have how much of it.
+// is_strict: never more than record_count_max; otherwise the last batch is completed.
+struct Offer {
+    SessionId session;
+    Offset from;
+    std::span<const LogBatch> batches;
+    std::int64_t record_count_max = 0;
+    bool is_strict = false;
+};
+
+struct Acquired {
+    OffsetRange range;
+    std::int16_t delivery_count = 0;
+
+    friend bool operator==(const Acquired&, const Acquired&) = default;
+};
+
+// The numbers are those on the wire. gap: the offset has no record.
+enum class AcknowledgeType : std::int8_t { gap, accept, release, reject, renew };
+
+struct Acknowledgement {
+    OffsetRange range;
+    AcknowledgeType type = AcknowledgeType::accept;
+};
+
+// Records that are archiving. If they are not rejected, they have reached the delivery limit.
+struct DeadLetters {
+    OffsetRange range;
+    std::int16_t delivery_count = 0;
+    bool is_rejected = false;
+
+    friend bool operator==(const DeadLetters&, const DeadLetters&) = default;
+};
+
+class SharePartition {
+public:
+    using Change = OffsetRanges<InFlight>::Piece;
+
+    struct State {
+        Offset start;
+        Offset end;
+        OffsetRanges<InFlight> records;  // all of [start, end)
+    };
+
+    // stored: its start is chosen.
+    SharePartition(const Progress& stored, const LockLimits& limits);
+
+    void set_limits(const LockLimits& limits) { limits_ = limits; }
+
+    // Locks records for the session, and returns them in order. Offsets without a visible record
+    // are archived.
+    std::vector<Acquired> acquire(const Offer& offer, Instant now);
+
+    // Changes all or nothing. INVALID_RECORD_STATE: the session has not acquired a record.
+    // INVALID_REQUEST: a record was never delivered. Records below the start are ignored.
+    // acknowledgements: in order, without overlaps.
+    protocol::WireError acknowledge(SessionId session,
+                                    std::span<const Acknowledgement> acknowledgements,
+                                    Instant now);
+
+    // Both release records. The delivery stays counted.
+    void end_session(SessionId session);
+    void expire_locks(Instant now);
+
+    // Archives the available records below the start of the log.
+    void follow_log_start(Offset log_start);
+
+    // What has changed since the last call, for the share coordinator. nullopt if nothing has.
+    std::optional<Progress> take_unwritten();
+
+    // What take_unwritten() has returned is committed.
+    void confirm_writes() { confirmed_count_ = write_count_; }
+
+    // The records that are stored as `archiving`, in order. No later leader can deliver them, so
+    // their dead letters may be written.
+    std::vector<DeadLetters> due_letters() const;
+
+    // Archives those of them that are in `range`.
+    void finish_letters(const OffsetRange& range);
+
+    // Like take_unwritten(), for the trace.
+    std::vector<Change> take_changes() { return std::exchange(changes_, {}); }
+
+    // Where the next read begins. nullopt while the limit of locks is reached.
+    std::optional<Offset> next_offset() const;
+
+    // The earliest end of a lock.
+    Instant wake_at() const;
+
+    // The finished records from the start on, up to INT32_MAX.
+    std::int32_t finished_count() const;
+
+    bool has_unwritten() const {
+        return is_start_unwritten_ || !unwritten_.deliveries.pieces().empty();
+    }
+
+    const State& state() const { return state_; }
+
+private:
+    struct Letter {
+        std::int16_t delivery_count = 0;
+        bool is_rejected = false;
+        std::uint64_t write = 0;  // the one that stores its state, counted from 1
+
+        friend bool operator==(const Letter&, const Letter&) = default;
+    };
+
+    bool acquire_batch(const Offer& offer,
+                       const OffsetRange& batch,
+                       Instant now,
+                       std::vector<Acquired>& acquired);
+    std::vector<Change> available_in(OffsetRange range) const;
+    std::optional<std::int64_t> suspect_count_max(const Delivery& delivery,
+                                                  const OffsetRange& batch) const;
+    void archive_available(const OffsetRange& range);
+    void release(const Change& locked);
+    void give_up(const Change& locked, bool is_rejected);
+    void change(const OffsetRange& range, const InFlight& to);
+    void advance_start();
+
+    LockLimits limits_;
+    State state_;
+    Progress unwritten_;
+    bool is_start_unwritten_ = false;
+    std::vector<Change> changes_;
+    OffsetRanges<Letter> letters_;  // of the records that are archiving
+    std::uint64_t write_count_ = 0;
+    std::uint64_t confirmed_count_ = 0;
+};
+
+// For the observer of a simulated broker.
+struct PartitionStep {
+    const ShareKey& key;
+    const SharePartition::State& before;
+    const SharePartition::State& after;
+};
+
+// Both return the name of a violated invariant, or nullopt.
+std::optional<std::string_view> check_invariants(const SharePartition::State& state);
+std::optional<std::string_view> check_step(const SharePartition::State& before,
+                                           const SharePartition::State& after);
+
+}  // namespace glasslog::coordinator::share

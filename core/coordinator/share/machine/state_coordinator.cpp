@@ -1,0 +1,203 @@
+#include "core/coordinator/share/machine/state_coordinator.hpp"
+
+#include "core/coordinator/record_bytes.hpp"
+#include "core/protocol/batch/batch_builder.hpp"
+#include "core/protocol/messages/share/state_records.hpp"
+
+namespace glasslog::coordinator::share {
+namespace {
+
+using protocol::ShareSnapshotKey;
+using protocol::ShareSnapshotValue;
+using protocol::ShareUpdateKey;
+using protocol::ShareUpdateValue;
+using Kind = StateRequest::Kind;
+using Stored = StateCoordinator::Stored;
+
+// A snapshot with so many fits in a batch of 1 MiB.
+constexpr std::size_t range_count_max = 40'000;
+
+std::int64_t stored_bytes(const ShareKey& key, const Stored& stored) {
+    return 256 + std::ssize(key.group) + 80 * std::ssize(stored.progress.deliveries.pieces());
+}
+
+// value: empty for a tombstone.
+template <typename Key>
+Bytes batch_of(const ShareKey& key, const Bytes& value, WallTime wall) {
+    const Bytes key_bytes = prefixed(Key::key, Key{key.group, key.topic, key.index}, 0);
+    protocol::NewRecord record{.timestamp = wall.milliseconds(), .key = key_bytes.view()};
+    if (!value.empty()) record.value = value.view();
+    protocol::BatchBuilder builder({});
+    builder.append(record);
+    return builder.build();
+}
+
+Bytes snapshot_batch(const ShareKey& key, const Stored& stored, WallTime wall) {
+    ShareSnapshotValue value{
+        .snapshot_epoch = stored.snapshot_epoch == INT32_MAX ? 0 : stored.snapshot_epoch + 1,
+        .state_epoch = stored.state_epoch,
+        .leader_epoch = stored.leader_epoch,
+        .create_timestamp = stored.created_ms,
+        .write_timestamp = wall.milliseconds()};
+    const bool has_start = stored.progress.start != no_offset;
+    put_progress(stored.progress, has_start ? stored.progress.finished_count() : -1, value);
+    return batch_of<ShareSnapshotKey>(key, prefixed(0, value, 0), wall);
+}
+
+StateResult result_of(const Stored& stored) {
+    const bool has_start = stored.progress.start != no_offset;
+    return {.state_epoch = stored.state_epoch,
+            .leader_epoch = stored.leader_epoch,
+            .progress = stored.progress,
+            .finished_count = has_start ? stored.progress.finished_count() : -1};
+}
+
+protocol::WireError fencing_error(const StateRequest& request, const Stored& stored) {
+    if (request.leader_epoch != no_leader_epoch && request.leader_epoch < stored.leader_epoch)
+        return protocol::WireError::fenced_leader_epoch;
+    if (request.state_epoch != -1 && request.state_epoch < stored.state_epoch)
+        return protocol::WireError::fenced_state_epoch;
+    return protocol::WireError::none;
+}
+
+}  // namespace
+
+StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
+                                                   const Context& context) const {
+    using protocol::WireError;
+    if (request.kind == Kind::prune) return prune(context);
+    const auto found = state_.states.find(request.key);
+    const bool exists = found != state_.states.end();
+    if (request.kind == Kind::remove && !exists) return {};
+    if (request.kind == Kind::remove)
+        return {{}, {batch_of<ShareSnapshotKey>(request.key, {}, context.wall)}};
+    if (context.image.find_partition(request.key.topic, request.key.index) == nullptr)
+        return {{WireError::unknown_topic_or_partition}};
+    if (request.kind == Kind::initialize) return initialize(request, context);
+    if (request.kind == Kind::summary) return {exists ? result_of(found->second) : StateResult()};
+    if (!exists) return {{WireError::invalid_request}};
+    const Stored& stored = found->second;
+    if (const WireError error = fencing_error(request, stored); error != WireError::none)
+        return {{error}};
+    if (request.kind == Kind::write) return update(request, stored, context.wall);
+    Outcome outcome{result_of(stored)};
+    if (request.leader_epoch <= stored.leader_epoch) return outcome;
+    Stored next = stored;
+    next.leader_epoch = request.leader_epoch;
+    outcome.batches.push_back(snapshot_batch(request.key, next, context.wall));
+    return outcome;
+}
+
+// A repeated request of the group coordinator can arrive after members have begun to work.
+StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& request,
+                                                       const Context& context) const {
+    Stored next{.created_ms = context.wall.milliseconds()};
+    if (const auto found = state_.states.find(request.key); found != state_.states.end()) {
+        if (request.progress.start == no_offset) return {};
+        if (const auto error = fencing_error(request, found->second);
+            error != protocol::WireError::none)
+            return {{error}};
+        if (request.state_epoch == found->second.state_epoch) return {};
+        next.snapshot_epoch = found->second.snapshot_epoch;
+        next.leader_epoch = found->second.leader_epoch;
+    } else if (state_.memory_bytes >= limits_.memory_bytes_max) {
+        return {{protocol::WireError::coordinator_not_available}};
+    }
+    next.state_epoch = std::max(request.state_epoch, 0);
+    next.progress.start = request.progress.start;
+    return {{}, {snapshot_batch(request.key, next, context.wall)}};
+}
+
+StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
+                                                   const Stored& stored,
+                                                   WallTime wall) const {
+    const std::size_t added = request.progress.deliveries.pieces().size();
+    const std::size_t kept = stored.progress.deliveries.pieces().size();
+    if (added > 0 && kept + 2 * added > range_count_max)
+        return {{protocol::WireError::invalid_request}};
+    if (added > 0 && state_.memory_bytes / 2 >= limits_.memory_bytes_max)
+        return {{protocol::WireError::coordinator_not_available}};
+    const LeaderEpoch leader_epoch = std::max(request.leader_epoch, stored.leader_epoch);
+    if (stored.update_count < limits_.updates_per_snapshot &&
+        request.state_epoch <= stored.state_epoch) {
+        ShareUpdateValue value{stored.snapshot_epoch, leader_epoch};
+        put_progress(request.progress, request.finished_count, value);
+        return {{}, {batch_of<ShareUpdateKey>(request.key, prefixed(0, value, 0), wall)}};
+    }
+    Stored next = stored;
+    next.state_epoch = std::max(request.state_epoch, stored.state_epoch);
+    next.leader_epoch = leader_epoch;
+    next.progress.merge(request.progress);
+    return {{}, {snapshot_batch(request.key, next, wall)}};
+}
+
+// A key without writes must not keep the log from being deleted (KAFKA-19695), but an idle cluster
+// writes nothing: a snapshot is only repeated when the log after it is mostly obsolete.
+StateCoordinator::Outcome StateCoordinator::prune(const Context& context) const {
+    constexpr std::size_t batch_count_max = 1000;
+    const Offset cold_below =
+        context.log_end - (2 * std::ssize(state_.states) + limits_.updates_per_snapshot);
+    Outcome outcome;
+    Offset& needed_from = outcome.result.progress.start = context.log_end;
+    for (const auto& [key, stored] : state_.states) {
+        const bool is_deleted = context.image.find_topic(key.topic) == nullptr;
+        const bool is_due = is_deleted || stored.snapshot_offset < cold_below;
+        if (!is_due || outcome.batches.size() == batch_count_max) {
+            needed_from = std::min(needed_from, stored.snapshot_offset);
+        } else {
+            outcome.batches.push_back(is_deleted ? batch_of<ShareSnapshotKey>(key, {}, context.wall)
+                                                 : snapshot_batch(key, stored, context.wall));
+        }
+    }
+    return outcome;
+}
+
+Expected<void, DecodeError> StateCoordinator::replay(const protocol::BatchView& batch,
+                                                     Offset base) {
+    if (batch.is_control()) return {};
+    return for_each_record(batch, [&](const protocol::RecordView& record) {
+        return replay(record, base);
+    });
+}
+
+// An update without a state precedes a snapshot or tombstone, and its own snapshot was deleted.
+Expected<void, DecodeError> StateCoordinator::replay(const protocol::RecordView& record,
+                                                     Offset base) {
+    const std::int16_t type = TRY(prefix_of(record.key.value_or(ByteView())));
+    if (type != ShareSnapshotKey::key && type != ShareUpdateKey::key) return {};
+    const auto [group, topic, index] = TRY(after_prefix<ShareSnapshotKey>(*record.key, 0));
+    const ShareKey key{group, topic, index};
+    std::optional<Stored> next;
+    if (record.value) TRY(prefix_of(*record.value));
+    const auto found = state_.states.find(key);
+    if (record.value && type == ShareUpdateKey::key) {
+        const auto value = TRY(after_prefix<ShareUpdateValue>(*record.value, 0));
+        if (found == state_.states.end()) return {};
+        Stored& stored = found->second;
+        state_.memory_bytes -= stored_bytes(key, stored);
+        stored.leader_epoch = std::max(stored.leader_epoch, value.leader_epoch);
+        stored.progress.merge(progress_in(value));
+        ++stored.update_count;
+        state_.memory_bytes += stored_bytes(key, stored);
+        return {};
+    }
+    if (record.value) {
+        const auto value = TRY(after_prefix<ShareSnapshotValue>(*record.value, 0));
+        next = {value.state_epoch,
+                value.leader_epoch,
+                progress_in(value),
+                value.snapshot_epoch,
+                value.create_timestamp,
+                base};
+    }
+    if (found != state_.states.end()) {
+        state_.memory_bytes -= stored_bytes(key, found->second);
+        state_.states.erase(found);
+    }
+    if (!next) return {};
+    state_.memory_bytes += stored_bytes(key, *next);
+    state_.states.emplace(key, std::move(*next));
+    return {};
+}
+
+}  // namespace glasslog::coordinator::share

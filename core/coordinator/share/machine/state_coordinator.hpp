@@ -1,0 +1,119 @@
+#pragma once
+
+// StateCoordinator: the machine for one partition of __share_group_state, which stores the Progress
+// of share groups. Only replay() changes its state. The log is not compacted: each key has a
+// snapshot and later updates, and the records before the oldest snapshot are deleted.
+// Sources: KIP-932; docs/share-groups.md, "Stored state".
+
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
+#include "core/base/time.hpp"
+#include "core/coordinator/share/machine/progress.hpp"
+#include "core/metadata/image/image.hpp"
+#include "core/protocol/batch/record_batch.hpp"
+#include "core/protocol/errors.hpp"
+
+namespace glasslog::coordinator::share {
+
+inline constexpr std::string_view state_topic = "__share_group_state";
+
+// One partition in a request to the share coordinator. An epoch of -1 is not checked.
+//
+// initialize   sets the start offset and the state epoch; with no_offset it keeps an existing state
+// read         also fences the leaders of earlier epochs
+// write        merges `progress`
+// prune        concerns all keys; its result has the offset up to which the log can be deleted
+struct StateRequest {
+    enum class Kind : std::uint8_t { initialize, read, write, remove, summary, prune };
+
+    Kind kind = Kind::read;
+    ShareKey key = {};
+    std::int32_t state_epoch = -1;
+    LeaderEpoch leader_epoch = no_leader_epoch;
+    Progress progress = {};
+    std::int32_t finished_count = -1;
+};
+
+// FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH, UNKNOWN_TOPIC_OR_PARTITION; INVALID_REQUEST for a read
+// or write of a state that is not initialized.
+struct StateResult {
+    protocol::WireError error = protocol::WireError::none;
+    std::int32_t state_epoch = 0;
+    LeaderEpoch leader_epoch = {};
+    Progress progress = {};
+    std::int32_t finished_count = -1;
+};
+
+// Convert from and to the entry for a partition in a request or response.
+template <typename Value, typename Entry>
+void take_fields(const Entry& entry, Value& value) {
+    if constexpr (requires { entry.error_code; }) value.error = entry.error_code;
+    if constexpr (requires { entry.state_epoch; }) value.state_epoch = entry.state_epoch;
+    if constexpr (requires { entry.leader_epoch; }) value.leader_epoch = entry.leader_epoch;
+    if constexpr (requires { entry.delivery_complete_count; })
+        value.finished_count = entry.delivery_complete_count;
+    value.progress = progress_in(entry);
+}
+
+template <typename Value, typename Entry>
+void put_fields(const Value& value, Entry& entry) {
+    if constexpr (requires { entry.error_code; }) entry.error_code = value.error;
+    if constexpr (requires { entry.state_epoch; }) entry.state_epoch = value.state_epoch;
+    if constexpr (requires { entry.leader_epoch; }) entry.leader_epoch = value.leader_epoch;
+    put_progress(value.progress, value.finished_count, entry);
+}
+
+class StateCoordinator {
+public:
+    struct Stored {
+        std::int32_t state_epoch = 0;
+        LeaderEpoch leader_epoch;
+        Progress progress;
+        std::int32_t snapshot_epoch = -1;
+        std::int64_t created_ms = 0;
+        Offset snapshot_offset;  // in this partition of the log
+        std::int64_t update_count = 0;
+    };
+
+    struct State {
+        std::map<ShareKey, Stored> states;
+        std::int64_t memory_bytes = 0;  // an estimate
+    };
+
+    struct Limits {
+        std::int64_t updates_per_snapshot = 500;
+        std::int64_t memory_bytes_max = 128 << 20;  // then new keys and new ranges are refused
+    };
+
+    struct Context {
+        WallTime wall;
+        const metadata::Image& image;
+        Offset log_end;
+    };
+
+    // batches: each has one record, and the base offset 0.
+    struct Outcome {
+        StateResult result;
+        std::vector<Bytes> batches = {};
+    };
+
+    explicit StateCoordinator(const Limits& limits) : limits_(limits) {}
+
+    Outcome handle(const StateRequest& request, const Context& context) const;
+
+    // base: the offset of the batch. After an error, a part of the batch may be applied.
+    Expected<void, DecodeError> replay(const protocol::BatchView& batch, Offset base);
+
+    const State& state() const { return state_; }
+
+private:
+    Outcome initialize(const StateRequest& request, const Context& context) const;
+    Outcome update(const StateRequest& request, const Stored& stored, WallTime wall) const;
+    Outcome prune(const Context& context) const;
+    Expected<void, DecodeError> replay(const protocol::RecordView& record, Offset base);
+
+    Limits limits_;
+    State state_;
+};
+
+}  // namespace glasslog::coordinator::share

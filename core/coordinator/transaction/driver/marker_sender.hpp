@@ -1,0 +1,68 @@
+#pragma once
+
+// MarkerSender: sends WriteTxnMarkers to the leaders of the partitions of decided transactions, and
+// retries until each has written its marker or no longer exists. One request to each broker is in
+// flight; markers that arrive meanwhile share the next one. Its queues hold each partition of a
+// transaction once, so the memory limit of the coordinators limits them too.
+
+#include "core/coordinator/transaction/machine/coordinator.hpp"
+#include "core/metadata/driver/broker_channel.hpp"
+#include "core/protocol/messages/transactions/write_txn_markers.hpp"
+#include "core/replication/requests.hpp"
+
+#include <deque>
+
+namespace glasslog::coordinator {
+
+class MarkerSender {
+public:
+    // A coordinator: a partition of __transaction_state in one leader epoch.
+    struct Origin {
+        replication::PartitionId partition;
+        LeaderEpoch epoch;
+    };
+
+    struct Callbacks {
+        // If false, the markers of this coordinator are dropped.
+        UniqueFunction<bool(const Origin&)> is_active;
+        // Only for an active coordinator. Can be called from inside send().
+        UniqueFunction<void(const Origin&, const transaction::Markers&)> on_marked;
+    };
+
+    // listener: inter.broker.listener.name.
+    MarkerSender(const runtime::Runtime& runtime, std::string listener, Callbacks callbacks);
+
+    void apply(metadata::ImagePtr image);
+    void send(const Origin& origin, transaction::Markers markers);
+
+private:
+    struct Job {
+        Origin origin;
+        transaction::Markers markers;
+
+        Job with(transaction::Partitions partitions) const;
+    };
+
+    // The jobs for one broker.
+    struct Link {
+        std::deque<Job> queued;
+        std::vector<Job> in_flight;
+    };
+
+    void route(const Job& job);
+    void flush(NodeId broker);
+    void finish(NodeId broker, const protocol::WriteTxnMarkersResponse& response);
+    bool is_settled(const Job& job, const std::string& topic, protocol::WireError error) const;
+    void retry_later(Job job);
+
+    runtime::Runtime runtime_;
+    Callbacks callbacks_;
+    metadata::ImagePtr image_;
+    std::map<NodeId, Link> links_;
+    std::vector<Job> retries_;
+    runtime::Timer retry_timer_;
+    metadata::BrokerChannel channel_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::coordinator

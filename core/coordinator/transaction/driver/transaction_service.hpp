@@ -1,0 +1,68 @@
+#pragma once
+
+// TransactionService: the transaction coordinators of one reactor, one for each partition of
+// __transaction_state that the reactor leads. A new leader reads the whole partition, and then
+// sends the markers of all transactions that are decided but not complete.
+
+#include "core/base/unique_function.hpp"
+#include "core/coordinator/hosts.hpp"
+#include "core/coordinator/transaction/machine/options.hpp"
+#include "core/coordinator/transaction/machine/requests.hpp"
+#include "core/metadata/image/image.hpp"
+#include "core/runtime/gate.hpp"
+#include "core/runtime/runtime.hpp"
+
+#include <map>
+#include <memory>
+
+namespace glasslog::replication {
+class ReplicaManager;
+}
+
+namespace glasslog::coordinator {
+
+namespace transaction {
+struct State;
+}
+
+class MarkerSender;
+struct TransactionSurroundings;
+
+class TransactionService {
+public:
+    // replicas: of the same reactor; must outlive the service. listener: for markers.
+    TransactionService(const runtime::Runtime& runtime,
+                       NodeId node,
+                       replication::ReplicaManager& replicas,
+                       const transaction::Options& options,
+                       std::string listener);
+    ~TransactionService();
+
+    void apply(metadata::ImagePtr image);
+
+    // Calls `done` once, never from inside this call. Fails with NOT_COORDINATOR unless this
+    // reactor leads the partition, and with COORDINATOR_LOAD_IN_PROGRESS while it reads the log,
+    // or if the response would be large while many large ones wait.
+    void ask(PartitionIndex partition,
+             transaction::Request request,
+             UniqueFunction<void(transaction::Response)> done);
+
+    // Fails all waiting and later requests with NOT_COORDINATOR.
+    void stop();
+
+private:
+    class Host;
+
+    void update_hosts(const metadata::Topic* topic);
+
+    NodeId node_;
+    replication::ReplicaManager& replicas_;
+    std::unique_ptr<TransactionSurroundings> surroundings_;
+    std::unique_ptr<MarkerSender> markers_;
+    Hosts<Host> hosts_;
+    std::int64_t copied_bytes_ = 0;  // estimated, in the responses that wait
+    bool is_stopped_ = false;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,172 @@
+#include "core/coordinator/transaction/driver/transaction_shard.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/log.hpp"
+
+#include <utility>
+
+namespace glasslog::coordinator {
+namespace {
+
+using transaction::Producer;
+
+std::string partitions_text(const transaction::Partitions& partitions) {
+    constexpr std::size_t count_max = 100;
+    std::string text;
+    std::size_t count = 0;
+    for (const auto& [topic, indexes] : partitions) {
+        for (const PartitionIndex index : indexes) {
+            if (count++ == count_max) return text;
+            text += fmt::format("{}{}-{}", text.empty() ? "" : ",", topic, index);
+        }
+    }
+    return text;
+}
+
+void emit_change(runtime::Trace& sink, const transaction::Record& record) {
+    trace::kinds::TransactionChanged event{.transactional_id = record.id,
+                                           .producer_id = no_producer_id,
+                                           .producer_epoch = no_producer_epoch,
+                                           .state = "Dead",
+                                           .reason = std::string(record.reason)};
+    if (record.value) {
+        event.producer_id = record.value->producer.id;
+        event.producer_epoch = record.value->producer.epoch;
+        event.state = name_of(record.value->phase);
+        event.partitions = partitions_text(record.value->partitions);
+    }
+    trace::emit(sink, event);
+}
+
+std::optional<Producer> producer_of(const transaction::Request& request) {
+    using Found = std::optional<Producer>;
+    return std::visit(
+        overloaded{[](const transaction::InitProducer& body) { return body.current; },
+                   [](const transaction::AddPartitions& body) { return Found(body.producer); },
+                   [](const transaction::EndTransaction& body) { return Found(body.producer); },
+                   [](const auto&) { return Found(); }},
+        request.body);
+}
+
+// Clients choose the length of an id.
+std::string_view shortened(std::string_view id) {
+    return id.substr(0, 300);
+}
+
+}  // namespace
+
+TransactionShard::TransactionShard(TransactionSurroundings& surroundings,
+                                   transaction::Transactions loaded,
+                                   Offset log_end)
+    : surroundings_(surroundings), coordinator_(surroundings.options) {
+    const transaction::Context input = context();
+    for (auto& [id, stored] : loaded) {
+        const transaction::Record record{.id = id, .value = std::move(stored), .reason = "loaded"};
+        coordinator_.load(record, log_end - 1, input);
+        emit_change(surroundings_.runtime.trace, record);
+    }
+    if (surroundings_.options.on_step) surroundings_.options.on_step(coordinator_.state());
+}
+
+TransactionShard::Decision TransactionShard::begin(Instant) {
+    return {.wake_at = coordinator_.wake_at()};
+}
+
+TransactionShard::Decision TransactionShard::handle(const Request& request,
+                                                    Token token,
+                                                    Instant,
+                                                    Offset) {
+    const transaction::Context input = context();
+    transaction::Outcome outcome = coordinator_.handle(request, input);
+    if (const auto* error = std::get_if<protocol::WireError>(&outcome.response))
+        report(request, *error);
+    Decision decision = decide(std::move(outcome.record), input);
+    decision.replies.push_back({token, std::move(outcome.response)});
+    return decision;
+}
+
+TransactionShard::Decision TransactionShard::on_timer(Instant, Offset) {
+    const transaction::Context input = context();
+    return decide(coordinator_.on_timer(input), input);
+}
+
+void TransactionShard::replay(const Batch&, const shard::Appended& appended) {
+    coordinator_.replay(proposed_, appended.base, context());
+    emit_change(surroundings_.runtime.trace, proposed_);
+    if (surroundings_.options.on_step) surroundings_.options.on_step(coordinator_.state());
+    if (proposed_.reason != transaction::timeout_reason) return;
+    trace::log(surroundings_.runtime.trace,
+               trace::LogLevel::info,
+               "coordinator",
+               fmt::format("aborting the transaction of {:?}: it was open for more than its "
+                           "transaction.timeout.ms of {}",
+                           shortened(proposed_.id),
+                           proposed_.value->timeout_ms));
+}
+
+// Clients search for the coordinator again after NOT_COORDINATOR and COORDINATOR_NOT_AVAILABLE.
+TransactionShard::Response TransactionShard::refuse(const Request&, shard::Refusal why) {
+    switch (why) {
+        case shard::Refusal::not_leader:
+        case shard::Refusal::stopping:
+            return protocol::WireError::not_coordinator;
+        case shard::Refusal::loading:
+        case shard::Refusal::overloaded:
+            return protocol::WireError::coordinator_load_in_progress;
+        case shard::Refusal::log_unavailable:
+        case shard::Refusal::timed_out:
+            return protocol::WireError::coordinator_not_available;
+        case shard::Refusal::too_large:
+            break;
+    }
+    return protocol::WireError::unknown_server_error;
+}
+
+void TransactionShard::on_marked(const std::string& id, const transaction::Partitions& partitions) {
+    coordinator_.on_marked(id, partitions, surroundings_.runtime.clock.now());
+    for (const auto& [topic, indexes] : partitions) {
+        for (const PartitionIndex index : indexes)
+            trace::emit(surroundings_.runtime.trace,
+                        trace::kinds::MarkerConfirmed{id, topic, index});
+    }
+}
+
+transaction::Context TransactionShard::context() {
+    const runtime::Clock& clock = surroundings_.runtime.clock;
+    const Instant now = clock.now();
+    return {now, surroundings_.wall_clock.read(now, clock.wall()).time, *surroundings_.image};
+}
+
+// The replay of a record changes the timers, so on_timer() is called once more to find the next.
+TransactionShard::Decision TransactionShard::decide(std::optional<transaction::Record> record,
+                                                    const transaction::Context& input) {
+    if (!record) return {.wake_at = coordinator_.wake_at()};
+    proposed_ = std::move(*record);
+    const std::int16_t level = transaction::feature_level(input.image);
+    return {.batches = {{transaction::encode_batch(proposed_, level, input.wall)}},
+            .wake_at = input.now};
+}
+
+void TransactionShard::report(const Request& request, protocol::WireError error) {
+    using protocol::WireError;
+    if (error == WireError::none || error == WireError::concurrent_transactions) return;
+    if (const std::optional<Producer> producer = producer_of(request)) {
+        trace::emit(surroundings_.runtime.trace,
+                    trace::kinds::TransactionRefused{std::string(shortened(request.id)),
+                                                     producer->id,
+                                                     producer->epoch,
+                                                     static_cast<std::int16_t>(error)});
+    }
+    if (error != WireError::coordinator_not_available || std::exchange(is_full_, true)) return;
+    trace::log(surroundings_.runtime.trace,
+               trace::LogLevel::warning,
+               "coordinator",
+               fmt::format("refusing new transactional ids: those of a partition of "
+                           "__transaction_state use more than {} bytes; lower "
+                           "transactional.id.expiration.ms, or raise "
+                           "glasslog.transactions.memory.bytes",
+                           surroundings_.options.memory_bytes_max));
+}
+
+}  // namespace glasslog::coordinator

@@ -1,0 +1,63 @@
+#pragma once
+
+// TransactionShard: the transaction Coordinator as core/shard runs it. It supplies the context of
+// each step, encodes the records, and writes the trace.
+
+#include "core/coordinator/transaction/machine/coordinator.hpp"
+#include "core/coordinator/transaction/machine/log_format.hpp"
+#include "core/replication/maintenance/retention_clock.hpp"
+#include "core/replication/shard_log.hpp"
+#include "core/runtime/runtime.hpp"
+#include "core/shard/shard.hpp"
+
+namespace glasslog::coordinator {
+
+// What all transaction shards of a reactor share.
+struct TransactionSurroundings {
+    runtime::Runtime runtime;
+    transaction::Options options;
+    metadata::ImagePtr image;
+    replication::RetentionClock wall_clock = {};
+};
+
+class TransactionShard {
+public:
+    using Request = transaction::Request;
+    using Response = transaction::Response;
+    using Token = Strong<struct TransactionTokenTag, std::uint64_t>;
+    using Batch = replication::ShardBatch;
+    using Decision = shard::Decision<TransactionShard>;
+
+    struct Reply {
+        Token token;
+        Response response;
+    };
+
+    // log_end: of the log that `loaded` was read from.
+    TransactionShard(TransactionSurroundings& surroundings,
+                     transaction::Transactions loaded,
+                     Offset log_end);
+
+    Decision begin(Instant now);
+    Decision handle(const Request& request, Token token, Instant now, Offset log_end);
+    Decision on_timer(Instant now, Offset log_end);
+    void replay(const Batch& batch, const shard::Appended& appended);
+    static Response refuse(const Request& request, shard::Refusal why);
+
+    // See transaction::Coordinator. The shard must be woken afterwards.
+    void on_marked(const std::string& id, const transaction::Partitions& partitions);
+
+    transaction::Coordinator& coordinator() { return coordinator_; }
+
+private:
+    transaction::Context context();
+    Decision decide(std::optional<transaction::Record> record, const transaction::Context& context);
+    void report(const Request& request, protocol::WireError error);
+
+    TransactionSurroundings& surroundings_;
+    transaction::Coordinator coordinator_;
+    transaction::Record proposed_;  // of the last decision with a batch
+    bool is_full_ = false;
+};
+
+}  // namespace glasslog::coordinator

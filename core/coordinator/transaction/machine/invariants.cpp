@@ -1,0 +1,92 @@
+// The invariants of the transaction coordinator; docs/transactions.md, "Invariants".
+
+#include "core/coordinator/transaction/machine/coordinator.hpp"
+
+#include <algorithm>
+
+namespace glasslog::coordinator::transaction {
+namespace {
+
+using Violation = std::optional<std::string_view>;
+
+bool includes(const Partitions& all, const Partitions& some) {
+    return std::ranges::all_of(some, [&](const auto& topic) {
+        return all.contains(topic.first) &&
+               std::ranges::includes(all.at(topic.first), topic.second);
+    });
+}
+
+bool may_follow(Phase before, Phase after) {
+    switch (before) {
+        case Phase::ongoing:
+            return after == Phase::ongoing || is_prepared(after);
+        case Phase::prepare_commit:
+            return after == Phase::complete_commit;
+        case Phase::prepare_abort:
+            return after == Phase::complete_abort;
+        case Phase::empty:
+        case Phase::complete_commit:
+        case Phase::complete_abort:
+            break;
+    }
+    return after == Phase::empty || after == Phase::ongoing || after == Phase::prepare_abort;
+}
+
+Violation check_entry(const Entry& entry, bool is_uncommitted, bool has_timer) {
+    const Transaction& stored = entry.stored;
+    const bool is_open = stored.phase == Phase::ongoing || is_prepared(stored.phase);
+    if (!is_open && !stored.partitions.empty()) return "PartitionsOnlyWhileOpen";
+    if (!is_prepared(stored.phase)) {
+        if (is_uncommitted || entry.unmarked) return "MarkersOnlyAfterDecision";
+        return has_timer ? Violation() : "EveryStateEnds";
+    }
+    if (is_uncommitted == entry.unmarked.has_value()) return "MarkersOnlyAfterDecision";
+    if (entry.unmarked && !includes(stored.partitions, *entry.unmarked))
+        return "MarkersOnlyForAddedPartitions";
+    const bool is_marked = entry.unmarked && entry.unmarked->empty();
+    return is_marked == has_timer ? Violation() : "CompleteAfterAllMarkers";
+}
+
+Violation check_change(const Transaction& before, const Transaction& after) {
+    if (!may_follow(before.phase, after.phase)) return "ValidTransition";
+    const bool has_same_id = before.producer.id == after.producer.id;
+    if (has_same_id && after.producer.epoch < before.producer.epoch) return "EpochMonotonic";
+    if (!has_same_id && before.producer.epoch < epoch_max) return "NewIdOnlyWhenExhausted";
+    if (before.phase == Phase::ongoing && !includes(after.partitions, before.partitions))
+        return "PartitionsKeptUntilComplete";
+    if (is_prepared(after.phase) && after.client_version >= 2 &&
+        after.producer == before.producer && before.producer.epoch <= epoch_max)
+        return "OneEpochPerTransaction";
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::string_view> check_invariants(const State& state) {
+    std::set<std::string_view> uncommitted;
+    for (const auto& [position, id] : state.uncommitted)
+        uncommitted.insert(id);
+    std::set<ProducerId> producer_ids;
+    for (const auto& [id, entry] : state.entries) {
+        if (!producer_ids.insert(entry.stored.producer.id).second) return "ProducerIdUnique";
+        if (const auto broken =
+                check_entry(entry, uncommitted.contains(id), state.timers.contains(id)))
+            return broken;
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string_view> check_step(const State& before, const State& after) {
+    for (const auto& [id, entry] : before.entries) {
+        const Transaction& was = entry.stored;
+        const auto found = after.entries.find(id);
+        if (found == after.entries.end()) {
+            if (was.phase == Phase::ongoing || is_prepared(was.phase)) return "OpenIdNeverExpires";
+        } else if (was != found->second.stored) {
+            if (const auto broken = check_change(was, found->second.stored)) return broken;
+        }
+    }
+    return std::nullopt;
+}
+
+}  // namespace glasslog::coordinator::transaction

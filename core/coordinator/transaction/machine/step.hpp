@@ -1,0 +1,26 @@
+#pragma once
+
+// Step: what the decisions of the Coordinator read. They change nothing.
+
+#include "core/coordinator/transaction/machine/coordinator.hpp"
+
+namespace glasslog::coordinator::transaction {
+
+// entry: nullptr for an unknown transactional id.
+struct Step {
+    const Options& options;
+    const Context& context;
+    const std::string& id;
+    const Entry* entry = nullptr;
+    std::optional<ProducerId> unused_id;
+    std::int64_t memory_bytes = 0;
+};
+
+Outcome decide(const Step& step, const InitProducer& request);
+Outcome decide(const Step& step, const AddPartitions& request);
+Outcome decide(const Step& step, const EndTransaction& request);
+
+// The record for an entry whose timer has fired: an abort, a completion or a tombstone.
+Record decide_on_timer(const Step& step);
+
+}  // namespace glasslog::coordinator::transaction

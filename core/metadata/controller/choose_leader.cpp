@@ -1,0 +1,68 @@
+#include "core/metadata/controller/choose_leader.hpp"
+
+#include "core/base/check.hpp"
+#include "core/metadata/image/node_sets.hpp"
+
+namespace glasslog::metadata {
+
+namespace {
+
+// Why the node is a valid leader; `nobody` if it is not.
+ElectedFrom validity(const Ballot& ballot, NodeId node) {
+    if (node == no_node || !contains(ballot.acceptable, node)) return ElectedFrom::nobody;
+    if (contains(ballot.isr, node)) return ElectedFrom::isr;
+    const bool counts = ballot.isr.empty() && contains(ballot.eligible, node);
+    return counts ? ElectedFrom::eligible : ElectedFrom::nobody;
+}
+
+// The first valid leader among `nodes`.
+Election first_valid(const Ballot& ballot, const std::vector<NodeId>& nodes) {
+    for (const NodeId node : nodes) {
+        const ElectedFrom from = validity(ballot, node);
+        if (from != ElectedFrom::nobody) return {node, from};
+    }
+    return {};
+}
+
+Election last_known_leader(const Ballot& ballot) {
+    if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};
+    if (ballot.last_known.size() != 1) return {};
+    const NodeId node = ballot.last_known.front();
+    if (!contains(ballot.acceptable, node) || !contains(ballot.replicas, node)) return {};
+    return {node, ElectedFrom::last_known};
+}
+
+Election any_replica(const Ballot& ballot) {
+    for (const NodeId node : ballot.replicas) {
+        if (contains(ballot.acceptable, node)) return {node, ElectedFrom::any_replica};
+    }
+    return {};
+}
+
+Election find_leader(const Ballot& ballot, ElectionKind kind) {
+    std::vector<NodeId> order;
+    if (kind == ElectionKind::preferred && !ballot.replicas.empty()) {
+        order.push_back(ballot.replicas.front());
+    }
+    // A leader that the reassignment removes must not be kept.
+    if (contains(ballot.replicas, ballot.leader)) order.push_back(ballot.leader);
+    order.insert(order.end(), ballot.replicas.begin(), ballot.replicas.end());
+    if (const Election clean = first_valid(ballot, order); clean.leader != no_node) return clean;
+    if (const Election last = last_known_leader(ballot); last.leader != no_node) return last;
+    return kind == ElectionKind::unclean ? any_replica(ballot) : Election{};
+}
+
+}  // namespace
+
+Election choose_leader(const Ballot& ballot, ElectionKind kind) {
+    const Election election = find_leader(ballot, kind);
+    const NodeId leader = election.leader;
+    CHECK(leader == no_node || contains(ballot.acceptable, leader), "a leader is alive");
+    CHECK(leader == no_node || contains(ballot.replicas, leader), "a leader is a replica");
+    CHECK(leader == no_node || election.is_unclean() || contains(ballot.isr, leader) ||
+              (ballot.isr.empty() && contains(ballot.eligible, leader)),
+          "a clean election chooses a replica that has all committed records");
+    return election;
+}
+
+}  // namespace glasslog::metadata

@@ -1,0 +1,232 @@
+#include "core/metadata/controller/partition_change.hpp"
+
+#include "core/base/check.hpp"
+#include "core/metadata/controller/elr.hpp"
+#include "core/metadata/image/directories.hpp"
+#include "core/metadata/image/node_sets.hpp"
+
+#include <algorithm>
+
+namespace glasslog::metadata {
+
+namespace {
+
+std::vector<Uuid> directories_of(const Image& image,
+                                 const PartitionState& before,
+                                 const std::vector<NodeId>& replicas) {
+    std::vector<Uuid> directories;
+    for (const NodeId replica : replicas)
+        directories.push_back(
+            directory_of(before, replica).value_or(default_directory(image, replica)));
+    return directories;
+}
+
+class PartitionEditor {
+public:
+    PartitionEditor(const PartitionState& before,
+                    const PartitionTarget& target,
+                    const ChangeScope& scope)
+        : before_(before), scope_(scope), after_(before) {
+        if (target.isr) after_.isr = *target.isr;
+        if (target.replicas) after_.replicas = *target.replicas;
+        if (target.adding) after_.adding_replicas = *target.adding;
+        if (target.removing) after_.removing_replicas = *target.removing;
+        if (target.leader_recovery_state) {
+            after_.leader_recovery_state = *target.leader_recovery_state;
+        }
+        complete_reassignment();
+        after_.directories = directories_of(scope.image, before, after_.replicas);
+        if (target.directory) put_directory(target.directory->first, target.directory->second);
+        follow_elr();
+        elect_leader();
+        remember_leader();
+        check_result();
+    }
+
+    protocol::PartitionChangeRecord record(const PartitionRef& which) const {
+        protocol::PartitionChangeRecord record;
+        record.topic_id = which.topic;
+        record.partition_id = which.index;
+        const auto set = [](auto& field, const auto& before, const auto& after) {
+            if (before != after) field = after;
+        };
+        set(record.isr, before_.isr, after_.isr);
+        set(record.replicas, before_.replicas, after_.replicas);
+        set(record.adding_replicas, before_.adding_replicas, after_.adding_replicas);
+        set(record.removing_replicas, before_.removing_replicas, after_.removing_replicas);
+        set(record.leader_recovery_state,
+            before_.leader_recovery_state,
+            after_.leader_recovery_state);
+        set(record.directories, before_.directories, after_.directories);
+        set(record.eligible_leader_replicas,
+            before_.eligible_leader_replicas,
+            after_.eligible_leader_replicas);
+        set(record.last_known_elr, before_.last_known_elr, after_.last_known_elr);
+        set(record.leader, before_.leader, after_.leader);
+        // A leader must not count a removed replica for the high watermark, so it gets a new epoch.
+        const bool loses_replica = !contains_all(after_.replicas, before_.replicas);
+        const bool bumps = scope_.rules.reassignment_epoch == ReassignmentEpochRule::removal_bumps;
+        if (loses_replica && bumps) record.leader = after_.leader;
+        return record;
+    }
+
+private:
+    // Complete if the added replicas are in sync, and the ISR is not empty without the removed
+    // ones. If fewer replicas remain than there were, all of them must be in sync (KAFKA-19975).
+    void complete_reassignment() {
+        if (!is_reassigning(after_)) return;
+        const auto replicas = without(after_.replicas, after_.removing_replicas);
+        const auto isr = without(after_.isr, after_.removing_replicas);
+        const bool shrinks = after_.adding_replicas.size() < after_.removing_replicas.size();
+        if (isr.empty() || !contains_all(isr, shrinks ? replicas : after_.adding_replicas)) return;
+        after_.replicas = replicas;
+        after_.isr = isr;
+        after_.adding_replicas.clear();
+        after_.removing_replicas.clear();
+    }
+
+    void put_directory(NodeId node, const Uuid& directory) {
+        for (std::size_t at = 0; at < after_.replicas.size(); ++at) {
+            if (after_.replicas[at] == node) after_.directories[at] = directory;
+        }
+    }
+
+    std::int64_t min_isr() const {
+        return std::min(scope_.min_isr, static_cast<std::int64_t>(after_.replicas.size()));
+    }
+
+    void follow_elr() {
+        auto& elr = after_.eligible_leader_replicas;
+        if (!scope_.has_elr) {
+            elr.clear();
+            return;
+        }
+        std::vector<NodeId> unclean;
+        if (scope_.rules.unclean_restart == UncleanRestartRule::loses_eligibility) {
+            unclean.push_back(scope_.presence.unclean);
+        }
+        elr = next_elr({.elr = before_.eligible_leader_replicas,
+                        .isr_before = before_.isr,
+                        .isr_after = after_.isr,
+                        .unclean = unclean,
+                        .min_isr = min_isr()});
+        std::erase_if(elr, [&](NodeId node) { return !contains(after_.replicas, node); });
+    }
+
+    bool is_acceptable(std::size_t at) const {
+        const NodeId node = after_.replicas[at];
+        const Presence& presence = scope_.presence;
+        if (node == presence.leaves || node == presence.unclean) return false;
+        const Broker* broker = scope_.image.find_broker(node);
+        if (broker == nullptr) return false;
+        if (node != presence.returns && !is_active(scope_.image, node)) return false;
+        return is_directory_online(*broker, after_.directories[at]);
+    }
+
+    void elect_leader() {
+        Ballot ballot{.replicas = after_.replicas,
+                      .isr = after_.isr,
+                      .eligible = {},
+                      .last_known = {},
+                      .acceptable = {},
+                      .leader = before_.leader};
+        if (scope_.has_elr) {
+            ballot.eligible = after_.eligible_leader_replicas;
+            ballot.last_known = before_.last_known_elr;
+        }
+        for (std::size_t at = 0; at < after_.replicas.size(); ++at) {
+            if (is_acceptable(at)) ballot.acceptable.push_back(after_.replicas[at]);
+        }
+        const bool takes_anyone = scope_.rules.election == ElectionRule::any_live_replica;
+        const Election election =
+            choose_leader(ballot, takes_anyone ? ElectionKind::unclean : scope_.election);
+        after_.leader = election.leader;
+        if (election.from == ElectedFrom::eligible) {
+            after_.isr = {election.leader};
+            // min.insync.replicas can be lower than when the others became eligible.
+            after_.eligible_leader_replicas = next_elr({.elr = after_.eligible_leader_replicas,
+                                                        .isr_before = {},
+                                                        .isr_after = after_.isr,
+                                                        .unclean = {},
+                                                        .min_isr = min_isr()});
+        } else if (election.is_unclean()) {
+            after_.isr = {election.leader};
+            after_.eligible_leader_replicas.clear();
+            after_.leader_recovery_state = leader_recovering;
+        }
+        keep_last_member();
+    }
+
+    // Without eligible leader replicas, the last member stays in the ISR while the partition has no
+    // leader.
+    void keep_last_member() {
+        if (!after_.isr.empty()) return;
+        const bool stays = scope_.rules.last_member == LastMemberRule::stays_in_sync;
+        if (scope_.has_elr && !stays) return;
+        after_.isr = before_.isr;
+        std::erase_if(after_.isr, [&](NodeId node) { return !contains(after_.replicas, node); });
+        // A cancelled reassignment, with none of the original replicas in sync.
+        if (after_.isr.empty() && !before_.isr.empty()) after_.isr = {after_.replicas.front()};
+        after_.eligible_leader_replicas = without(after_.eligible_leader_replicas, after_.isr);
+    }
+
+    void remember_leader() {
+        if (!scope_.has_elr) {
+            after_.last_known_elr.clear();
+            return;
+        }
+        after_.last_known_elr = next_last_known({.last_known = before_.last_known_elr,
+                                                 .leader_before = before_.leader,
+                                                 .leader_after = after_.leader,
+                                                 .is_isr_empty = after_.isr.empty(),
+                                                 .isr_before = before_.isr});
+        // A removed replica is deleted. It must not lead if it is added again, with an empty log.
+        std::erase_if(after_.last_known_elr,
+                      [&](NodeId node) { return !contains(after_.replicas, node); });
+    }
+
+    void check_result() const {
+        const auto& replicas = after_.replicas;
+        const auto& isr = after_.isr;
+        const auto& elr = after_.eligible_leader_replicas;
+        CHECK(!replicas.empty(), "a partition has replicas");
+        CHECK(!has_repeats(replicas), "a broker has one replica of a partition");
+        CHECK(after_.directories.size() == replicas.size(), "each replica has a directory");
+        CHECK(!has_repeats(isr));
+        CHECK(contains_all(replicas, isr), "the ISR is a subset of the replicas");
+        CHECK(after_.leader == no_node || contains(isr, after_.leader), "the leader is in the ISR");
+        CHECK(scope_.has_elr || !isr.empty() || before_.isr.empty(),
+              "without eligible leader replicas the last member stays in the ISR");
+        CHECK(contains_all(replicas, elr), "the ELR is a subset of the replicas");
+        CHECK(contains_all(replicas, after_.last_known_elr), "the last leader is a replica");
+        CHECK(without(elr, isr) == elr, "a replica is in the ISR or in the ELR");
+        CHECK(contains_all(replicas, after_.adding_replicas));
+        CHECK(contains_all(replicas, after_.removing_replicas));
+        CHECK(without(after_.adding_replicas, after_.removing_replicas) == after_.adding_replicas,
+              "no replica is added and removed");
+    }
+
+    const PartitionState& before_;
+    const ChangeScope& scope_;
+    PartitionState after_;
+};
+
+bool is_empty(const protocol::PartitionChangeRecord& record) {
+    protocol::PartitionChangeRecord nothing;
+    nothing.topic_id = record.topic_id;
+    nothing.partition_id = record.partition_id;
+    return record == nothing;
+}
+
+}  // namespace
+
+std::optional<protocol::PartitionChangeRecord> change_partition(const PartitionRef& which,
+                                                                const PartitionState& before,
+                                                                const PartitionTarget& target,
+                                                                const ChangeScope& scope) {
+    auto record = PartitionEditor(before, target, scope).record(which);
+    if (is_empty(record)) return std::nullopt;
+    return record;
+}
+
+}  // namespace glasslog::metadata

@@ -1,0 +1,43 @@
+#include "core/metadata/driver/broker_channel.hpp"
+
+#include "core/base/clear_in_order.hpp"
+
+#include <utility>
+
+namespace glasslog::metadata {
+
+BrokerChannel::BrokerChannel(const runtime::Runtime& runtime, Options options)
+    : runtime_(runtime), options_(std::move(options)) {}
+
+BrokerChannel::~BrokerChannel() {
+    clear_in_order(clients_);
+}
+
+void BrokerChannel::disconnect(NodeId broker) {
+    if (const auto client = clients_.find(broker); client != clients_.end())
+        client->second->disconnect();
+}
+
+// The client of a former address is destroyed after it has reported the failure of its requests.
+rpc::Client* BrokerChannel::find_client(const Image& image, NodeId broker) {
+    const Broker* const found = image.find_broker(broker);
+    const auto* const listener =
+        found == nullptr ? nullptr : found->find_endpoint(options_.listener);
+    if (listener == nullptr) return nullptr;
+    const runtime::Endpoint endpoint{listener->host, listener->port};
+    std::unique_ptr<rpc::Client>& client = clients_[broker];
+    if (client && client->peer() != endpoint) {
+        client->disconnect();
+        runtime_.executor.post(gate_.wrap([former = std::move(client)] {}));
+    }
+    if (!client) {
+        rpc::ClientConfig config;
+        config.client_id = options_.client_id;
+        config.in_flight_count_max = 16;
+        config.expected = {image.cluster_id, broker};
+        client = std::make_unique<rpc::Client>(runtime_, endpoint, config);
+    }
+    return client.get();
+}
+
+}  // namespace glasslog::metadata

@@ -1,0 +1,160 @@
+// What a follower does: it appends what the leader returns, and removes records that the leader
+// does not have. Sources: KIP-101, KIP-279, KIP-320, KIP-595; docs/replication.md, "Followers".
+
+#include "core/base/check.hpp"
+#include "core/replication/partition/next_request.hpp"
+#include "core/replication/partition/stepper.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace glasslog::replication {
+namespace {
+
+// The last records here are from an earlier leader, and this leader has deleted their offsets, so
+// it cannot compare them. It may have had a marker there, which this replica will never receive.
+bool may_have_missed_a_marker(const State& state, const Replicated& response) {
+    if (state.log_start == state.log_end || response.log_start < state.log_end) return false;
+    const LeaderEpoch next =
+        response.batches.empty() ? state.leader_epoch : response.batches.front().leader_epoch;
+    return last_fetched_epoch(state) < next && state.producers.first_open_transaction();
+}
+
+}  // namespace
+
+void Stepper::on(const Follow& event) {
+    CHECK(event.epoch >= state_.leader_epoch, "{} after {}", event.epoch, state_.leader_epoch);
+    // StopReplica takes the leader away within an epoch.
+    const bool is_known = state_.role == Role::follower && event.epoch == state_.leader_epoch &&
+                          event.leader == state_.leader;
+    state_.replicas = event.replicas;
+    state_.isr = event.isr;
+    state_.partition_epoch = event.partition_epoch;
+    if (is_known) return;
+    stop_leading();
+    state_.role = Role::follower;
+    state_.leader = event.leader;
+    state_.leader_epoch = event.epoch;
+    state_.leader_high_watermark = state_.high_watermark;
+    state_.leader_log_start = Offset(0);
+    state_.resume_at = no_offset;
+    effects_.follows = event.leader;
+    wake_watchers();
+    if (rules_.truncation == TruncationRule::own_high_watermark) {
+        truncate_to(state_.high_watermark);
+    }
+}
+
+// True if the response belongs to the current state of this replica.
+bool Stepper::is_current(const Requested& requested) const {
+    return state_.role == Role::follower && !state_.is_failed && !state_.is_truncating &&
+           requested == next_request(state_);
+}
+
+bool may_fetch(const State& state) {
+    return state.role == Role::follower && state.leader != no_node && !state.is_failed &&
+           !state.is_truncating && state.local_end == state.log_end;
+}
+
+Requested next_request(const State& state) {
+    return {state.leader_epoch, std::max(state.log_end, state.resume_at)};
+}
+
+LeaderEpoch last_fetched_epoch(const State& state) {
+    if (state.log_end == state.log_start) return no_leader_epoch;
+    return state.epochs.epoch_at(state.log_end - 1).value_or(no_leader_epoch);
+}
+
+std::optional<std::string> complaint(const State& state, const Replicated& response) {
+    Offset end = state.log_end;
+    LeaderEpoch epoch = last_fetched_epoch(state);
+    // The leader's log can start inside a batch. Then the records here are deleted there.
+    const bool is_empty = state.log_end == state.log_start || response.log_start >= state.log_end;
+    for (const log::BatchFacts& batch : response.batches) {
+        const bool may_begin_earlier = is_empty && &batch == &response.batches.front();
+        if (batch.base_offset < end && !may_begin_earlier)
+            return fmt::format("a batch begins at {}, but the log ends at {}",
+                               batch.base_offset,
+                               end);
+        if (batch.leader_epoch < epoch || batch.leader_epoch > state.leader_epoch)
+            return fmt::format(
+                "the batch at {} has the leader epoch {} after {}; the leader has {}",
+                batch.base_offset,
+                batch.leader_epoch,
+                epoch,
+                state.leader_epoch);
+        end = batch.last_offset + 1;
+        epoch = batch.leader_epoch;
+    }
+    return std::nullopt;
+}
+
+void Stepper::on(const Replicated& event) {
+    if (!is_current(event.requested)) return;
+    CHECK(!complaint(state_, event), "the driver rejects these batches");
+    const bool begins_earlier =
+        !event.batches.empty() && event.batches.front().base_offset < state_.log_end;
+    if (begins_earlier) return resume_inside(event.batches.front().base_offset);
+    if (rules_.uncompared == UncomparedRule::restarts_log &&
+        may_have_missed_a_marker(state_, event))
+        return restart_at(state_.log_end);
+    for (const log::BatchFacts& batch : event.batches)
+        record_batch(batch);
+    effects_.append_replicated = !event.batches.empty();
+    if (!event.batches.empty()) state_.resume_at = no_offset;
+    state_.leader_high_watermark = event.high_watermark;
+    state_.leader_log_start = event.log_start;
+    advance_high_watermark();
+    follow_log_start();
+}
+
+// The leader deletes records, and so does this replica; but only those that it knows as committed.
+void Stepper::follow_log_start() {
+    const Offset to = std::min(state_.leader_log_start, state_.high_watermark);
+    if (state_.role != Role::follower || state_.is_truncating || to <= state_.log_start) return;
+    effects_.advance_log_start = to;
+    move_log_start(to);
+}
+
+// The leader's log starts inside a batch, and this replica has no record above this start: it
+// stores the whole batch, and then moves its log start.
+void Stepper::resume_inside(Offset base) {
+    restart_at(base);
+    state_.resume_at = state_.log_end;
+}
+
+// Removes all records, and the state of their producers.
+void Stepper::restart_at(Offset start) {
+    state_.resume_at = no_offset;
+    state_.is_truncating = true;
+    effects_.truncate = Truncate{.restart_at = start};
+}
+
+void Stepper::on(const Diverged& event) {
+    if (!is_current(event.requested)) return;
+    // The end of the same epoch here, or of a lower one. In that case the leader is asked again.
+    const log::EpochEnd own = state_.epochs.end_offset_for(event.end.epoch, state_.log_end);
+    if (own.epoch == no_leader_epoch) return truncate_to(event.end.end);
+    truncate_to(own.epoch == event.end.epoch ? std::min(own.end, event.end.end) : own.end);
+}
+
+// The leader has fewer records than this replica, or has deleted all that this replica needs.
+void Stepper::on(const LeaderRange& event) {
+    if (!is_current(event.requested)) return;
+    if (event.end < state_.log_end) return truncate_to(event.end);
+    if (event.start > state_.log_end) restart_at(event.start);
+}
+
+void Stepper::on(const MovedToStore& event) {
+    if (is_current(event.requested) && event.end > state_.log_end) restart_at(event.end);
+}
+
+void Stepper::truncate_to(Offset end) {
+    CHECK(state_.role == Role::follower, "a leader never truncates its log");
+    if (end >= state_.log_end && rules_.truncation == TruncationRule::own_high_watermark) return;
+    state_.is_truncating = true;
+    effects_.truncate = Truncate{.end = std::max(std::min(end, state_.log_end), Offset(0))};
+}
+
+}  // namespace glasslog::replication

@@ -1,0 +1,27 @@
+#pragma once
+
+// What a follower requests next from its leader, and whether it can append the response.
+
+#include "core/replication/partition/follower_events.hpp"
+#include "core/replication/partition/state.hpp"
+
+#include <optional>
+#include <string>
+
+namespace glasslog::replication {
+
+// True if the follower can send a request. It confirms all records below its offset, so it waits
+// for the log to write them, and to sync them where flush.messages requires it.
+bool may_fetch(const State& state);
+
+// The next offset, with the leader epoch that the follower knows.
+Requested next_request(const State& state);
+
+// The leader epoch of the last record; no_leader_epoch for an empty log.
+LeaderEpoch last_fetched_epoch(const State& state);
+
+// Why the follower cannot append the batches of this response; nothing if it can. Offsets must
+// increase, and so must leader epochs, up to the one of the leader.
+std::optional<std::string> complaint(const State& state, const Replicated& response);
+
+}  // namespace glasslog::replication

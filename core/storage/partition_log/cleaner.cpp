@@ -1,0 +1,303 @@
+#include "core/storage/partition_log/cleaner.hpp"
+
+#include "core/base/check.hpp"
+#include "core/log/elapsed.hpp"
+#include "core/storage/compaction/swap.hpp"
+#include "core/storage/partition_log/state.hpp"
+#include "core/trace/kinds/compaction.hpp"
+#include "core/trace/log.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::storage {
+
+namespace {
+
+// "0-3,7".
+std::string ranges_text(const CleanedSegment& cleaned) {
+    std::string text;
+    for (const auto& [first, last] : cleaned.removed) {
+        text += fmt::format("{}{}", text.empty() ? "" : ",", first);
+        if (last > first) text += fmt::format("-{}", last);
+    }
+    return text;
+}
+
+}  // namespace
+
+// A record replaces an older one only if it cannot be lost in a power loss.
+std::vector<SegmentSummary> PartitionLog::Cleaner::durable_segments() const {
+    std::vector<SegmentSummary> segments = log_.summaries();
+    segments.pop_back();
+    std::erase_if(segments, [&](const auto& one) { return one.end > log_.recovery_point_; });
+    return segments;
+}
+
+bool PartitionLog::Cleaner::has_sealed_segment() const {
+    return log_.segments_.size() > 1;
+}
+
+// The end of the batches that a pass may read.
+Offset PartitionLog::Cleaner::readable_end(const CompactionRequest& request) const {
+    const Offset durable = std::min(log_.recovery_point_, log_.segments_.back().base);
+    if (log_.rules_.compaction == CompactionRule::beyond_high_watermark) return durable;
+    return std::min(durable, request.high_watermark);
+}
+
+DirtyRange PartitionLog::Cleaner::range_of(const CompactionRequest& request) const {
+    const Offset open = log_.producers_.first_open_transaction().value_or(log_.log_end_);
+    return dirty_range(durable_segments(),
+                       {.start = std::max(clean_end_, log_.log_start_),
+                        .end = std::min(readable_end(request), open)},
+                       request);
+}
+
+bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
+                                   const CompactionRequest& request) const {
+    // After a restart, the high watermark can be below records that were cleaned before.
+    if (range.start > readable_end(request)) return false;
+    if (horizon_ && *horizon_ <= request.now) return true;
+    if (range.end == range.start || readable_end(request) == blocked_at_) return false;
+    // The first timestamp is unknown if recovery has not read the segment: it counts as old.
+    const Segment& oldest = log_.segments_[log_.segment_holding(range.start)];
+    const WallTime since = oldest.first_timestamp.value_or(WallTime());
+    return range.ratio > request.policy.dirty_ratio_min ||
+           log::elapsed_ms(since, request.now) > request.policy.lag_ms_max;
+}
+
+// The active segment is never cleaned, so max.compaction.lag.ms limits its age. Producers choose
+// timestamps, so only their differences count; these also cover the time before a restart.
+bool PartitionLog::Cleaner::must_roll(const CompactionRequest& request) const {
+    const Segment& active = log_.segments_.back();
+    if (active.size_bytes == 0) return false;
+    const WallTime first = active.first_timestamp.value_or(WallTime());
+    const std::int64_t span_ms =
+        first.milliseconds() < 0 ? 0 : log::elapsed_ms(first, active.largest.timestamp);
+    const std::int64_t age_ms = log::elapsed_ms(active.created_at, request.now);
+    return std::max(span_ms, age_ms) > request.policy.lag_ms_max;
+}
+
+std::optional<std::uint32_t> PartitionLog::Cleaner::need(const CompactionRequest& request) const {
+    const bool is_usable = !log_.failure_ && !log_.is_rebuilding_ && !log_.is_closed_;
+    if (!is_usable || log_.mover_ || is_uncleanable_ || stage_ != Stage::idle) return std::nullopt;
+    const DirtyRange range = range_of(request);
+    if (is_due(range, request)) return range.ratio;
+    return must_roll(request) ? std::optional<std::uint32_t>(0) : std::nullopt;
+}
+
+CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) const {
+    CompactionPlan plan;
+    plan.directory = log_.directory_;
+    plan.segments = durable_segments();
+    plan.request = request;
+    plan.log_start = log_.log_start_;
+    plan.dirty = range_of(request);
+    plan.has_expired_horizon = horizon_ && *horizon_ <= request.now;
+    plan.replay_start = log_.segments_[log_.segment_holding(log_.saved_recovery_point_)].base;
+    for (const auto& [id, producer] : log_.producers_.producers()) {
+        const auto batches = producer.batches();
+        plan.producers[id] = {producer.epoch,
+                              batches.empty() ? no_offset : batches.back().last_offset};
+        const auto uncommitted = std::ranges::find_if(batches, [&](const auto& batch) {
+            return batch.last_offset >= request.high_watermark;
+        });
+        if (uncommitted != batches.end() && uncommitted->last_sequence != no_sequence)
+            plan.producers[id].committed = log::sequence_before(uncommitted->base_sequence(), 1);
+    }
+    plan.segment_bytes = log_.config_.segment_bytes;
+    plan.indexes = log_.config_.indexes;
+    for (std::uint64_t& word : plan.secret)
+        word = log_.runtime_.random.draw("compaction.secret", log_.directory_);
+    plan.rule = log_.rules_.compaction;
+    return plan;
+}
+
+void PartitionLog::Cleaner::compact(const CompactionRequest& request, runtime::IoDone<void> done) {
+    CHECK(log_.is_open_);
+    if (log_.refuse_failed(done)) return;
+    if (!need(request)) return log_.answer<void>(std::move(done), {});
+    if (must_roll(request)) log_.begin_segment(log_.log_end_);
+    if (!is_due(range_of(request), request)) return log_.answer<void>(std::move(done), {});
+    pass_ = std::make_unique<Pass>(log_.runtime_, plan_of(request));
+    pass_->done = std::move(done);
+    is_cancelled_ = false;
+    run_slice();
+}
+
+void PartitionLog::Cleaner::cancel() {
+    is_cancelled_ = true;
+    if (stage_ == Stage::resting || stage_ == Stage::draining) discard({});
+}
+
+void PartitionLog::Cleaner::run_slice() {
+    stage_ = Stage::working;
+    for (std::size_t i = 0; i < pass_->files.size(); ++i) {
+        if (pass_->files[i])
+            pass_->runner.lend(CompactionJob::slots[i], std::move(pass_->files[i]));
+    }
+    pass_->runner.run([this](const Completion& completion) { return pass_->job.step(completion); },
+                      [this](const Expected<void, IoError>& outcome) { slice_ended(outcome); });
+}
+
+void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) {
+    if (!outcome || is_cancelled_ || log_.failure_) return discard(outcome);
+    for (std::size_t i = 0; i < pass_->files.size(); ++i)
+        pass_->files[i] = pass_->runner.keep(CompactionJob::slots[i]);
+    const CompactionJob& job = pass_->job;
+    switch (job.pause()) {
+        case CompactionJob::Pause::slice:
+            return rest();
+        case CompactionJob::Pause::cleaned:
+            stage_ = Stage::draining;
+            if (read_count_ == 0) swap();
+            return;
+        case CompactionJob::Pause::corrupt:
+            give_up(job.complaint());
+            return discard({});
+        case CompactionJob::Pause::over:
+            blocked_at_ = job.is_blocked() ? readable_end(job.plan().request) : no_offset;
+            if (job.filter().end() > job.plan().dirty.start || job.plan().has_expired_horizon) {
+                clean_end_ = job.filter().clean_end();
+                horizon_ = job.filter().latest_horizon();
+            }
+            return finish({});
+    }
+}
+
+// A timer, also without a rate limit: the reactor handles its connections in between.
+void PartitionLog::Cleaner::rest() {
+    leave_stage(Stage::resting);
+    const auto bytes = static_cast<std::int64_t>(pass_->job.io_bytes());
+    const std::int64_t rate = pass_->job.plan().request.limits.bytes_per_second_max;
+    const Duration delay =
+        Duration::microseconds(bytes * million / std::max<std::int64_t>(rate, 1));
+    pass_->job.resume();
+    pass_->timer = log_.runtime_.executor.at(log_.runtime_.clock.now() + delay,
+                                             gate_.wrap([this] { run_slice(); }));
+}
+
+void PartitionLog::Cleaner::read_ended() {
+    if (--read_count_ == 0 && stage_ == Stage::draining) swap();
+    if (read_count_ == 0 && drained_) std::exchange(drained_, {})();
+}
+
+void PartitionLog::Cleaner::hold_reads(UniqueFunction<void()> drained) {
+    holds_reads_ = true;
+    if (read_count_ == 0) return drained();
+    drained_ = std::move(drained);
+}
+
+void PartitionLog::Cleaner::release_reads() {
+    holds_reads_ = false;
+    drained_ = {};
+    for (auto& start : std::exchange(held_, {}))
+        start();
+}
+
+void PartitionLog::Cleaner::swap() {
+    stage_ = Stage::swapping;
+    const CleanedSegment& cleaned = *pass_->job.cleaned();
+    // Closed first: otherwise the reactor would free the blocks of a large file when it closes it.
+    for (const Offset base : cleaned.bases)
+        log_.find_segment(base)->file.reset();
+    trace::emit(log_.runtime_.trace,
+                trace::kinds::SegmentsCompacted{
+                    .topic = log_.name_.topic,
+                    .partition = log_.name_.index,
+                    .base = cleaned.segment.base,
+                    .upto = cleaned.end,
+                    .segments = static_cast<std::int32_t>(cleaned.bases.size()),
+                    .bytes_before = static_cast<std::int64_t>(cleaned.bytes_before),
+                    .bytes_after = static_cast<std::int64_t>(cleaned.segment.size_bytes),
+                    .removed_records = cleaned.removed_count,
+                    .removed = ranges_text(cleaned)});
+    pass_->runner.run(run_in_order(swap_operations(log_.directory_, cleaned.bases)),
+                      [this](const Expected<void, IoError>& outcome) {
+                          // Only recovery can complete the swap.
+                          if (!outcome) log_.fail(outcome.error());
+                          if (!outcome) return finish(outcome);
+                          replace_segments(*pass_->job.cleaned());
+                          if (is_cancelled_) return finish({});
+                          rest();
+                      });
+}
+
+void PartitionLog::Cleaner::replace_segments(const CleanedSegment& cleaned) {
+    const auto first = log_.segments_.begin() +
+                       static_cast<std::ptrdiff_t>(log_.segment_holding(cleaned.segment.base));
+    const auto end = first + std::ssize(cleaned.bases);
+    CHECK(first->base == cleaned.bases.front() && end->base == cleaned.end);
+    const WallTime modified_at = (end - 1)->modified_at;
+    *first = cleaned.segment;
+    first->modified_at = first->created_at = modified_at;
+    log_.segments_.erase(first + 1, end);
+    log_.search_.forget(cleaned.segment.base, cleaned.end);
+    log_.tail_.drop_below(cleaned.end);
+    ++log_.rewrite_count_;
+}
+
+// Starts the reads and the changes that have waited.
+void PartitionLog::Cleaner::leave_stage(Stage next) {
+    stage_ = next;
+    for (auto& start : std::exchange(held_, {}))
+        start();
+    log_.check_settled();
+}
+
+void PartitionLog::Cleaner::give_up(const std::string& reason) {
+    is_uncleanable_ = true;
+    trace::log(log_.runtime_.trace,
+               trace::LogLevel::error,
+               "storage",
+               fmt::format("cannot compact {}: {}; the log grows until you repair or replace this "
+                           "replica, and restart the broker",
+                           log_.directory_,
+                           reason));
+}
+
+// A `.cleaned` file that stays would make recovery undo the swap of a later segment.
+void PartitionLog::Cleaner::discard(Expected<void, IoError> outcome) {
+    pass_->timer.cancel();
+    pass_->files = {};
+    const auto& cleaned = pass_->job.cleaned();
+    std::vector<DiskOp> operations;
+    if (cleaned) operations = discard_operations(log_.directory_, cleaned->segment.base);
+    pass_->runner.run(run_in_order(std::move(operations)),
+                      [this, outcome = std::move(outcome)](const Expected<void, IoError>& removed) {
+                          if (!removed) give_up(removed.error().text());
+                          finish(outcome);
+                      });
+    leave_stage(Stage::working);
+}
+
+// Called by the runner of the pass, which may be destroyed in its callback.
+void PartitionLog::Cleaner::finish(Expected<void, IoError> outcome) {
+    log_.answer<void>(std::move(pass_->done), std::move(outcome));
+    pass_.reset();
+    leave_stage(Stage::idle);
+}
+
+std::optional<std::uint32_t> PartitionLog::compaction_need(const CompactionRequest& request) const {
+    return state_->cleaner_.need(request);
+}
+
+void PartitionLog::compact(const CompactionRequest& request, runtime::IoDone<void> done) {
+    state_->cleaner_.compact(request, std::move(done));
+}
+
+void PartitionLog::cancel_compaction() {
+    state_->cleaner_.cancel();
+}
+
+Offset PartitionLog::clean_end() const {
+    return state_->cleaner_.clean_end();
+}
+
+bool PartitionLog::has_sealed_segment() const {
+    return state_->cleaner_.has_sealed_segment();
+}
+
+}  // namespace glasslog::storage

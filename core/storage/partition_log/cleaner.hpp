@@ -1,0 +1,115 @@
+#pragma once
+
+// PartitionLog::Cleaner: runs the CompactionJob of a log, and swaps in the segments that it writes.
+// Private to storage.
+//
+// Appends, syncs and rolls never wait for it. Reads from the disk wait during a swap, and a swap
+// waits for those that have begun. Truncation, retention and close cancel the pass, and wait for
+// the end of its current slice or swap.
+
+#include "core/runtime/gate.hpp"
+#include "core/storage/compaction/compaction_job.hpp"
+#include "core/storage/partition_log/partition_log.hpp"
+
+#include <array>
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace glasslog::storage {
+
+class PartitionLog::Cleaner {
+public:
+    explicit Cleaner(State& log) : log_(log) {}
+
+    std::optional<std::uint32_t> need(const CompactionRequest& request) const;
+    void compact(const CompactionRequest& request, runtime::IoDone<void> done);
+    void cancel();
+    bool has_sealed_segment() const;
+
+    // Called when the log was opened or truncated.
+    void set_clean_end(Offset end) { clean_end_ = end; }
+
+    Offset clean_end() const { return clean_end_; }
+
+    // Calls start(done) now, or after the swap. No swap begins until `done` is called.
+    template <typename T, typename Start>
+    void read(runtime::IoDone<T> done, Start start) {
+        if (stage_ == Stage::draining || stage_ == Stage::swapping || holds_reads_) {
+            held_.emplace_back([this, done = std::move(done), start = std::move(start)]() mutable {
+                read<T>(std::move(done), std::move(start));
+            });
+            return;
+        }
+        ++read_count_;
+        start([this, done = std::move(done)](Expected<T, IoError> result) mutable {
+            read_ended();
+            done(std::move(result));
+        });
+    }
+
+    // For a move. Holds new reads, and calls `drained` when the others have ended.
+    void hold_reads(UniqueFunction<void()> drained);
+    void release_reads();
+
+    bool is_running() const { return stage_ != Stage::idle; }
+
+    bool is_swapping() const { return stage_ == Stage::swapping; }
+
+    // True while other changes of the segment files must wait.
+    bool is_busy() const { return is_swapping() || (stage_ != Stage::idle && is_cancelled_); }
+
+private:
+    enum class Stage : std::uint8_t {
+        idle,
+        working,   // the runner has a slice, or removes `.cleaned` files
+        resting,   // between two slices
+        draining,  // the swap waits for reads
+        swapping,
+    };
+
+    // What exists during a pass.
+    struct Pass {
+        Pass(const runtime::Runtime& runtime, CompactionPlan plan)
+            : job(std::move(plan)), runner(runtime.executor, runtime.disk) {}
+
+        CompactionJob job;
+        JobRunner runner;
+        std::array<std::shared_ptr<runtime::File>, CompactionJob::slots.size()> files;
+        runtime::IoDone<void> done;
+        runtime::Timer timer;
+    };
+
+    std::vector<SegmentSummary> durable_segments() const;
+    Offset readable_end(const CompactionRequest& request) const;
+    DirtyRange range_of(const CompactionRequest& request) const;
+    bool is_due(const DirtyRange& range, const CompactionRequest& request) const;
+    bool must_roll(const CompactionRequest& request) const;
+    CompactionPlan plan_of(const CompactionRequest& request) const;
+    void run_slice();
+    void slice_ended(const Expected<void, IoError>& outcome);
+    void rest();
+    void read_ended();
+    void swap();
+    void replace_segments(const CleanedSegment& cleaned);
+    void leave_stage(Stage next);
+    void give_up(const std::string& reason);
+    void discard(Expected<void, IoError> outcome);
+    void finish(Expected<void, IoError> outcome);
+
+    State& log_;
+    Offset clean_end_{0};
+    std::optional<WallTime> horizon_;  // the latest one that the last pass has left
+    Offset blocked_at_ = no_offset;    // readable_end() of a pass that an open transaction stopped
+    bool is_uncleanable_ = false;      // until the log is opened again
+    Stage stage_ = Stage::idle;
+    bool is_cancelled_ = false;
+    std::unique_ptr<Pass> pass_;
+    std::size_t read_count_ = 0;
+    std::vector<UniqueFunction<void()>> held_;
+    bool holds_reads_ = false;
+    UniqueFunction<void()> drained_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::storage

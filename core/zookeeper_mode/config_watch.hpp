@@ -1,0 +1,71 @@
+#pragma once
+
+// ConfigWatch: a broker's copy of the znodes below /config. It watches only /config/changes, and
+// reads an entity again when a notification names it.
+
+#include "core/zookeeper_mode/config_znodes.hpp"
+#include "core/zookeeper_mode/session.hpp"
+
+#include <map>
+#include <set>
+
+namespace glasslog::zookeeper::kafka {
+
+class ConfigWatch {
+public:
+    using Entities = std::set<std::string>;
+
+    // The znode of an entity, when it was last read.
+    struct Stored {
+        metadata::ConfigValues values;
+        std::int32_t version = 0;
+        bool is_stand_in = false;  // for a znode that was never readable; must not be written
+    };
+
+    // changed: called with the records that lead to the new image(). They set all keys of an
+    // entity.
+    ConfigWatch(const runtime::Runtime& runtime,
+                BrokerSession& session,
+                UniqueFunction<void(const std::vector<metadata::Record>&)> changed);
+
+    // Reads all entities and sets the watch; in each new session.
+    void load(runtime::Task done);
+
+    // The watch on /config/changes has fired.
+    void read_notifications();
+
+    void read(Entities entities, runtime::Task done);
+
+    // The topic was deleted, and its entity with it.
+    void drop_topic(const std::string& topic);
+
+    // Null if the entity has no znode.
+    const Stored* find(const std::string& entity) const;
+
+    // Entities whose znode could not be used when it was last read. They keep their earlier values.
+    const Entities& unreadable() const { return unreadable_; }
+
+    // Has only configurations, quotas and credentials.
+    const metadata::Image& image() const { return image_; }
+
+private:
+    void list(std::vector<std::string> folders, Entities found, runtime::Task done);
+    void take_notifications(const std::vector<std::string>& names, const Replies& replies);
+    void take(const std::string& entity,
+              const Reply& znode,
+              std::vector<metadata::Record>& records);
+    void replace(const std::string& entity,
+                 std::optional<Stored> now,
+                 std::vector<metadata::Record>& records);
+    void apply(const std::vector<metadata::Record>& records);
+
+    const runtime::Runtime& runtime_;
+    BrokerSession& session_;
+    UniqueFunction<void(const std::vector<metadata::Record>&)> changed_;
+    std::map<std::string, Stored> stored_;
+    Entities unreadable_;
+    std::map<std::string, WallTime> notifications_;  // that were read, with their creation time
+    metadata::Image image_;
+};
+
+}  // namespace glasslog::zookeeper::kafka

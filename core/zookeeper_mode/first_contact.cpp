@@ -1,0 +1,111 @@
+#include "core/zookeeper_mode/first_contact.hpp"
+
+#include "core/base/text/parse.hpp"
+#include "core/zookeeper_mode/znodes.hpp"
+
+#include <utility>
+
+namespace glasslog::zookeeper::kafka {
+
+std::string subject_of(const Ensemble& ensemble) {
+    std::vector<std::string> servers;
+    for (const runtime::Endpoint& server : ensemble.servers)
+        servers.push_back(server.text());
+    return fmt::format("ZooKeeper at {}{}", fmt::join(servers, ","), ensemble.chroot);
+}
+
+FirstContact::FirstContact(const runtime::Runtime& runtime,
+                           BrokerSession& session,
+                           ClientOptions options,
+                           Duration timeout,
+                           Done done)
+    : runtime_(runtime), session_(session), options_(std::move(options)), done_(std::move(done)) {
+    timer_ = runtime_.executor.at(runtime_.clock.now() + timeout, gate_.wrap([this, timeout] {
+        fail(fmt::format(
+            "no server has responded within {} (zookeeper.connection.timeout.ms); start ZooKeeper "
+            "first, for example with glasslog zookeeper zoo.cfg, or correct zookeeper.connect",
+            timeout));
+    }));
+    session_.send_until_answered({exists("/")}, gate_.wrap([this](const Replies& root) {
+        timer_.cancel();
+        if (root.front().error == Error::sasl_required) {
+            return fail(
+                "the server requires SASL, which brokers do not support; remove that "
+                "requirement, and admit only brokers to ZooKeeper with a firewall");
+        }
+        if (root.front().error == Error::no_node) return create_chroot();
+        create_first_znodes();
+    }));
+}
+
+void FirstContact::create_chroot() {
+    std::vector<Request> creations;
+    std::string path;
+    for (const std::string_view part : split_list(options_.ensemble.chroot, '/')) {
+        path += fmt::format("/{}", part);
+        creations.push_back(create(path, std::nullopt));
+    }
+    ClientOptions of_root = options_;
+    of_root.ensemble.chroot.clear();
+    root_session_.emplace(
+        runtime_,
+        std::move(of_root),
+        [] {},
+        [](const WatchEvent&) {});
+    create_missing(*root_session_, std::move(creations), [this] {
+        root_session_->close([] {});
+        create_first_znodes();
+    });
+}
+
+void FirstContact::create_missing(BrokerSession& session,
+                                  std::vector<Request> creations,
+                                  runtime::Task done) {
+    std::vector<Request> reads;
+    for (const Request& creation : creations)
+        reads.push_back(exists(creation.path));
+    auto create_rest = [this, &session, creations = std::move(creations), done = std::move(done)](
+                           const Replies& found) mutable {
+        std::vector<Request> missing;
+        for (std::size_t at = 0; at < found.size(); ++at) {
+            if (found[at].error != Error::ok) missing.push_back(creations[at]);
+        }
+        session.send_until_answered(
+            missing,
+            gate_.wrap([this, missing, done = std::move(done)](const Replies& made) mutable {
+                for (std::size_t at = 0; at < made.size(); ++at) {
+                    if (made[at].error == Error::ok || made[at].error == Error::node_exists)
+                        continue;
+                    return fail(
+                        fmt::format("cannot create the znode {}: {}; check the ACL of its parent",
+                                    missing[at].path,
+                                    name(made[at].error)));
+                }
+                done();
+            }));
+    };
+    session.send_until_answered(std::move(reads), gate_.wrap(std::move(create_rest)));
+}
+
+void FirstContact::create_first_znodes() {
+    const std::uint64_t high = runtime_.random.draw("uuid", "cluster");
+    const std::uint64_t low = runtime_.random.draw("uuid", "cluster");
+    create_missing(session_, first_znodes(Uuid::version_4(high, low)), [this] {
+        session_.send_until_answered({get_data(paths::cluster_id)},
+                                     gate_.wrap([this](const Replies& read) {
+                                         if (const auto id = parse_cluster_id(read.front().data))
+                                             return done_(*id);
+                                         fail(fmt::format(
+                                             "cannot read the cluster id in the znode {}; restore "
+                                             "it from cluster.id in meta.properties",
+                                             paths::cluster_id));
+                                     }));
+    });
+}
+
+void FirstContact::fail(std::string why) {
+    gate_.close();
+    done_(Unexpected{IoError{.subject = subject_of(options_.ensemble), .detail = std::move(why)}});
+}
+
+}  // namespace glasslog::zookeeper::kafka

@@ -1,0 +1,40 @@
+#pragma once
+
+// FirstContact: creates the chroot and the persistent znodes that are missing, and reads the
+// cluster id. Several brokers may do this at the same time.
+
+#include "core/zookeeper_mode/session.hpp"
+
+namespace glasslog::zookeeper::kafka {
+
+class FirstContact {
+public:
+    // Called with the cluster id, or with a message for the operator.
+    using Done = UniqueFunction<void(Expected<std::string, IoError>)>;
+
+    // options: those of `session`. timeout: for the first reply of a server.
+    FirstContact(const runtime::Runtime& runtime,
+                 BrokerSession& session,
+                 ClientOptions options,
+                 Duration timeout,
+                 Done done);
+
+private:
+    void create_chroot();
+    void create_missing(BrokerSession& session, std::vector<Request> creations, runtime::Task done);
+    void create_first_znodes();
+    void fail(std::string why);
+
+    const runtime::Runtime& runtime_;
+    BrokerSession& session_;
+    ClientOptions options_;
+    Done done_;
+    std::optional<BrokerSession> root_session_;  // without the chroot
+    runtime::Timer timer_;
+    runtime::Gate gate_;
+};
+
+// "ZooKeeper at zoo1:2181,zoo2:2181/kafka", as the subject of an error.
+std::string subject_of(const Ensemble& ensemble);
+
+}  // namespace glasslog::zookeeper::kafka

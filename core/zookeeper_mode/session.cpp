@@ -1,0 +1,114 @@
+#include "core/zookeeper_mode/session.hpp"
+
+#include "core/trace/log.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::zookeeper::kafka {
+namespace {
+
+constexpr Duration resend_delay = Duration::milliseconds(50);
+
+bool is_unanswered(const Reply& reply) {
+    return reply.error == Error::connection_loss || reply.error == Error::session_expired ||
+           reply.error == Error::throttled;
+}
+
+// Logs an error if so. Taken for an empty list, it would mean that all brokers or topics are gone.
+bool is_list_denied(runtime::Trace& trace,
+                    const std::vector<Request>& requests,
+                    const Replies& replies) {
+    for (std::size_t at = 0; at < replies.size(); ++at) {
+        if (requests[at].op != OpCode::get_children2 || replies[at].error != Error::no_auth)
+            continue;
+        trace::log(trace,
+                   trace::LogLevel::error,
+                   "broker",
+                   fmt::format("cannot list the znode {}; waiting until its ACL allows this",
+                               requests[at].path));
+        return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+std::vector<Request> read_children(std::string_view parent,
+                                   const std::vector<std::string>& names,
+                                   Watch watch) {
+    std::vector<Request> requests;
+    for (const std::string& child : names)
+        requests.push_back(get_data(fmt::format("{}/{}", parent, child), watch));
+    return requests;
+}
+
+BrokerSession::BrokerSession(const runtime::Runtime& runtime,
+                             ClientOptions options,
+                             Renewed renewed,
+                             UniqueFunction<void(const WatchEvent&)> on_event)
+    : runtime_(runtime),
+      options_(std::move(options)),
+      renewed_(std::move(renewed)),
+      on_event_(std::move(on_event)) {
+    open();
+}
+
+void BrokerSession::open() {
+    ClientListener listener;
+    listener.on_event = gate_.wrap([this](const WatchEvent& event) { on_event_(event); });
+    listener.on_state = gate_.wrap([this](SessionState state) {
+        if (state != SessionState::expired) return;
+        expired_ = std::move(client_);
+        open();
+        renewed_();
+    });
+    client_ = std::make_unique<Client>(runtime_, options_, std::move(listener));
+}
+
+void BrokerSession::send(std::vector<Request> requests, Done done) {
+    if (requests.empty())
+        return runtime_.executor.post(gate_.wrap([done = std::move(done)]() mutable { done({}); }));
+
+    struct Batch {
+        Replies replies;
+        std::size_t left = 0;
+        Done done;
+    };
+
+    const auto batch =
+        std::make_shared<Batch>(Batch{Replies(requests.size()), requests.size(), std::move(done)});
+    for (std::size_t at = 0; at < requests.size(); ++at) {
+        client_->send(std::move(requests[at]), gate_.wrap([batch, at](Reply reply) {
+            batch->replies[at] = std::move(reply);
+            if (--batch->left == 0) batch->done(std::move(batch->replies));
+        }));
+    }
+}
+
+void BrokerSession::send_until_answered(std::vector<Request> requests, Done done) {
+    auto answered = [this, requests, done = std::move(done)](Replies replies) mutable {
+        if (std::ranges::none_of(replies, is_unanswered) &&
+            !is_list_denied(runtime_.trace, requests, replies))
+            return done(std::move(replies));
+        retries_.emplace_back(
+            [this, requests = std::move(requests), done = std::move(done)]() mutable {
+                send_until_answered(std::move(requests), std::move(done));
+            });
+        if (retries_.size() > 1) return;
+        retry_timer_ = runtime_.executor.at(runtime_.clock.now() + resend_delay, gate_.wrap([this] {
+            for (runtime::Task& retry : std::exchange(retries_, {}))
+                retry();
+        }));
+    };
+    send(std::move(requests), std::move(answered));
+}
+
+void BrokerSession::close(UniqueFunction<void()> done) {
+    gate_.close();
+    client_->close(std::move(done));
+}
+
+}  // namespace glasslog::zookeeper::kafka

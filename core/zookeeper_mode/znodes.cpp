@@ -1,0 +1,307 @@
+#include "core/zookeeper_mode/znodes.hpp"
+
+#include "core/base/random.hpp"
+#include "core/base/text/json.hpp"
+#include "core/base/text/parse.hpp"
+#include "core/metadata/controller/requests.hpp"
+#include "core/metadata/controller/topic_name.hpp"
+#include "core/metadata/image/node_sets.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::zookeeper::kafka {
+namespace {
+
+using Nodes = std::vector<NodeId>;
+
+// By Kafka's numbers.
+constexpr std::array<std::string_view, 4> security_protocols{
+    "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
+
+// Without members if the data is not a JSON object.
+JsonMembers members_of(const Buffer& data) {
+    return parse_json_object(data.value_or("")).value_or(JsonMembers{});
+}
+
+std::optional<std::int32_t> int32_of(const JsonMembers& object, const char* key, int low) {
+    const auto number = object.integer(key);
+    if (!number || *number < low || *number >= INT32_MAX) return std::nullopt;
+    return static_cast<std::int32_t>(*number);
+}
+
+// Empty unless the member is an array of different broker ids.
+Nodes nodes_of(const JsonMembers& object, const std::string& key) {
+    const auto array = object.arrays_of_integers.find(key);
+    if (array == object.arrays_of_integers.end()) return {};
+    Nodes nodes;
+    for (const std::int64_t id : array->second) {
+        if (id < 0 || id > INT32_MAX) return {};
+        nodes.emplace_back(static_cast<std::int32_t>(id));
+    }
+    return metadata::has_repeats(nodes) ? Nodes{} : nodes;
+}
+
+// "0":[1,2],"1":[0]; without the partitions whose list is empty.
+std::string lists_text(const metadata::Topic& topic, Nodes metadata::PartitionState::*list) {
+    std::vector<std::string> entries;
+    for (std::size_t at = 0; at < topic.partitions.size(); ++at) {
+        const Nodes& nodes = topic.partitions[at].*list;
+        if (!nodes.empty())
+            entries.push_back(fmt::format(R"("{}":[{}])", at, fmt::join(nodes, ",")));
+    }
+    return fmt::format("{}", fmt::join(entries, ","));
+}
+
+// NAME://HOST:PORT, with an IPv6 address in brackets.
+std::optional<metadata::ListenerEndpoint> parse_endpoint(std::string_view text,
+                                                         JsonMembers& protocols) {
+    const std::size_t scheme = text.find("://");
+    const std::size_t colon = text.rfind(':');
+    if (scheme == std::string_view::npos || colon == scheme) return std::nullopt;
+    const std::string name(text.substr(0, scheme));
+    std::string_view host = text.substr(scheme + 3, colon - scheme - 3);
+    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    const auto port = parse_digits<std::uint16_t>(text.substr(colon + 1));
+    const std::string& mapped = protocols.strings.try_emplace(name, name).first->second;
+    const auto known = std::ranges::find(security_protocols, mapped);
+    if (!port || known == security_protocols.end()) return std::nullopt;
+    const auto number = static_cast<std::int16_t>(known - security_protocols.begin());
+    return metadata::ListenerEndpoint{name, std::string(host), *port, number};
+}
+
+bool is_assignment_valid(const metadata::PartitionState& state) {
+    const Nodes original = metadata::without(state.replicas, state.adding_replicas);
+    const Nodes target = metadata::without(state.replicas, state.removing_replicas);
+    return !original.empty() && !target.empty() &&
+           metadata::contains_all(original, state.removing_replicas) &&
+           metadata::contains_all(target, state.adding_replicas);
+}
+
+Uuid derived_id(const std::string& topic, const Reply& znode) {
+    const auto created = static_cast<std::uint64_t>(znode.stat.czxid.value());
+    return Uuid::version_4(StableHash().add(topic).value(), created);
+}
+
+Uuid omitted_id(const std::string& topic, const Reply& znode, const TopicIds& earlier) {
+    const auto found = earlier.find(topic);
+    const bool is_kept =
+        znode.stat.version != 0 && found != earlier.end() && !found->second.is_zero();
+    return is_kept ? found->second : derived_id(topic, znode);
+}
+
+}  // namespace
+
+namespace paths {
+
+std::string broker(NodeId id) {
+    return fmt::format("{}/{}", brokers, id);
+}
+
+std::string topic(std::string_view name) {
+    return fmt::format("{}/{}", topics, name);
+}
+
+std::string partitions(std::string_view topic) {
+    return fmt::format("{}/{}/partitions", topics, topic);
+}
+
+std::string partition(std::string_view topic, PartitionIndex index) {
+    return fmt::format("{}/{}", partitions(topic), index);
+}
+
+std::string state(std::string_view topic, PartitionIndex index) {
+    return partition(topic, index) + "/state";
+}
+
+std::string deletion(std::string_view topic) {
+    return fmt::format("{}/{}", deletions, topic);
+}
+
+}  // namespace paths
+
+std::vector<Request> first_znodes(const Uuid& cluster_id) {
+    std::vector<Request> requests;
+    for (const char* path : {"/consumers",
+                             "/brokers",
+                             paths::brokers,
+                             paths::topics,
+                             "/config",
+                             paths::config_changes,
+                             "/admin",
+                             paths::deletions,
+                             paths::broker_id_sequence,
+                             "/isr_change_notification",
+                             paths::producer_ids,
+                             "/log_dir_event_notification",
+                             "/config/topics",
+                             "/config/clients",
+                             "/config/users",
+                             "/config/brokers",
+                             "/config/ips",
+                             "/cluster"})
+        requests.push_back(create(path, std::nullopt));
+    requests.push_back(
+        create(paths::cluster_id, fmt::format(R"({{"version":"1","id":"{}"}})", cluster_id)));
+    requests.push_back(create(paths::controller_epoch, "0"));
+    requests.push_back(create("/feature", R"({"features":{},"version":2,"status":1})"));
+    return requests;
+}
+
+std::optional<std::string> parse_cluster_id(const Buffer& data) {
+    std::string id = members_of(data).strings["id"];
+    const bool is_printable = std::ranges::all_of(id, [](char c) { return c > ' ' && c != '\\'; });
+    if (id.empty() || !is_printable) return std::nullopt;
+    return id;
+}
+
+std::string controller_text(NodeId id, WallTime now) {
+    return fmt::format(
+        R"({{"version":2,"brokerid":{},"timestamp":"{}","kraftControllerEpoch":-1}})",
+        id,
+        now);
+}
+
+std::string broker_text(const metadata::Broker& broker, WallTime now) {
+    std::vector<std::string> protocols;
+    std::vector<std::string> endpoints;
+    for (const metadata::ListenerEndpoint& one : broker.endpoints) {
+        const std::string_view protocol =
+            security_protocols.at(static_cast<std::size_t>(one.security_protocol));
+        protocols.push_back(fmt::format(R"({}:"{}")", json_string(one.name), protocol));
+        const bool is_ipv6 = one.host.find(':') != std::string::npos;
+        const std::string host = is_ipv6 ? fmt::format("[{}]", one.host) : one.host;
+        endpoints.push_back(json_string(fmt::format("{}://{}:{}", one.name, host, one.port)));
+    }
+    const auto plain =
+        std::ranges::find(broker.endpoints, 0, &metadata::ListenerEndpoint::security_protocol);
+    const bool has_plain = plain != broker.endpoints.end();
+    return fmt::format(
+        R"({{"features":{{}},"listener_security_protocol_map":{{{}}},"endpoints":[{}],{})"
+        R"("jmx_port":-1,"port":{},"host":{},"version":5,"timestamp":"{}"}})",
+        fmt::join(protocols, ","),
+        fmt::join(endpoints, ","),
+        broker.rack ? fmt::format(R"("rack":{},)", json_string(*broker.rack)) : "",
+        has_plain ? plain->port : -1,
+        has_plain ? json_string(plain->host) : "null",
+        now);
+}
+
+std::optional<metadata::Broker> parse_broker(NodeId id, const Reply& znode) {
+    // Control requests repeat the names, and their strings have a limit.
+    constexpr std::int32_t bytes_max = 16 << 10;
+    if (znode.stat.data_length > bytes_max) return std::nullopt;
+    JsonMembers members = members_of(znode.data);
+    metadata::Broker broker;
+    broker.id = id;
+    broker.epoch = BrokerEpoch(znode.stat.czxid.value());
+    broker.is_fenced = false;
+    for (const std::string& text : members.arrays_of_strings["endpoints"]) {
+        auto endpoint = parse_endpoint(text, members.objects["listener_security_protocol_map"]);
+        if (!endpoint) return std::nullopt;
+        broker.endpoints.push_back(std::move(*endpoint));
+    }
+    if (members.strings.contains("rack")) broker.rack = members.strings["rack"];
+    if (broker.endpoints.empty()) return std::nullopt;
+    return broker;
+}
+
+std::string topic_text(const metadata::Topic& topic) {
+    using metadata::PartitionState;
+    return fmt::format(R"({{"partitions":{{{}}},"topic_id":"{}","adding_replicas":{{{}}},)"
+                       R"("removing_replicas":{{{}}},"version":3}})",
+                       lists_text(topic, &PartitionState::replicas),
+                       topic.id,
+                       lists_text(topic, &PartitionState::adding_replicas),
+                       lists_text(topic, &PartitionState::removing_replicas));
+}
+
+TopicIds topic_ids_of(const metadata::Image& image) {
+    TopicIds ids;
+    image.topics.for_each(
+        [&](const std::string& name, const metadata::TopicPtr& topic) { ids[name] = topic->id; });
+    return ids;
+}
+
+std::optional<metadata::Topic> parse_topic(const std::string& name,
+                                           const Reply& znode,
+                                           const TopicIds& earlier) {
+    JsonMembers members = members_of(znode.data);
+    const auto id = members.strings.contains("topic_id") ? Uuid::parse(members.strings["topic_id"])
+                                                         : omitted_id(name, znode, earlier);
+    const std::size_t count = members.objects["partitions"].arrays_of_integers.size();
+    if (!id || id->is_zero() || metadata::topic_name_complaint(name)) return std::nullopt;
+    if (count == 0 || std::cmp_greater(count, partitions_per_topic_max)) return std::nullopt;
+    metadata::Topic topic{name, *id, {}};
+    for (std::size_t at = 0; at < count; ++at) {
+        const std::string key = std::to_string(at);
+        metadata::PartitionState& state = topic.partitions.emplace_back();
+        state.replicas = nodes_of(members.objects["partitions"], key);
+        state.adding_replicas = nodes_of(members.objects["adding_replicas"], key);
+        state.removing_replicas = nodes_of(members.objects["removing_replicas"], key);
+        state.leader_epoch = no_leader_epoch;
+        if (!is_assignment_valid(state)) return std::nullopt;
+    }
+    return topic;
+}
+
+bool needs_topic_id(const metadata::Topic& topic, const Reply& znode) {
+    if (znode.data->find(R"("topic_id")") != std::string::npos) return false;
+    return znode.stat.version == 0 || topic.id != derived_id(topic.name, znode);
+}
+
+std::string state_text(const metadata::PartitionState& state, std::int32_t controller_epoch) {
+    return fmt::format(
+        R"({{"controller_epoch":{},"leader":{},{}"version":1,"leader_epoch":{},"isr":[{}]}})",
+        controller_epoch,
+        state.leader,
+        state.leader_recovery_state != 0 ? R"("leader_recovery_state":1,)" : "",
+        state.leader_epoch,
+        fmt::join(state.isr, ","));
+}
+
+std::optional<StateZnode> parse_state(const Buffer& data) {
+    const JsonMembers members = members_of(data);
+    const auto controller_epoch = int32_of(members, "controller_epoch", 0);
+    const auto leader = int32_of(members, "leader", -1);
+    const auto leader_epoch = int32_of(members, "leader_epoch", 0);
+    if (!controller_epoch || !leader || !leader_epoch) return std::nullopt;
+    StateZnode state{*controller_epoch,
+                     NodeId(*leader),
+                     LeaderEpoch(*leader_epoch),
+                     nodes_of(members, "isr")};
+    if (members.integer("leader_recovery_state") == 1) state.leader_recovery_state = 1;
+    if (state.leader != no_node && !metadata::contains(state.isr, state.leader))
+        return std::nullopt;
+    return state;
+}
+
+std::string producer_ids_text(NodeId broker, ProducerId next) {
+    return fmt::format(R"({{"version":1,"broker":{},"block_start":"{}","block_end":"{}"}})",
+                       broker,
+                       next.value() - metadata::producer_id_block_size,
+                       next.value() - 1);
+}
+
+std::optional<ProducerId> parse_producer_ids(const Buffer& data) {
+    if (!data || data->empty()) return ProducerId(0);
+    const auto last = parse_digits<std::int64_t>(members_of(data).strings["block_end"]);
+    if (!last || *last == INT64_MAX) return std::nullopt;
+    return ProducerId(*last + 1);
+}
+
+std::vector<ListedPartition> parse_partition_list(const Buffer& data) {
+    std::vector<ListedPartition> listed;
+    JsonMembers members = members_of(data);
+    for (JsonMembers& entry : members.arrays_of_objects["partitions"]) {
+        const auto index = int32_of(entry, "partition", 0);
+        if (!index) continue;
+        listed.push_back(
+            {entry.strings["topic"], PartitionIndex(*index), nodes_of(entry, "replicas")});
+    }
+    return listed;
+}
+
+}  // namespace glasslog::zookeeper::kafka

@@ -1,0 +1,157 @@
+// The pictures: their tabs, their canvases, and the timeline with its slider.
+
+import { button, el, fill, roomyScreen, set, tr } from "./dom.js";
+import { paint } from "./painter.js";
+
+const paneNumbers = { map: 0, details: 1, comparison: 2, timeline: 3 };  // gui/page/panes.hpp
+const darkScheme = matchMedia("(prefers-color-scheme: dark)");
+const sliderSteps = 1000;
+const thumbPixels = 24;
+
+// One picture. Its objects are also buttons, for the keyboard and for screen readers.
+class Pane {
+    room = { width: 0, height: 0 };
+    wanted = null;  // the id of an object to scroll to
+
+    #scale = 1;
+    #look = null;  // with which the canvas was painted
+
+    constructor(page, name) {
+        this.page = page;
+        this.number = paneNumbers[name];
+        this.canvas = el("canvas", { "aria-hidden": "true", onclick: (event) => this.#tap(event) });
+        this.objects = el("div", { class: "objects" });
+        this.element = el("div", { id: name, class: "pane", role: "group", tabindex: name === "timeline" ? null : 0 }, this.canvas, this.objects);
+        const repaint = () => {
+            this.#look = null;
+            page.refresh();
+        };
+        this.canvas.addEventListener("contextrestored", repaint);
+        document.addEventListener("visibilitychange", repaint);  // a phone can clear the canvas of a hidden tab
+        new ResizeObserver(([{ contentRect }]) => {
+            this.room = { width: Math.floor(contentRect.width), height: Math.floor(contentRect.height) };
+            page.refresh();
+        }).observe(this.element);
+    }
+
+    update(state) {
+        if (this.element.hidden || this.room.width === 0) return;
+        const look = `${this.room.width} ${darkScheme.matches} ${devicePixelRatio}`;
+        const isBlank = look !== this.#look;
+        this.#look = look;
+        this.page.draw(this.number, { ...this.room, isDark: darkScheme.matches, isBlank }, (numbers, texts) => {
+            this.#scale = paint(this.canvas, this.room.width, numbers, texts);
+        });
+        if (state.is_moving || state.is_loading) return;
+        const objects = this.page.objects(this.number);
+        fill(this.objects, [objects, this.#scale], () => objects.map((object) => this.#buttonOf(object)));
+        const top = objects.find(({ id }) => id === this.wanted)?.box[1];
+        if (top !== undefined) this.element.scrollTop = Math.max(top * this.#scale - 12, 0);
+        this.wanted = null;
+    }
+
+    #buttonOf({ id, name, box }) {
+        const [left, top, width, height] = box.map((length) => Math.round(length * this.#scale));
+        const style = `left:${left}px;top:${top}px;width:${width}px;height:${height}px`;
+        return button(id, "", () => this.page.command(`press ${id}`), { style, "aria-label": name });
+    }
+
+    #tap({ offsetX, offsetY }) {
+        this.page.command(`press ${this.page.objectAt(this.number, offsetX / this.#scale, offsetY / this.#scale)}`);
+    }
+}
+
+// Map and details are shown together if there is room; else each has a tab.
+export class Stage {
+    #tab = "map";
+    #stop = null;
+
+    constructor(page, editor) {
+        this.page = page;
+        this.editor = editor;
+        this.panes = Object.fromEntries(["map", "details", "comparison"].map((name) => [name, new Pane(page, name)]));
+        this.tabs = el("div", { class: "tabs" });
+        this.clock = el("span", { id: "clock" });
+        this.room = el("div", { id: "panes" }, Object.values(this.panes).map((pane) => pane.element), editor.element);
+        this.element = el("div", { id: "stage" }, el("div", { id: "top" }, this.tabs, this.clock), this.room);
+        for (const query of [roomyScreen, darkScheme]) query.addEventListener("change", () => page.refresh());
+    }
+
+    show(tab) {
+        this.#tab = tab;
+        if (tab === "editor") this.page.command("pause");
+        this.page.refresh();
+    }
+
+    // editorLabel: empty if the scenario cannot be edited now.
+    update(state, editorLabel) {
+        const tabs = this.#tabsOf(state, editorLabel);
+        this.#followStory(state);
+        const tab = this.#tab in tabs ? this.#tab : Object.keys(tabs)[0];
+        fill(this.tabs, [tabs, tab], () => Object.entries(tabs).map(([name, label]) =>
+            button(`tab:${name}`, label, () => this.show(name), { "aria-pressed": `${name === tab}` })));
+        const shown = [tab];
+        if (roomyScreen.matches && tab === "map" && state.has_details) shown.push("details");
+        const labels = { map: tr("Cluster"), details: tr("Logs"), comparison: tr("Comparison") };
+        for (const [name, pane] of Object.entries(this.panes)) {
+            set(pane.element, "hidden", !shown.includes(name));
+            set(pane.element, "ariaLabel", labels[name]);
+        }
+        set(this.editor.element, "hidden", tab !== "editor");
+        set(document.body.dataset, "tab", tab);
+    }
+
+    draw(state) {
+        for (const pane of Object.values(this.panes)) pane.update(state);
+    }
+
+    #tabsOf(state, editorLabel) {
+        const tabs = {};
+        if (state.has_map || !state.has_details) tabs.map = tr("Cluster");
+        if (state.has_details && !(roomyScreen.matches && tabs.map)) tabs.details = tr("Logs");
+        if (state.branches > 1) tabs.comparison = tr("Compare");
+        if (editorLabel) tabs.editor = editorLabel;
+        return tabs;
+    }
+
+    // At each stop, a phone shows the picture that the sentence is about.
+    #followStory({ stop, is_changed }) {
+        if (stop?.text === this.#stop) return;
+        this.#stop = stop?.text;
+        if (stop && !is_changed && ["map", "details"].includes(this.#tab))
+            this.#tab = stop.detail ? "details" : "map";
+        this.panes.details.wanted = stop && !is_changed ? stop.detail : null;
+    }
+}
+
+// The slider lies on the axis of the picture.
+export class Timeline {
+    #clock = null;
+
+    constructor(page) {
+        this.page = page;
+        this.pane = new Pane(page, "timeline");
+        this.slider = el("input", { type: "range", id: "slider", min: 0, max: sliderSteps, oninput: () => this.#seek() });
+        this.element = this.pane.element;
+        this.element.append(this.slider);
+    }
+
+    update(state) {
+        const { time, end, text } = this.#clock = state.clock;
+        this.pane.update(state);
+        const { slider } = this;
+        const [left, right] = [0, end].map((when) => Math.round(this.page.xOf(this.pane.room.width, when)));
+        set(slider.style, "left", `${left - thumbPixels / 2}px`);
+        set(slider.style, "width", `${right - left + thumbPixels}px`);
+        set(slider, "disabled", state.is_following);
+        set(slider, "ariaLabel", tr("Time"));
+        set(this.element, "ariaLabel", tr("Timeline"));
+        set(slider, "value", `${Math.round(Math.min(time / Math.max(end, 1), 1) * sliderSteps)}`);
+        if (!state.is_moving) set(slider, "ariaValueText", text);
+    }
+
+    #seek() {
+        const part = this.slider.valueAsNumber / sliderSteps;
+        this.page.command(`seek ${part === 1 ? Number.MAX_SAFE_INTEGER : Math.round(part * this.#clock.end)}`);
+    }
+}

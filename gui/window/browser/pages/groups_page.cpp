@@ -1,0 +1,249 @@
+// The tab with the consumer groups, and the offsets and members of the selected one.
+
+#include "gui/window/browser/pages/pages.hpp"
+
+#include <QSplitter>
+#include <QTabBar>
+#include <QTabWidget>
+
+#include <algorithm>
+
+namespace glasslog::gui::browser {
+namespace {
+
+// Members and lag cost two requests for each group.
+constexpr std::size_t described_groups_max = 200;
+constexpr std::size_t lagging_partitions_max = 10'000;
+
+struct GroupsQuery {
+    QString filter;
+    std::string selected;
+};
+
+struct GroupsReading {
+    Rows groups;
+    Rows offsets;
+    Rows members;
+    QString note;
+    std::optional<client::ClientError> error;
+};
+
+// Those with a committed offset or an owner, with the client id of the owner.
+std::map<client::TopicPartition, QVariant> owners_of(const client::SurveyedGroup& group) {
+    std::map<client::TopicPartition, QVariant> owners;
+    for (const auto& [partition, committed] : group.offsets)
+        owners[partition] = {};
+    for (const client::MemberDescription& member : group.description.members) {
+        for (const client::TopicPartition& partition : member.partitions)
+            owners[partition] = line_of(member.client_id);
+    }
+    return owners;
+}
+
+// The records that the group has yet to read; without a commit, from the log start on.
+QVariant partition_lag(const client::SurveyedGroup& group,
+                       const client::TopicPartition& partition,
+                       const client::SurveyResult& survey) {
+    const auto ends = survey.ends_of(partition);
+    if (!ends) return {};
+    const auto committed = group.offsets.find(partition);
+    const Offset next = committed == group.offsets.end() ? ends->start : committed->second.offset;
+    return number(ends->end - std::clamp(next, ends->start, ends->end));
+}
+
+Row group_row(const client::SurveyedGroup& group, const client::SurveyResult& survey) {
+    std::uint64_t lag = 0;
+    bool is_known = group.is_described;
+    std::string topics;
+    std::string last_topic;
+    for (const auto& [partition, owner] : owners_of(group)) {
+        const QVariant one = partition_lag(group, partition, survey);
+        is_known = is_known && one.isValid();
+        lag += one.toULongLong();
+        if (std::exchange(last_topic, partition.topic) != partition.topic)
+            topics += (topics.empty() ? "" : ", ") + partition.topic;
+    }
+    const client::GroupDescription& about = group.description;
+    return {QString::fromStdString(about.summary.group_id),
+            {line_of(about.summary.group_id),
+             line_of(about.summary.state),
+             group.is_described ? number(about.members.size()) : QVariant(),
+             is_known ? number(lag) : QVariant(),
+             line_of(about.summary.type),
+             number(about.coordinator.node.value()),
+             line_of(topics)}};
+}
+
+Rows offset_rows(const client::SurveyedGroup& group, const client::SurveyResult& survey) {
+    Rows rows;
+    for (const auto& [partition, owner] : owners_of(group)) {
+        const auto committed = group.offsets.find(partition);
+        const auto ends = survey.ends_of(partition);
+        rows.push_back(
+            {line_of(partition.text()),
+             {line_of(partition.topic),
+              number(partition.partition.value()),
+              committed == group.offsets.end() ? QVariant()
+                                               : number(committed->second.offset.value()),
+              ends ? number(ends->end.value()) : QVariant(),
+              partition_lag(group, partition, survey),
+              owner}});
+    }
+    return rows;
+}
+
+Rows member_rows(const client::SurveyedGroup& group) {
+    Rows rows;
+    for (const client::MemberDescription& member : group.description.members) {
+        std::string owned;
+        for (const client::TopicPartition& partition : member.partitions)
+            owned += (owned.empty() ? "" : ", ") + partition.text();
+        const QString id = line_of(member.member_id);
+        rows.push_back({id,
+                        {line_of(member.client_id),
+                         line_of(member.host),
+                         line_of(owned),
+                         member.instance_id ? line_of(*member.instance_id) : QVariant(),
+                         id}});
+    }
+    std::ranges::sort(rows, std::less(), &Row::key);
+    return rows;
+}
+
+// The selected group, then those whose name matches, then the others, whose topics may match.
+std::vector<std::string> groups_to_describe(const client::SurveyResult& survey,
+                                            const GroupsQuery& query) {
+    std::vector<std::string> ids;
+    for (const auto& [id, group] : survey.groups)
+        ids.push_back(id);
+    std::ranges::stable_partition(ids, [&](const std::string& id) {
+        return line_of(id).contains(query.filter, Qt::CaseInsensitive);
+    });
+    std::ranges::stable_partition(ids, [&](const std::string& id) { return id == query.selected; });
+    ids.resize(std::min(ids.size(), described_groups_max));
+    return ids;
+}
+
+Result<client::SurveyResult> survey_groups(Link& link, const GroupsQuery& query) {
+    TRY(link.refresh());
+    client::Survey survey(link.cluster());
+    for (const auto& [node, endpoint] : link.view().brokers())
+        survey.ask_groups(node);
+    TRY(link.finish(survey));
+    const std::vector<std::string> ids = groups_to_describe(survey.result(), query);
+    for (const std::string& id : ids)
+        survey.ask_details(id);
+    TRY(link.finish(survey));
+    client::PartitionSet partitions;
+    for (const std::string& id : ids) {
+        for (const auto& [partition, owner] : owners_of(survey.result().groups.at(id))) {
+            if (partitions.size() < lagging_partitions_max) partitions.insert(partition);
+        }
+    }
+    survey.ask_ends(partitions);
+    TRY(link.finish(survey));
+    return survey.take();
+}
+
+Result<GroupsReading> read_groups(Link& link, const GroupsQuery& query) {
+    const client::SurveyResult survey = TRY(survey_groups(link, query));
+    GroupsReading out;
+    out.error = survey.error;
+    std::size_t match_count = 0;
+    for (const auto& [id, group] : survey.groups) {
+        Row row = group_row(group, survey);
+        const QString words = row.key + u' ' + row.cells.back().toString();
+        if (!words.contains(query.filter, Qt::CaseInsensitive)) continue;
+        if (++match_count <= rows_max) out.groups.push_back(std::move(row));
+        if (id != query.selected) continue;
+        out.offsets = offset_rows(group, survey);
+        out.members = member_rows(group);
+    }
+    out.note = limit_note(std::max({match_count, out.offsets.size(), out.members.size()}));
+    if (out.note.isEmpty() && survey.groups.size() > described_groups_max) {
+        out.note =
+            QObject::tr(
+                "Only %1 groups have members, lag and topics here. Select or filter to see others.")
+                .arg(described_groups_max);
+    }
+    return out;
+}
+
+class GroupsPage final : public Page {
+public:
+    explicit GroupsPage(const Bootstrap& bootstrap) : Page(bootstrap) {
+        auto* const halves = new QSplitter(Qt::Vertical);
+        auto* const details = new QTabWidget;
+        body().addWidget(filter_);
+        body().addWidget(halves, 1);
+        halves->addWidget(groups_);
+        halves->addWidget(details);
+        halves->setChildrenCollapsible(false);
+        halves->setSizes({700, 1000});
+        details->setDocumentMode(true);
+        details->tabBar()->setAccessibleName(QObject::tr("Details"));
+        details->addTab(offsets_, QObject::tr("Offsets and lag"));
+        details->addTab(members_, QObject::tr("Members"));
+        groups_->on_select = [this] {
+            offsets_->set_rows({});
+            members_->set_rows({});
+            refresh();
+        };
+        connect(filter_, &QLineEdit::textChanged, this, [this] { refresh(); });
+    }
+
+protected:
+    Job reading() override {
+        const GroupsQuery query{filter_->text().trimmed(), groups_->selected().toStdString()};
+        return [this, query](Link& link) -> Reply {
+            auto found = read_groups(link, query);
+            if (!found) return failed_reading(found.error());
+            return [this, query, all = std::move(*found)] { show_reading(query, all); };
+        };
+    }
+
+private:
+    void show_reading(const GroupsQuery& query, const GroupsReading& found) {
+        groups_->set_rows(found.groups,
+                          query.filter.isEmpty() ? QObject::tr("No groups yet.")
+                                                 : QObject::tr("Nothing matches the filter."));
+        show_problem(found.error, found.note);
+        if (groups_->selected().toStdString() != query.selected) return;
+        const bool has_group = !found.groups.empty();
+        offsets_->set_rows(found.offsets,
+                           has_group ? QObject::tr("No committed offsets were found.") : QString());
+        members_->set_rows(found.members,
+                           has_group ? QObject::tr("No members were found.") : QString());
+    }
+
+    QLineEdit* filter_ = make_filter(QObject::tr("Filter by group or topic"));
+    Table* groups_ = new Table(QObject::tr("Consumer groups"),
+                               {QObject::tr("Group"),
+                                QObject::tr("State"),
+                                QObject::tr("Members"),
+                                QObject::tr("Lag"),
+                                QObject::tr("Protocol"),
+                                QObject::tr("Coordinator"),
+                                QObject::tr("Topics")});
+    Table* offsets_ = new Table(QObject::tr("Offsets and lag"),
+                                {QObject::tr("Topic"),
+                                 QObject::tr("Partition"),
+                                 QObject::tr("Committed offset"),
+                                 QObject::tr("Next offset"),
+                                 QObject::tr("Lag"),
+                                 QObject::tr("Client")});
+    Table* members_ = new Table(QObject::tr("Members"),
+                                {QObject::tr("Client"),
+                                 QObject::tr("Host"),
+                                 QObject::tr("Partitions"),
+                                 QObject::tr("Instance id"),
+                                 QObject::tr("Member id")});
+};
+
+}  // namespace
+
+Page* make_groups_page(const Bootstrap& bootstrap) {
+    return new GroupsPage(bootstrap);
+}
+
+}  // namespace glasslog::gui::browser

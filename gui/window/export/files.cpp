@@ -1,0 +1,134 @@
+#include "gui/window/export/files.hpp"
+
+#include "core/os/process.hpp"
+#include "gui/model/flights.hpp"
+#include "gui/model/text/sentences.hpp"
+#include "gui/scene/page_layout.hpp"
+#include "gui/window/export/painter.hpp"
+
+#include <QBuffer>
+#include <QImage>
+#include <QPainter>
+#include <QPdfWriter>
+#include <QSvgGenerator>
+
+#include <algorithm>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr Size page_size_min{1200, 675};
+
+Scene page_at(const Run& run, const Export& wanted, Instant time, Duration flight = {}) {
+    const double scale = std::min(wanted.size.width() / page_size_min.width,
+                                  wanted.size.height() / page_size_min.height);
+    const Size size{wanted.size.width() / scale, wanted.size.height() / scale};
+    View view = view_of(run, time, size, wanted.tr);
+    if (flight > Duration()) view.moving = slowed_flights(run.timeline(), view.now, time, flight);
+    return layout_page(view, run);
+}
+
+void paint_page(QPainter& painter, const Scene& page, Theme theme) {
+    const double scale = std::min(painter.device()->width() / page.size().width,
+                                  painter.device()->height() / page.size().height);
+    painter.save();
+    painter.scale(scale, scale);
+    paint(painter, page, theme);
+    painter.restore();
+}
+
+QByteArray png_of(const Scene& page, const Export& wanted) {
+    QImage image(wanted.size, QImage::Format_RGB32);
+    QPainter painter(&image);
+    paint_page(painter, page, wanted.theme);
+    painter.end();
+    QBuffer file;
+    image.save(&file, "PNG");
+    return file.data();
+}
+
+QByteArray svg_of(const Scene& page, const std::string& title) {
+    QBuffer file;
+    QSvgGenerator svg;
+    const QRectF all(0, 0, page.size().width, page.size().height);
+    svg.setOutputDevice(&file);
+    svg.setSize(all.size().toSize());
+    svg.setViewBox(all);
+    svg.setTitle(shown(title).toHtmlEscaped());
+    svg.setDescription(QStringLiteral("Glasslog"));
+    QPainter painter(&svg);
+    paint(painter, page, Theme::print);
+    painter.end();
+    return file.data();
+}
+
+QByteArray pdf_of(const std::vector<Scene>& pages, const std::string& title) {
+    QBuffer file;
+    file.open(QIODevice::WriteOnly);
+    QPdfWriter pdf(&file);
+    pdf.setTitle(shown(title));
+    pdf.setPageSize(QPageSize(QPageSize::A4));
+    pdf.setPageOrientation(QPageLayout::Landscape);
+    pdf.setPageMargins({8, 8, 8, 8}, QPageLayout::Millimeter);
+    QPainter painter(&pdf);
+    for (const Scene& page : pages) {
+        if (&page != &pages.front()) pdf.newPage();
+        paint_page(painter, page, Theme::print);
+    }
+    painter.end();
+    return file.data();
+}
+
+// The state at `from` is only known from the events before it.
+QByteArray slice_of(const Run& run, const Export& wanted) {
+    trace::MemorySink sink;
+    trace::TraceHeader header = run.header().value_or(trace::TraceHeader());
+    header.build += ", slice";  // it cannot be run again to the same events
+    trace::TraceWriter writer(sink, header);
+    for (const trace::Event& event : run.events()) {
+        if (event.time > wanted.to) break;
+        if (event.time >= wanted.from || !is_message(event)) writer.add(event);
+    }
+    writer.finish();
+    return {reinterpret_cast<const char*>(sink.bytes().data()), qsizetype(sink.bytes().size())};
+}
+
+Expected<void, std::string> save(const std::string& path, const QByteArray& bytes) {
+    const auto written = os::write_file(path, as_bytes({bytes.data(), std::size_t(bytes.size())}));
+    if (!written) return Unexpected{written.error().text()};
+    return {};
+}
+
+Expected<void, std::string> save_frames(const Run& run, const Export& wanted) {
+    constexpr std::int64_t flight_frames = 8;
+    if (const auto made = os::make_directories(wanted.path); !made)
+        return Unexpected{made.error().text()};
+    const Instant end = std::min({wanted.to, run.edge(), run.head().end});
+    const Duration step =
+        std::max(end - wanted.from, Duration()) / std::max(1, wanted.frame_count - 1);
+    const Duration flight = std::min(step * flight_frames, Duration::milliseconds(70));
+    for (int i = 0; i < wanted.frame_count && (!wanted.progress || wanted.progress(i)); ++i) {
+        const Scene page = page_at(run, wanted, wanted.from + step * i, flight);
+        TRY(save(fmt::format("{}frame-{:05}.png", wanted.path, i + 1), png_of(page, wanted)));
+    }
+    return {};
+}
+
+}  // namespace
+
+Expected<void, std::string> write_export(const Run& run, const Export& wanted) {
+    const std::string& path = wanted.path;
+    const std::string title = wanted.tr(run.head().title);
+    if (path.ends_with(".png"))
+        return save(path, png_of(page_at(run, wanted, wanted.time), wanted));
+    if (path.ends_with(".svg")) return save(path, svg_of(page_at(run, wanted, wanted.time), title));
+    if (path.ends_with(".pdf"))
+        return save(path, pdf_of(layout_handout(run, wanted.time, wanted.tr), title));
+    if (path.ends_with(".trace")) return save(path, slice_of(run, wanted));
+    if (path.ends_with('/')) return save_frames(run, wanted);
+    return Unexpected{
+        wanted.tr("%1: unknown format; the name must end with .png, .svg, .pdf, .trace or /",
+                  path)};
+}
+
+}  // namespace glasslog::gui

@@ -1,0 +1,100 @@
+#include "gui/window/export/painter.hpp"
+
+#include "gui/scene/drawing/strokes.hpp"
+
+#include <QPainter>
+
+#include <map>
+
+namespace glasslog::gui {
+namespace {
+
+QPointF point_of(Point point) {
+    return {point.x, point.y};
+}
+
+// Paints the drawables of one scene.
+class ScenePainter {
+public:
+    ScenePainter(QPainter& painter, Theme theme) : painter_(painter), theme_(theme) {}
+
+    void paint(const Drawable& drawable) {
+        if (drawable.shape == Shape::text) return paint_text(drawable);
+        if (drawable.look.fill == Fill::hatched) paint_hatch(drawable);
+        if (drawable.look.fill == Fill::solid || drawable.look.line != Color::none)
+            paint_shape(drawable);
+    }
+
+private:
+    void paint_shape(const Drawable& drawable);
+    void paint_hatch(const Drawable& drawable);
+    void paint_text(const Drawable& drawable);
+
+    QPainter& painter_;
+    Theme theme_;
+    std::map<std::pair<int, bool>, QFont> fonts_;
+};
+
+void ScenePainter::paint_shape(const Drawable& drawable) {
+    const Look& look = drawable.look;
+    QPen pen(color_of(look.line, theme_), look.width, Qt::SolidLine, Qt::FlatCap, Qt::MiterJoin);
+    if (look.dash == Dash::dashed) pen.setDashPattern({4, 3});
+    if (look.dash == Dash::dotted) pen.setDashPattern({1, 2});
+    painter_.setPen(look.line == Color::none ? QPen(Qt::NoPen) : pen);
+    painter_.setBrush(look.fill == Fill::solid ? QBrush(color_of(look.color, theme_)) : QBrush());
+    QPolygonF points;
+    for (const Point point : drawable.points)
+        points << point_of(point);
+    const QRectF box = rect_of(drawable.box);
+    if (drawable.shape == Shape::ellipse) return painter_.drawEllipse(box);
+    if (drawable.shape == Shape::polygon) return painter_.drawPolygon(points);
+    if (drawable.shape == Shape::line) return painter_.drawLine(points.front(), points.back());
+    if (look.corner > 0) return painter_.drawRoundedRect(box, look.corner, look.corner);
+    painter_.drawRect(box);
+}
+
+void ScenePainter::paint_hatch(const Drawable& drawable) {
+    QList<QLineF> lines;
+    for (const Line& line : hatch_of(drawable))
+        lines << QLineF(point_of(line.from), point_of(line.to));
+    painter_.setPen(QPen(color_of(drawable.look.color, theme_), 1));
+    painter_.drawLines(lines);
+}
+
+void ScenePainter::paint_text(const Drawable& drawable) {
+    const Letters& letters = drawable.letters;
+    const auto [font, is_new] = fonts_.try_emplace({letters.pixels, letters.is_bold});
+    if (is_new) font->second = font_of(letters.pixels, letters.is_bold);
+    const auto [text, origin] = placed(drawable);
+    painter_.setFont(font->second);
+    painter_.setPen(color_of(letters.color, theme_));
+    painter_.drawText(point_of(origin), shown(text));
+}
+
+}  // namespace
+
+QColor color_of(Color color, Theme theme) {
+    return QColor::fromRgb(rgb_of(color, theme));
+}
+
+QFont font_of(int pixels, bool is_bold) {
+    QFont font(QStringLiteral("DejaVu Sans"));
+    font.setPixelSize(pixels);
+    font.setBold(is_bold);
+    font.setHintingPreference(QFont::PreferNoHinting);
+    font.setKerning(false);
+    font.setStyleStrategy(
+        QFont::StyleStrategy(QFont::NoSubpixelAntialias | QFont::PreferNoShaping));
+    return font;
+}
+
+void paint(QPainter& painter, const Scene& scene, Theme theme) {
+    const Box all{0, 0, scene.size().width, scene.size().height};
+    painter.fillRect(rect_of(all.grown(1)), color_of(Color::paper, theme));
+    painter.setRenderHint(QPainter::Antialiasing);
+    ScenePainter scene_painter(painter, theme);
+    for (const Drawable& drawable : scene.drawables())
+        scene_painter.paint(drawable);
+}
+
+}  // namespace glasslog::gui

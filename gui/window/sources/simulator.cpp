@@ -1,0 +1,97 @@
+#include "gui/window/sources/simulator.hpp"
+
+#include "core/os/process.hpp"
+
+#include <QTemporaryDir>
+
+namespace glasslog::gui {
+namespace {
+
+constexpr std::size_t output_piece_bytes = 256 * 1024;
+constexpr std::size_t error_bytes_max = 2'000;
+constexpr int kill_signal = 9;
+
+// Of `glasslog sim`, for a run that has reached its verdict.
+bool is_verdict(const os::ExitStatus& status) {
+    return status.signal == 0 && (status.code == 0 || status.code == 1 || status.code == 4);
+}
+
+// A suggestion makes the list of all expected words needless, which would fill the status bar.
+std::string shortened(std::string error) {
+    const std::size_t expected = error.find("; expected ");
+    const std::size_t hint = error.find("; did you mean ", expected);
+    if (hint != error.npos) error.erase(expected, hint - expected);
+    return error.substr(0, error.find_last_not_of('\n') + 1);
+}
+
+class ChildSource final : public ThreadedSource {
+public:
+    ~ChildSource() override {
+        finish();
+        if (!child_) return;
+        ignore(child_->child.signal(kill_signal), "it may have ended");
+        ignore(child_->child.wait(), "only releases its pid");
+    }
+
+    bool may_be_endless() const override { return false; }
+
+    // A path in the directory of this source.
+    std::string path_of(const char* name) const { return directory_.filePath(name).toStdString(); }
+
+    void start(const std::string& program, std::vector<std::string> arguments) {
+        auto child = os::spawn({.program = program,
+                                .arguments = std::move(arguments),
+                                .output_file = path_of("errors"),
+                                .has_pipes = true});
+        if (child) {
+            child_ = std::move(*child);
+            ignore(os::write_all(child_->input.get(), as_bytes("end\n")), "read() reports its end");
+        } else {
+            problem_ = child.error().text();
+        }
+        begin();
+    }
+
+protected:
+    Piece read() override {
+        if (!child_) return {.is_end = true, .problem = problem_};
+        const int output = child_->output.get();
+        if (!os::wait_readable({output}, Duration::milliseconds(20))) return {};
+        auto bytes = os::read_some(output, output_piece_bytes);
+        if (bytes && !bytes->empty()) return {.bytes = *bytes};
+        const auto status = child_->child.wait();
+        if (status && is_verdict(*status)) return {.is_end = true};
+        const auto errors = os::read_tail(path_of("errors"), error_bytes_max);
+        std::string problem(errors ? as_text(errors->view()) : "");
+        const bool is_invalid = status && status->code == 2;
+        if (!is_invalid)
+            problem = "the simulator " + (status ? status->text() : "has ended") + "\n" + problem;
+        return {.is_end = true, .problem = shortened(std::move(problem))};
+    }
+
+private:
+    QTemporaryDir directory_;
+    std::optional<os::Spawned> child_;
+    std::string problem_;
+};
+
+}  // namespace
+
+std::unique_ptr<Source> Simulator::run_file(const std::string& path,
+                                            std::optional<std::uint64_t> seed) const {
+    auto source = std::make_unique<ChildSource>();
+    std::vector<std::string> arguments{"sim", "serve", path};
+    if (seed) arguments.push_back("--seed=" + std::to_string(*seed));
+    source->start(program_, std::move(arguments));
+    return source;
+}
+
+std::unique_ptr<Source> Simulator::run_text(const std::string& scenario) const {
+    auto source = std::make_unique<ChildSource>();
+    const std::string path = source->path_of("branch.scenario");
+    ignore(os::write_file(path, as_bytes(scenario)), "the simulator reports a missing file");
+    source->start(program_, {"sim", "serve", path});
+    return source;
+}
+
+}  // namespace glasslog::gui

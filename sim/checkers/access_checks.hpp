@@ -1,0 +1,77 @@
+#pragma once
+
+// AccessChecks: the promise acls-respected. It takes from a broker only its list of ACLs at the
+// moment when a request arrives. Who has sent the request follows from the scenario, and what the
+// broker has done from the messages:
+//
+//   - a login names the user whose password or certificate the node has;
+//   - a Fetch response has records, and an OffsetCommit succeeds, only with the rights for it;
+//   - no reader, not even the auditor, receives a value that only forbidden requests have carried;
+//   - nothing is denied that the ACLs allow.
+
+#include "core/metadata/image/image.hpp"
+#include "core/protocol/frame.hpp"
+#include "sim/cluster/scenario_security.hpp"
+
+namespace glasslog::sim {
+
+class ScenarioCluster;
+
+inline constexpr const char* acls_respected = "acls-respected";
+
+class AccessChecks {
+public:
+    using Broken = std::function<void(const std::string& promise, const std::string& text)>;
+
+    AccessChecks(const SecuritySpec& spec, ScenarioCluster& cluster, Broken broken);
+    ~AccessChecks();
+    AccessChecks(const AccessChecks&) = delete;
+    AccessChecks& operator=(const AccessChecks&) = delete;
+
+    void see(const trace::Event& event);
+
+    // By the newest ACLs.
+    bool may_read(const LoadSpec& load);
+
+private:
+    // The requests of one connection.
+    struct Requests {
+        ReactorId reactor;  // of the broker
+        std::string listener;
+        std::map<std::int32_t, Bytes> sent;  // by correlation id, until they arrive
+        std::map<std::int32_t, std::pair<protocol::RequestFrame, metadata::ImagePtr>> arrived;
+    };
+
+    // One client at one moment.
+    struct Asker {
+        std::string name;
+        metadata::ImagePtr image;
+    };
+
+    void see_message(const ScenarioSecurity::Message& message);
+    void see_arrival(const trace::kinds::RequestReceived& request);
+    void see_produce(const Asker& asker, const protocol::RequestFrame& request);
+    void see_fetched(const Asker& asker, const Bytes& body, protocol::Version version);
+    void see_committed(const Asker& asker,
+                       const protocol::RequestFrame& request,
+                       const Bytes& body);
+    void note_value(std::uint64_t hash, const std::string& lack);
+    void check_stored(const std::vector<std::uint64_t>& hashes);
+    Asker asker_of(std::int64_t connection);
+
+    // "p1 (User:bob) lacks Write on Topic:orders"; empty if it has this right.
+    std::string lack_of(const Asker& asker,
+                        protocol::AclOperation operation,
+                        protocol::ResourceType type,
+                        const std::string& resource) const;
+
+    const SecuritySpec& spec_;
+    ScenarioCluster& cluster_;
+    Broken broken_;
+    std::map<std::int64_t, Requests> connections_;
+
+    // By a hash of topic and value: why it must not be stored; empty if it may be.
+    std::map<std::uint64_t, std::string> values_;
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,146 @@
+#pragma once
+
+// ConditionEvaluator: computes the values that conditions compare, and evaluates conditions. Values
+// of partitions, groups and quorum members come from trace events, values of clients from the
+// History.
+
+#include "core/trace/event.hpp"
+#include "sim/history/ensemble_history.hpp"
+#include "sim/history/group_history.hpp"
+#include "sim/history/history.hpp"
+#include "sim/history/share_history.hpp"
+#include "sim/language/scenario.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace glasslog::sim {
+
+// The latest values of one partition in the trace. Offsets are -1 until the first event.
+struct PartitionValues {
+    std::int64_t log_start = -1;
+    std::int64_t log_end = -1;
+    std::int64_t high_watermark = -1;
+    std::int64_t synced = 0;
+    std::int64_t held_at = -1;  // the last stable offset, while it is below the high watermark
+    std::int64_t markers = 0;   // appended
+    std::int64_t leader = -1;
+    std::int64_t follower = -1;  // the first of them
+    std::int64_t isr = 0;        // in-sync replicas
+    std::int64_t recoveries = 0;
+    std::int64_t cuts = 0;         // torn tails that recoveries cut off
+    std::int64_t cut_bytes = 0;    // in all of them
+    std::int64_t compactions = 0;  // cleaned segments that have replaced others
+    std::int64_t compacted = 0;    // records that they have removed
+    std::int64_t local_start = 0;
+};
+
+// The latest values of a partition on each of its brokers, its leader and its ISR.
+struct ReplicatedPartition {
+    std::map<NodeId, PartitionValues> replicas;
+    NodeId leader = no_node;
+    NodeId last_leader = no_node;  // also while the partition is offline
+    LeaderEpoch leader_epoch = no_leader_epoch;
+    std::string isr;              // "1,3,2"
+    std::int64_t copied_end = 0;  // of the last segment that was copied to the store
+    std::int64_t remote_reads = 0;
+    std::int64_t starts_from_store = 0;
+
+    void see_leader(const trace::kinds::LeaderChanged& change);
+};
+
+// The latest values of one member of the metadata quorum in the trace.
+struct QuorumMemberValues {
+    std::int64_t epoch = 0;
+    std::int64_t committed = 0;
+    std::int64_t elections = 0;  // elections and pre-votes that it started
+};
+
+class World;
+
+class ConditionEvaluator {
+public:
+    explicit ConditionEvaluator(const History& history) : history_(history) {}
+
+    // Returns true when the event changed a value that conditions can use.
+    bool see(NodeId node, const trace::AnyKind& kind);
+
+    // `bound`: the values of lets and nodes. Empty if a name has no value yet.
+    std::optional<std::int64_t> value(const Term& term,
+                                      const std::map<std::string, std::int64_t>& bound) const;
+    bool holds(const Condition& condition, const std::map<std::string, std::int64_t>& bound) const;
+
+    // Describes the first comparison that does not hold: "log-end(orders-0) == 60, but the left
+    // side was 52 and the right side 60".
+    std::string why_not(const Condition& condition,
+                        const std::map<std::string, std::int64_t>& bound) const;
+
+    // The values of the leader's log; recoveries of all replicas.
+    PartitionValues partition(const std::string& name) const;
+
+    // The brokers that have a replica, except the leader.
+    std::vector<NodeId> followers(const std::string& partition) const;
+
+    // The number of records between the position of a consumer and the log end, over all partitions
+    // that it reads.
+    std::int64_t behind(const std::string& consumer) const;
+
+    // For the functions that measure files and objects.
+    void measure_in(World& world) { world_ = &world; }
+
+    // Registers a partition that a consumer reads, for behind().
+    void reads(const std::string& consumer, TopicPartition partition);
+
+    // Registers the partition of __transaction_state that coordinates a load.
+    void coordinates(const std::string& writer, PartitionIndex partition);
+
+    // True if these partitions have committed all their records.
+    bool are_transaction_states_replicated() const;
+
+    GroupHistory& group_history() { return groups_; }
+
+    const GroupHistory& group_history() const { return groups_; }
+
+    ShareHistory& share_history() { return shares_; }
+
+    const ShareHistory& share_history() const { return shares_; }
+
+    // A function of conditions about a share group.
+    std::int64_t of_queue(const std::string& function, const std::string& group) const;
+
+    EnsembleHistory& ensemble_history() { return ensemble_; }
+
+private:
+    bool see_server(NodeId node, const trace::AnyKind& kind);
+    bool see_transactions(NodeId node, const trace::AnyKind& kind);
+    bool see_tiers(NodeId node, const trace::AnyKind& kind);
+    std::optional<std::int64_t> of_tiers(const Call& call) const;
+    bool holds_for_set(const Comparison& comparison,
+                       const std::map<std::string, std::int64_t>& bound) const;
+    std::int64_t of_group(const std::string& function, const GroupRecord& group) const;
+    std::int64_t call(const Call& call, const std::map<std::string, std::int64_t>& bound) const;
+    std::int64_t of_member(const Call& call,
+                           const std::map<std::string, std::int64_t>& bound) const;
+    std::int64_t of_broker(const std::string& function, NodeId broker) const;
+    std::int64_t of_writer(const std::string& function, const std::string& writer) const;
+    std::int64_t of_topics(const std::string& function, const std::string& creator) const;
+    std::int64_t of_partition(const std::string& function, const PartitionValues& values) const;
+
+    const History& history_;
+    World* world_ = nullptr;
+    GroupHistory groups_;
+    ShareHistory shares_;
+    EnsembleHistory ensemble_;
+    std::map<std::string, ReplicatedPartition> partitions_;
+    std::map<NodeId, QuorumMemberValues> members_;
+    std::map<std::string, std::vector<TopicPartition>> reading_;
+    std::map<std::string, std::string> state_partitions_;  // by load
+};
+
+// Decodes the event if conditions or invariants use its kind; returns monostate otherwise, because
+// most events need no decoding.
+trace::AnyKind decode_if_relevant(const trace::Event& event);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,324 @@
+#include "sim/checkers/history_check.hpp"
+
+#include "core/base/check.hpp"
+#include "sim/properties/anomalies/checker.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace glasslog::sim {
+namespace {
+
+using jepsen::Function;
+using jepsen::Operation;
+using jepsen::Process;
+using jepsen::Type;
+
+// A value is the number of its load in the scenario, times this, plus the number of the record.
+constexpr std::int64_t values_per_load = 1'000'000'000;
+
+class Translator {
+public:
+    Translator(const Scenario& scenario,
+               const History& history,
+               std::function<void(const Operation&)> emit)
+        : scenario_(scenario), history_(history), emit_(std::move(emit)) {}
+
+    void translate() {
+        locate_values();
+        for (const JournalEntry& entry : history_.journal().entries()) {
+            if (entry.what != What::polled || entry.client != polling_ || entry.time != now_)
+                end_poll();
+            now_ = entry.time;
+            translate(entry);
+        }
+        end_poll();
+        for (const LoadSpec& load : scenario_.loads)
+            end_transaction(load.client);
+        if (history_.is_audited()) read_all();
+    }
+
+    jepsen::Names names() const {
+        return {[this](jepsen::Key key) { return partitions_.at(std::size_t(key)).text(); },
+                [this](jepsen::Value value) {
+                    const LoadSpec& load = scenario_.loads.at(std::size_t(value / values_per_load));
+                    return fmt::format("{}/{}", load.client, value % values_per_load);
+                }};
+    }
+
+    bool has_records() const { return !places_.empty(); }
+
+    const std::string& load_of(Process process) const { return loads_.at(std::size_t(process)); }
+
+private:
+    using What = JournalEntry::What;
+
+    struct Client {
+        std::optional<Process> process;  // of its polls and transactions
+        std::vector<Process> idle;       // each record on its way has a process of its own
+        std::map<std::int64_t, Process> sending;
+        const ClientTransaction* transaction = nullptr;
+        jepsen::Poll polled;
+    };
+
+    const LoadSpec* find_load(const std::string& name) const {
+        const auto load = std::ranges::find(scenario_.loads, name, &LoadSpec::client);
+        return load == scenario_.loads.end() ? nullptr : &*load;
+    }
+
+    jepsen::Value value_of(const std::string& producer, std::int64_t number) const {
+        const LoadSpec* const load = find_load(producer);
+        return load == nullptr ? -1 : (load - scenario_.loads.data()) * values_per_load + number;
+    }
+
+    jepsen::Key key_of(const TopicPartition& partition) {
+        const auto [at, is_new] = keys_.try_emplace(partition, std::ssize(partitions_));
+        if (is_new) partitions_.push_back(partition);
+        return at->second;
+    }
+
+    const auto& final_logs() const {
+        return history_.has_transactions() ? history_.visible_log() : history_.log();
+    }
+
+    // The client chooses the partition of a record, so only an acknowledgement or a poll shows it.
+    void locate_values() {
+        for (const JournalEntry& entry : history_.journal().entries()) {
+            const jepsen::Value value = value_of(entry.producer, entry.number);
+            const std::string& topic = entry.partition.topic;
+            if (entry.what == What::polled) locate(value, entry.partition);
+            if (entry.what == What::sent && !history_.is_compacted(topic))
+                places_[value] = key_of({topic, PartitionIndex(0)});
+        }
+        for (const auto& [partition, log] : final_logs()) {
+            for (const AuditedRecord& record : log)
+                locate(value_of(record.producer, record.number), partition);
+        }
+        omit_deleted();
+    }
+
+    // Retention has left a suffix of each log, which is checked.
+    void omit_deleted() {
+        for (const JournalEntry& entry : history_.journal().entries()) {
+            const jepsen::Value value = value_of(entry.producer, entry.number);
+            if (!places_.contains(value)) continue;
+            const ProducedRecord& sent =
+                history_.producers().at(entry.producer).records.at(std::size_t(entry.number));
+            const bool is_deleted = entry.what == What::polled
+                                        ? history_.may_be_deleted(entry.partition, entry.offset)
+                                        : sent.outcome == Outcome::acked &&
+                                              history_.may_be_deleted(sent.partition, sent.offset);
+            if (is_deleted) places_.erase(value);
+        }
+    }
+
+    void locate(jepsen::Value value, const TopicPartition& partition) {
+        if (places_.contains(value)) places_[value] = key_of(partition);
+    }
+
+    Process begin_process(const std::string& client) {
+        loads_.push_back(client);
+        return std::ssize(loads_) - 1;
+    }
+
+    void perform(Operation operation) {
+        const std::vector<jepsen::MicroOperation> parts = operation.parts;
+        if (!parts.empty()) operation.parts = {jepsen::Poll()};
+        emit_(operation);
+        operation.type = Type::ok;
+        operation.parts = parts;
+        emit_(operation);
+    }
+
+    Process process_of(const std::string& name) {
+        std::optional<Process>& process = clients_[name].process;
+        if (process) return *process;
+        process = begin_process(name);
+        const LoadSpec* const load = find_load(name);
+        if (load != nullptr && std::holds_alternative<ProduceLoad>(load->work)) return *process;
+        const bool is_member = load != nullptr && std::holds_alternative<MemberLoad>(load->work);
+        Operation start{now_, *process, Type::invoke};
+        start.function = is_member ? Function::subscribe : Function::assign;
+        for (const auto& [partition, key] : keys_) {
+            if (load == nullptr || partition.topic == load->topic) start.keys.push_back(key);
+        }
+        perform(std::move(start));
+        return *process;
+    }
+
+    void translate(const JournalEntry& entry) {
+        const bool is_end = entry.what == What::started || entry.what == What::transaction_ended;
+        if (is_end) end_transaction(entry.client);
+        if (entry.what == What::started) clients_[entry.client].process.reset();
+        if (is_end) return;
+        if (entry.what == What::polled) return poll(entry);
+        const ClientTransaction* const own =
+            history_.transactions().find(entry.client, entry.number);
+        if (own != nullptr && entry.what == What::sent)
+            return begin_transaction(entry.client, *own);
+        if (own != nullptr || !places_.contains(value_of(entry.client, entry.number))) return;
+        entry.what == What::sent ? send(entry) : complete_send(entry);
+    }
+
+    // Empty for a record that is not a part of the history.
+    std::optional<jepsen::Send> send_of(const std::string& producer,
+                                        std::int64_t number,
+                                        Type type) {
+        const auto place = places_.find(value_of(producer, number));
+        if (place == places_.end()) return std::nullopt;
+        const ProducedRecord& record =
+            history_.producers().at(producer).records.at(std::size_t(number));
+        jepsen::Send sent{place->second, place->first};
+        if (record.outcome != Outcome::acked) return sent;
+        sent.key = key_of(record.partition);
+        if (type != Type::invoke && record.offset != no_offset) sent.offset = record.offset.value();
+        return sent;
+    }
+
+    void send(const JournalEntry& entry) {
+        Client& client = clients_[entry.client];
+        if (client.idle.empty()) client.idle.push_back(begin_process(entry.client));
+        const Process process = client.sending[entry.number] = client.idle.back();
+        client.idle.pop_back();
+        const jepsen::Send sent = *send_of(entry.client, entry.number, Type::invoke);
+        emit_({now_, process, Type::invoke, Function::send, {sent}});
+    }
+
+    // An error does not prove that the record is not stored, and neither does acks=0 that it is.
+    void complete_send(const JournalEntry& entry) {
+        Client& client = clients_[entry.client];
+        const auto sending = client.sending.extract(entry.number);
+        if (sending.empty()) return;
+        const jepsen::Send sent = *send_of(entry.client, entry.number, Type::ok);
+        emit_(
+            {now_, sending.mapped(), sent.offset ? Type::ok : Type::info, Function::send, {sent}});
+        if (sent.offset) client.idle.push_back(sending.mapped());
+    }
+
+    void emit_transaction(const std::string& name, Type type) {
+        Client& client = clients_[name];
+        Operation operation{now_, process_of(name), type, Function::txn};
+        if (!client.transaction->inputs.empty())
+            operation.parts.emplace_back(std::exchange(client.polled, {}));
+        for (std::int64_t at = client.transaction->first; at < client.transaction->end; ++at) {
+            if (const auto sent = send_of(name, at, type)) operation.parts.emplace_back(*sent);
+        }
+        emit_(operation);
+    }
+
+    void begin_transaction(const std::string& name, const ClientTransaction& transaction) {
+        if (clients_[name].transaction == &transaction) return;
+        end_transaction(name);
+        clients_[name].transaction = &transaction;
+        emit_transaction(name, Type::invoke);
+    }
+
+    void end_transaction(const std::string& name) {
+        Client& client = clients_[name];
+        if (client.transaction == nullptr) return;
+        const TransactionOutcome outcome = client.transaction->outcome;
+        const bool is_unknown = outcome == TransactionOutcome::in_doubt;
+        const Type known = outcome == TransactionOutcome::committed ? Type::ok : Type::fail;
+        emit_transaction(name, is_unknown ? Type::info : known);
+        client.transaction = nullptr;
+        if (is_unknown) client.process.reset();
+    }
+
+    // Jepsen's consumers never receive aborted records.
+    bool is_isolated(const std::string& name) const {
+        const LoadSpec* const load = find_load(name);
+        if (!history_.has_transactions()) return true;
+        if (const auto* const member = std::get_if<MemberLoad>(&load->work))
+            return member->is_read_committed;
+        const auto* const consumer = std::get_if<ConsumeLoad>(&load->work);
+        return consumer != nullptr && consumer->is_read_committed;
+    }
+
+    void poll(const JournalEntry& entry) {
+        const jepsen::Value value = value_of(entry.producer, entry.number);
+        if (!places_.contains(value) || !is_isolated(entry.client)) return;
+        Client& client = clients_[entry.client];
+        client.polled.push_back({key_of(entry.partition), entry.offset.value(), value});
+        if (client.transaction == nullptr) polling_ = entry.client;
+    }
+
+    // The records that a client receives at one instant are one poll.
+    void end_poll() {
+        if (polling_.empty()) return;
+        const std::string name = std::exchange(polling_, {});
+        const Process process = process_of(name);
+        jepsen::Poll records = std::exchange(clients_[name].polled, {});
+        perform({now_, process, Type::invoke, Function::poll, {std::move(records)}});
+    }
+
+    void read_all() {
+        constexpr std::size_t poll_records_max = 500;
+        for (const auto& [partition, log] : final_logs()) {
+            for (const AuditedRecord& record : log) {
+                const jepsen::Value value = value_of(record.producer, record.number);
+                if (!places_.contains(value)) continue;
+                jepsen::Poll& polled = clients_[polling_ = "auditor"].polled;
+                polled.push_back({key_of(partition), record.offset.value(), value});
+                if (polled.size() == poll_records_max) end_poll();
+            }
+        }
+        end_poll();
+    }
+
+    const Scenario& scenario_;
+    const History& history_;
+    std::function<void(const Operation&)> emit_;
+    Instant now_;
+    std::map<TopicPartition, jepsen::Key> keys_;
+    std::vector<TopicPartition> partitions_;  // by key
+    std::map<jepsen::Value, jepsen::Key> places_;
+    std::map<std::string, Client> clients_;
+    std::vector<std::string> loads_;  // by process
+    std::string polling_;             // the client whose poll is being collected; may be empty
+};
+
+}  // namespace
+
+bool wants_history_check(const Expectations& expectations) {
+    const auto is_named = [&](const std::string& name) { return expectations.is_named(name); };
+    return is_named(history_promise) || std::ranges::any_of(jepsen::anomaly_names(), is_named);
+}
+
+bool check_history(const Scenario& scenario,
+                   const History& history,
+                   Expectations& expectations,
+                   const std::function<void(const jepsen::Operation&)>& on_operation) {
+    jepsen::Checker checker;
+    Expected<void, std::string> added;
+    Translator translator(scenario, history, [&](const Operation& operation) {
+        if (on_operation) on_operation(operation);
+        if (added) added = checker.add(operation);
+    });
+    translator.translate();
+    if (!added) expectations.problem("the history cannot be checked: " + added.error());
+    if (!added || !history.is_audited()) return true;
+
+    // One loss has several anomalies, so a scenario that expects one of them accepts all.
+    const bool is_expected = std::ranges::any_of(jepsen::anomaly_names(), [&](const auto& name) {
+        return expectations.is_expected_broken(name);
+    });
+    std::map<std::pair<jepsen::AnomalyKind, std::string>, std::pair<std::string, bool>> found;
+    const auto judged = checker.finish([&](const jepsen::Anomaly& anomaly, bool is_allowed) {
+        const std::string& load = translator.load_of(anomaly.process);
+        const auto [at, is_first] = found.try_emplace({anomaly.kind, load});
+        if (is_first)
+            at->second = {load + ": " + describe(anomaly, translator.names()), is_allowed};
+    });
+    CHECK(judged.has_value(), "{}", judged.error());
+    for (const auto& [key, first] : found) {
+        const std::string& name = name_of(key.first);
+        expectations.violate(name, first.first);
+        if (!first.second && !is_expected)
+            expectations.violate(history_promise, name + ": " + first.first);
+    }
+    return translator.has_records();
+}
+
+}  // namespace glasslog::sim

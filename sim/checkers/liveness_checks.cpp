@@ -1,0 +1,164 @@
+#include "sim/checkers/liveness_checks.hpp"
+
+#include "core/metadata/configs/configs.hpp"
+#include "sim/properties/replication/partition_available.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+const std::string quorum_available = "quorum-available";
+const std::string partitions_available = "partitions-available";
+const std::string no_stall = "no-commit-stall";
+
+constexpr Duration check_interval = Duration::milliseconds(250);
+constexpr std::int64_t election_rounds_max = 2;
+
+// One after the other: the voters elect a leader; a broker finds it, asking one at a time; a
+// session ends; a follower connects again, or leaves the ISR.
+Duration recovery_time_max(const broker::Config& config) {
+    const raft::Timing& quorum = config.quorum.timing;
+    const Duration election =
+        quorum.fetch_timeout + quorum.election_timeout * 2 * election_rounds_max;
+    const Duration discovery = quorum.request_timeout * std::ssize(config.quorum.bootstrap_servers);
+    return election + discovery + config.life.session_timeout +
+           std::max(config.replica_lag_max, config.replica_socket_timeout);
+}
+
+}  // namespace
+
+const std::vector<std::string>& liveness_promises() {
+    static const std::vector<std::string> names{quorum_available, partitions_available, no_stall};
+    return names;
+}
+
+LivenessChecks::LivenessChecks(const Scenario& scenario,
+                               ScenarioCluster& cluster,
+                               const ConditionEvaluator& conditions,
+                               Broken broken)
+    : scenario_(scenario),
+      cluster_(cluster),
+      conditions_(conditions),
+      broken_(std::move(broken)),
+      config_(*broker::config_from(server_properties(scenario, scenario.brokers.front()), "")) {
+    check();
+}
+
+void LivenessChecks::check() {
+    World& world = cluster_.world();
+    const Instant now = world.now();
+    world.at(now + check_interval, [this] { check(); });
+    std::map<Shortfall, Instant> earlier = std::exchange(since_, {});
+    const Topology topology = present_topology();
+    const std::size_t fault_count = world.faults().size();
+    if (topology != topology_ || fault_count != fault_count_) earlier.clear();
+    topology_ = topology;
+    fault_count_ = fault_count;
+    std::vector<Shortfall> found = shortfalls();
+    add_stalls(found);
+    for (const Shortfall& shortfall : found) {
+        const Instant since = earlier.try_emplace(shortfall, now).first->second;
+        since_.emplace(shortfall, since);
+        const bool is_stall = shortfall.promise == no_stall;
+        if (now - since > (is_stall ? config_.replica_lag_max / 2 : recovery_time_max(config_)))
+            broken_(shortfall.promise, fmt::format("{} (since {})", shortfall.text, since));
+    }
+}
+
+Topology LivenessChecks::present_topology() {
+    World& world = cluster_.world();
+    std::set<NodeId> live;
+    for (const std::string& name : server_names(scenario_)) {
+        const NodeId node = *world.find_node(name);
+        if (world.is_running(node) && !world.is_paused(node)) live.insert(node);
+    }
+    return {std::move(live), world.faults()};
+}
+
+std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
+    if (!topology_.is_exact() || cluster_.has_damaged_server()) return {};
+    const auto controller = cluster_.controller();
+    if (controller && is_linked_to_majority(*controller)) return partition_shortfalls(*controller);
+    if (!can_elect_controller()) return {};
+    return {{quorum_available, "a majority of the voters is linked, but has no active controller"}};
+}
+
+// The text has the high watermark, so a stall ends when it moves.
+void LivenessChecks::add_stalls(std::vector<Shortfall>& found) {
+    const metadata::ImagePtr image = cluster_.latest_image();
+    if (image == nullptr) return;
+    for (const TopicSpec& spec : scenario_.topics) {
+        const metadata::Topic* const topic = image->find_topic(spec.name);
+        for (std::size_t index = 0; topic != nullptr && index < topic->partitions.size(); ++index) {
+            const std::string partition = fmt::format("{}-{}", spec.name, index);
+            const PartitionValues log = conditions_.partition(partition);
+            const metadata::PartitionState& state = topic->partitions[index];
+            const bool has_majority = 2 * state.isr.size() > state.replicas.size();
+            if (!has_majority || std::max(log.high_watermark, log.log_start) >= log.log_end)
+                continue;
+            found.push_back(
+                {no_stall,
+                 fmt::format("{}: most replicas are in sync, but the high watermark stays at {}",
+                             partition,
+                             log.high_watermark)});
+        }
+    }
+}
+
+std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(NodeId controller) {
+    std::vector<Shortfall> found;
+    const metadata::ImagePtr image = cluster_.metadata(controller)->image();
+    const metadata::ConfigLayers layers{*image, config_.properties, no_node};
+    image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+        const std::int64_t min_isr = metadata::topic_settings(layers, name).min_insync_replicas;
+        for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
+            const metadata::PartitionState& state = topic->partitions[index];
+            const std::string partition = fmt::format("{}-{}", name, index);
+            const PartitionValues log = conditions_.partition(partition);
+            const LeaderProgress leader{
+                .high_watermark = std::max(log.high_watermark, log.log_start),
+                .log_end = log.log_end,
+                .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
+            if (const auto text = partition_available(topology_, controller, state, leader))
+                found.push_back({partitions_available, partition + ": " + *text});
+        }
+    });
+    return found;
+}
+
+// A node whose disk was replaced is no longer the voter with its id.
+std::vector<NodeId> LivenessChecks::running_voters(const raft::VoterSet& voters) {
+    std::vector<NodeId> nodes;
+    for (const raft::Voter& voter : voters.all()) {
+        const raft::State* const state = cluster_.quorum_state(voter.voter_id);
+        if (state != nullptr && voters.contains(state->self)) nodes.push_back(voter.voter_id);
+    }
+    return nodes;
+}
+
+// During a change of the voters, controllers have different sets. Each needs a linked majority.
+bool LivenessChecks::can_elect_controller() {
+    bool has_voter = false;
+    for (const std::string& name : scenario_.controllers) {
+        const raft::State* const state = cluster_.quorum_state(*cluster_.world().find_node(name));
+        if (state == nullptr || !state->is_voter()) continue;
+        const std::vector<NodeId> linked =
+            topology_.largest_clique(running_voters(state->voters()));
+        if (linked.size() < state->voters().majority()) return false;
+        has_voter = true;
+    }
+    return has_voter;
+}
+
+bool LivenessChecks::is_linked_to_majority(NodeId controller) {
+    const raft::VoterSet& voters = cluster_.quorum_state(controller)->voters();
+    std::vector<NodeId> linked = running_voters(voters);
+    std::erase_if(linked, [&](NodeId voter) { return !topology_.are_linked(controller, voter); });
+    return linked.size() >= voters.majority();
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,58 @@
+#pragma once
+
+// LivenessChecks: the cluster must work as far as the present faults allow. The Topology determines
+// what is possible; a promise is broken if the cluster has not achieved this after all its
+// timeouts, and the topology has not changed meanwhile.
+
+#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+#include "sim/world/network/topology.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+// The names of all checks.
+const std::vector<std::string>& liveness_promises();
+
+class LivenessChecks {
+public:
+    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
+
+    // Checks the cluster four times a second from now on. The scenario must have controllers.
+    LivenessChecks(const Scenario& scenario,
+                   ScenarioCluster& cluster,
+                   const ConditionEvaluator& conditions,
+                   Broken broken);
+
+private:
+    // What is possible, but not achieved.
+    struct Shortfall {
+        std::string promise;
+        std::string text;
+
+        friend auto operator<=>(const Shortfall&, const Shortfall&) = default;
+    };
+
+    void check();
+    Topology present_topology();
+    std::vector<Shortfall> shortfalls();
+    void add_stalls(std::vector<Shortfall>& found);
+    std::vector<Shortfall> partition_shortfalls(NodeId controller);
+    std::vector<NodeId> running_voters(const raft::VoterSet& voters);
+    bool can_elect_controller();
+    bool is_linked_to_majority(NodeId controller);
+
+    const Scenario& scenario_;
+    ScenarioCluster& cluster_;
+    const ConditionEvaluator& conditions_;
+    Broken broken_;
+    broker::Config config_;  // of the first broker; all servers have the same timeouts
+    Topology topology_;
+    std::size_t fault_count_ = 0;
+    std::map<Shortfall, Instant> since_;
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,156 @@
+#include "sim/checkers/quorum_checks.hpp"
+
+#include "core/metadata/image/image_records.hpp"
+#include "sim/properties/metadata/acked_topics_kept.hpp"
+#include "sim/properties/metadata/only_committed_visible.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+namespace kinds = trace::kinds;
+
+const std::string images_match = "metadata-log-matching";
+const std::string only_committed = "only-committed-visible";
+const std::string epochs_unique = "broker-epochs";
+const std::string one_controller = "controller-exclusion";
+const std::string topics_kept = "acked-topics-kept";
+
+template <typename Map>
+bool is_unchanged(const Map& before, const Map& after) {
+    bool is_same = true;
+    Map::for_each_change(before, after, [&](const auto&...) { is_same = false; });
+    return is_same;
+}
+
+// True after the no-op records of an idle controller. The bindings name all members, so that a new
+// one does not compile until it is compared here.
+bool has_same_records(const metadata::Image& before, const metadata::Image& after) {
+    const auto& [brokers,
+                 topics,
+                 by_id,
+                 configs,
+                 security,
+                 features,
+                 controllers,
+                 next_producer_id,
+                 offset,
+                 epoch,
+                 controller,
+                 cluster_id] = after;
+    const auto& [quotas, access_rules, scram_credentials, delegation_tokens] = security;
+    return is_unchanged(before.brokers, brokers) && is_unchanged(before.topics, topics) &&
+           is_unchanged(before.topics_by_id, by_id) && is_unchanged(before.configs, configs) &&
+           is_unchanged(before.security.quotas, quotas) &&
+           is_unchanged(before.security.access_rules, access_rules) &&
+           is_unchanged(before.security.scram_credentials, scram_credentials) &&
+           is_unchanged(before.security.delegation_tokens, delegation_tokens) &&
+           before.features == features && before.controllers == controllers &&
+           before.next_producer_id == next_producer_id;
+}
+
+std::uint64_t digest_of_image(const metadata::Image& image) {
+    StableHash hash;
+    for (const Bytes& value : metadata::snapshot_values(image))
+        hash.add(value.view());
+    return hash.value();
+}
+
+}  // namespace
+
+const std::vector<std::string>& quorum_promises() {
+    static const std::vector<std::string> names = [] {
+        std::vector<std::string> all = raft_promises();
+        all.insert(all.end(),
+                   {images_match, only_committed, epochs_unique, one_controller, topics_kept});
+        return all;
+    }();
+    return names;
+}
+
+QuorumChecks::QuorumChecks(ScenarioCluster& cluster, History& history, Broken broken)
+    : cluster_(cluster),
+      history_(history),
+      broken_(std::move(broken)),
+      raft_(
+          cluster.world(),
+          {.voters = cluster.controllers(),
+           .folder = fmt::format("data/{}-0", metadata::metadata_topic),
+           .state_of =
+               [this](NodeId node) {
+                   metadata::Service* const service = cluster_.metadata(node);
+                   return service == nullptr ? nullptr : &service->log().state();
+               },
+           .on_look =
+               [this](NodeId node) { look_at_image(node, *cluster_.metadata(node)->image()); }},
+          [this](const std::string& promise, const std::string& text) { broken_(promise, text); }) {
+}
+
+void QuorumChecks::note(const std::string& promise, const std::optional<std::string>& text) {
+    if (text) broken_(promise, *text);
+}
+
+void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
+    raft_.see(node, kind);
+    kind.match(
+        [&](const kinds::QuorumRoleChanged& e) {
+            members_[node] = {e.epoch, e.role == "leader"};
+            if (e.role == "leader") exclusion_.see_leader(node, e.epoch);
+        },
+        [&](const kinds::QuorumCommitted& e) {
+            const Member& member = members_[node];
+            if (!member.leads) return;
+            committed_end_ = std::max(committed_end_, e.to);
+            exclusion_.see_committed(node, member.epoch, e.to);
+        },
+        [&](const kinds::BatchAppended& e) { see_batch(node, e); },
+        [&](const kinds::MetadataCommitted&) { raft_.plan(node); },
+        [&](const kinds::NodeCrashed&) { members_[node].leads = false; },
+        [&](const kinds::NodeStopped&) { members_[node].leads = false; });
+}
+
+void QuorumChecks::see_batch(NodeId node, const kinds::BatchAppended& batch) {
+    if (batch.topic != metadata::metadata_topic) return;
+    note(one_controller,
+         exclusion_.see_batch(node, batch.leader_epoch, batch.base, batch.is_control));
+}
+
+void QuorumChecks::look_at_image(NodeId node, const metadata::Image& image) {
+    if (image.offset == no_offset) return;
+    note(only_committed, only_committed_visible(node, image.offset + 1, committed_end_));
+    const auto [digested, is_first] = digests_.try_emplace(node);
+    if (is_first || !has_same_records(digested->second.image, image))
+        digested->second = {image, digest_of_image(image)};
+    note(images_match, images_.see_image(node, image.offset, digested->second.digest));
+    image.brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
+        note(epochs_unique,
+             broker_epochs_.see(image.offset, id, broker->epoch, broker->incarnation_id));
+    });
+}
+
+void QuorumChecks::conclude() {
+    raft_.conclude();
+    for (const std::string& name : cluster_.controllers()) {
+        metadata::Service* const service = cluster_.metadata(*cluster_.world().find_node(name));
+        if (service != nullptr)
+            note(topics_kept, acked_topics_kept(history_, name, *service->image()));
+    }
+    count_lost_topics();
+}
+
+void QuorumChecks::count_lost_topics() {
+    for (const auto& [creator, mine] : history_.creators()) {
+        for (std::size_t i = 0; i < mine.topics.size(); ++i) {
+            const std::string name = topic_name(creator, static_cast<std::int64_t>(i));
+            const bool is_lost = std::ranges::any_of(cluster_.controllers(), [&](const auto& node) {
+                auto* const service = cluster_.metadata(*cluster_.world().find_node(node));
+                return service != nullptr && service->image()->find_topic(name) == nullptr;
+            });
+            if (is_lost && mine.topics[i].outcome == Outcome::acked) history_.lost_topic(creator);
+        }
+    }
+}
+
+}  // namespace glasslog::sim

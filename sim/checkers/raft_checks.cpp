@@ -1,0 +1,167 @@
+#include "sim/checkers/raft_checks.hpp"
+
+#include "sim/properties/raft/eventual_leader.hpp"
+#include "sim/properties/raft/leader_completeness.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+namespace kinds = trace::kinds;
+
+const std::string election_safe = "election-safety";
+const std::string one_belief = "never-two-leaders-in-same-epoch";
+const std::string voted_once = "vote-once";
+const std::string logs_match = "log-matching";
+const std::string complete = "leader-completeness";
+const std::string backed = "quorum-backed";
+const std::string leader_comes = "eventual-leader";
+
+constexpr Duration log_check_interval = Duration::milliseconds(1);  // while the log is written
+
+Offset end_of(std::span<const LoggedBatch> log) {
+    return log.empty() ? Offset(0) : log.back().end;
+}
+
+}  // namespace
+
+const std::vector<std::string>& raft_promises() {
+    static const std::vector<std::string>
+        names{election_safe, one_belief, voted_once, logs_match, complete, backed, leader_comes};
+    return names;
+}
+
+void RaftChecks::note(const std::string& promise, const std::optional<std::string>& text) {
+    if (text) broken_(promise, *text);
+}
+
+void RaftChecks::see(NodeId node, const trace::AnyKind& kind) {
+    kind.match([&](const kinds::QuorumRoleChanged& e) { see_role(node, e); },
+               [&](const kinds::QuorumVoteAnswered& e) {
+                   if (!e.is_granted || e.is_pre_vote) return;
+                   note(voted_once, votes_.see_vote(node, e.epoch, e.candidate));
+               },
+               [&](const kinds::QuorumCommitted&) { plan(node); });
+}
+
+void RaftChecks::see_role(NodeId node, const kinds::QuorumRoleChanged& role) {
+    note(one_belief, beliefs_.see_view(node, role.epoch, role.leader));
+    if (role.role != "leader") return;
+    note(election_safe, elections_.see_leader(node, role.epoch));
+    // A leader's vote for itself must be durable by now; before, a power loss may lose it.
+    note(voted_once, votes_.see_vote(node, role.epoch, node));
+    plan(node);
+}
+
+void RaftChecks::plan(NodeId node) {
+    if (planned_.insert(node).second) world_.at(world_.now(), [this, node] { look(node); });
+}
+
+void RaftChecks::look(NodeId node) {
+    planned_.erase(node);
+    const raft::State* const state = quorum_.state_of(node);
+    if (state == nullptr) return;
+    look_at_log(node, *state);
+    if (quorum_.on_look) quorum_.on_look(node);
+}
+
+LogOnDisk& RaftChecks::files_of(NodeId node) {
+    return files_.try_emplace(node, quorum_.folder).first->second;
+}
+
+void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
+    LogOnDisk& files = files_of(node);
+    const std::size_t known = files.read(world_.disk(node), committed_);
+    const std::span<const LoggedBatch> log = files.batches();
+    for (const LoggedBatch& batch : log.subspan(known))
+        note(logs_match, logs_.see_copied(node, batch));
+    // Writes and truncations are still in progress: the files do not match the node's State yet.
+    const bool is_behind =
+        end_of(log) != state.log_end || (!log.empty() && log.back().epoch != state.last_epoch());
+    if (is_behind) {
+        if (planned_.insert(node).second)
+            world_.at(world_.now() + log_check_interval, [this, node] { look(node); });
+        return;
+    }
+    if (state.role == raft::Role::leader) look_at_leader(node, state, log);
+    const Offset upto = std::min(state.high_watermark, end_of(log));
+    note(logs_match, committed_.commit(state.epoch, log, upto));
+    const auto last = std::ranges::find_if(log.rbegin(), log.rend(), [upto](const auto& batch) {
+        return batch.end <= upto;
+    });
+    if (last == log.rend()) return;
+    const auto* const same = committed_.ending_at(last->end);
+    if (same != nullptr && same->batch.chain == last->chain) return;
+    note(logs_match,
+         fmt::format("the records that node {} considers committed below {} differ from those "
+                     "committed there",
+                     node,
+                     last->end));
+}
+
+void RaftChecks::look_at_leader(NodeId node,
+                                const raft::State& state,
+                                std::span<const LoggedBatch> log) {
+    const Offset begin = log.empty() ? Offset(0) : log.front().base;
+    if (complete_.insert(state.epoch).second)
+        note(complete, leader_completeness(state.epoch, log, begin, committed_));
+    if (!state.leading.has_committed) return;
+    const LoggedBatch* const last = batch_ending_at(log, state.high_watermark);
+    if (last == nullptr) return;
+    // The records may have been committed by the previous voters.
+    const auto& history = state.voter_history;
+    if (history.size() > 1) {
+        const Backing before = backing_of(*last, history[history.size() - 2].voters);
+        if (!quorum_backed(node, state.high_watermark, before)) return;
+    }
+    note(backed, quorum_backed(node, state.high_watermark, backing_of(*last, state.voters())));
+}
+
+Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& voters) {
+    Backing backing{0, voters.majority()};
+    for (const raft::Voter& voter : voters.all()) {
+        LogOnDisk& files = files_of(voter.voter_id);
+        DiskImage& disk = world_.disk(voter.voter_id);
+        files.read(disk, committed_);
+        const auto durable = files.durable(disk);
+        const LoggedBatch* const own = batch_ending_at(durable, last.end);
+        const bool is_below = !durable.empty() && durable.front().base >= last.end;
+        if (is_below || (own != nullptr && own->chain == last.chain)) ++backing.durable_count;
+    }
+    return backing;
+}
+
+std::vector<ReplicaView> RaftChecks::views() {
+    std::vector<ReplicaView> views;
+    for (const std::string& name : quorum_.voters) {
+        const NodeId node = *world_.find_node(name);
+        const raft::State* const state = quorum_.state_of(node);
+        if (state == nullptr) continue;
+        ReplicaView view;
+        view.node = node;
+        view.epoch = state->epoch;
+        view.leader = state->leader;
+        view.leads = state->role == raft::Role::leader;
+        views.push_back(view);
+    }
+    return views;
+}
+
+bool RaftChecks::has_common_leader() {
+    const std::vector<ReplicaView> all = views();
+    return all.size() == quorum_.voters.size() && !eventual_leader(all);
+}
+
+void RaftChecks::conclude() {
+    for (const std::string& name : quorum_.voters) {
+        const NodeId node = *world_.find_node(name);
+        look(node);
+        if (quorum_.state_of(node) == nullptr)
+            note(leader_comes,
+                 fmt::format("{} is not running although all faults are healed", name));
+    }
+    note(leader_comes, eventual_leader(views()));
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,78 @@
+#pragma once
+
+// RaftChecks: checks a simulated quorum, of controllers or of ZooKeeper servers, against the
+// theorems of Raft. It reads the trace, the State of each running node, and the log files on each
+// disk. It does this in separate events, never while the code of a node is running.
+
+#include "core/raft/machine/state.hpp"
+#include "core/trace/kinds.hpp"
+#include "sim/checkers/log_on_disk.hpp"
+#include "sim/properties/metadata/never_two_leaders_in_same_epoch.hpp"
+#include "sim/properties/quorum_view.hpp"
+#include "sim/properties/raft/election_safety.hpp"
+#include "sim/properties/raft/log_matching.hpp"
+#include "sim/properties/raft/quorum_backed.hpp"
+#include "sim/properties/raft/vote_once.hpp"
+#include "sim/world/world.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+// The names of all checks.
+const std::vector<std::string>& raft_promises();
+
+class RaftChecks {
+public:
+    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
+
+    struct Quorum {
+        std::vector<std::string> voters;
+        std::string folder;                                        // of the log, on each disk
+        UniqueFunction<const raft::State*(NodeId node)> state_of;  // nullptr: not running
+        UniqueFunction<void(NodeId node)> on_look;  // after the log of a running node was checked
+    };
+
+    RaftChecks(World& world, Quorum quorum, Broken broken)
+        : world_(world), quorum_(std::move(quorum)), broken_(std::move(broken)) {}
+
+    // Only for events of the nodes that have this log. Cheap; may be called from observers.
+    void see(NodeId node, const trace::AnyKind& kind);
+
+    // Checks the node after the current event.
+    void plan(NodeId node);
+
+    // True when all voters run and follow one leader.
+    bool has_common_leader();
+
+    // Called at the end, when all nodes are idle.
+    void conclude();
+
+private:
+    std::vector<ReplicaView> views();
+    void note(const std::string& promise, const std::optional<std::string>& text);
+    void see_role(NodeId node, const trace::kinds::QuorumRoleChanged& role);
+    void look(NodeId node);
+    void look_at_log(NodeId node, const raft::State& state);
+    void look_at_leader(NodeId node, const raft::State& state, std::span<const LoggedBatch> log);
+    Backing backing_of(const LoggedBatch& last, const raft::VoterSet& voters);
+    LogOnDisk& files_of(NodeId node);
+
+    World& world_;
+    Quorum quorum_;
+    Broken broken_;
+    std::map<NodeId, LogOnDisk> files_;
+    std::set<NodeId> planned_;
+    std::set<LeaderEpoch> complete_;  // epochs whose leader was checked
+    ElectionSafety elections_;
+    NeverTwoLeadersInSameEpoch beliefs_;
+    VoteOnce votes_;
+    LogMatching logs_;
+    CommittedPrefix committed_;
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,117 @@
+#include "sim/checkers/zookeeper/mode_checks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+const std::string own_epoch = "broker-epochs";
+const std::string fencing = "controller-fencing";
+const std::string versioned = "partition-epoch-cas";
+const std::string epochs_grow = "leader-epoch-monotonic";
+const std::string sole_controller = "controller-exclusion";
+const std::string blocks_disjoint = "producer-ids-disjoint";
+
+// The number after "key":, with or without quotes; -1 if the key is absent.
+std::int64_t field_of(const std::string& json, const char* key) {
+    const std::string label = fmt::format("\"{}\":", key);
+    const std::size_t at = json.find(label);
+    if (at == std::string::npos) return -1;
+    const std::size_t begin = json.find_first_not_of("\" ", at + label.size());
+    return number_in(json.substr(begin, json.find_first_of("\",}", begin) - begin));
+}
+
+}  // namespace
+
+const std::vector<std::string>& zookeeper_mode_promises() {
+    static const std::vector<std::string> names{own_epoch,
+                                                fencing,
+                                                versioned,
+                                                epochs_grow,
+                                                sole_controller,
+                                                blocks_disjoint};
+    return names;
+}
+
+void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
+    namespace kinds = trace::kinds;
+    kind.match(
+        [&](const kinds::NodeStarted&) { brokers_.erase(node); },
+        [&](const kinds::SessionSeen& e) { brokers_[node].sessions.insert(e.session); },
+        [&](const kinds::TokenChecked& e) {
+            if (!e.is_accepted || e.what == "write") return;
+            std::int64_t& obeyed = brokers_[node].obeyed;
+            if (e.token < obeyed)
+                broken_(fencing,
+                        fmt::format("broker {} accepts {} of controller epoch {} after epoch {}",
+                                    node,
+                                    e.what,
+                                    e.token,
+                                    obeyed));
+            obeyed = std::max(obeyed, e.token);
+        },
+        [&](const kinds::RoleClaimed& e) {
+            if (e.path != controller_path || e.state != "won") return;
+            const NodeId first = winners_.try_emplace(e.token, node).first->second;
+            if (first == node) return;
+            broken_(
+                sole_controller,
+                fmt::format("brokers {} and {} are controllers of epoch {}", first, node, e.token));
+        });
+}
+
+void ModeChecks::see_broker_epoch(NodeId broker, BrokerEpoch epoch) {
+    if (epoch.value() < 0) return;
+    const zk::Zxid zxid(epoch.value());
+    const auto* const znode = model_.find(fmt::format("/brokers/ids/{}", broker), zxid);
+    if (znode != nullptr && znode->stat.czxid == zxid &&
+        brokers_[broker].sessions.contains(znode->stat.ephemeral_owner.value()))
+        return;
+    broken_(own_epoch,
+            fmt::format("broker {} has epoch {}, but its process did not register at this zxid",
+                        broker,
+                        hex(zxid)));
+}
+
+void ModeChecks::see_transaction(const zk::Transaction& transaction) {
+    see_write(transaction, transaction.request);
+    for (const zk::Request& part : transaction.request.parts)
+        see_write(transaction, part);
+}
+
+void ModeChecks::see_write(const zk::Transaction& transaction, const zk::Request& write) {
+    if (!write.data) return;
+    const auto* const now = model_.find(write.path, transaction.zxid);
+    if (now == nullptr || now->stat.mzxid != transaction.zxid) return;  // it has failed
+    const auto* const old = model_.find(write.path, zk::Zxid(transaction.zxid.value() - 1));
+    const std::string before = old == nullptr ? "" : old->data.value_or("");
+    const NodeId writer = history_.client_of(transaction.session.value());
+    if (write.path == "/controller_epoch" && old != nullptr) controller_ = writer;
+    if (write.path.starts_with("/brokers/topics/") && write.path.ends_with("/state"))
+        see_state(write, writer, before);
+    const std::int64_t start = field_of(*write.data, "block_start");
+    const std::int64_t end = field_of(before, "block_end");
+    if (write.path == "/latest_producer_id_block" && end >= 0 && start <= end)
+        broken_(blocks_disjoint,
+                fmt::format("a block begins at {}, but the previous one ends at {}", start, end));
+}
+
+void ModeChecks::see_state(const zk::Request& write, NodeId writer, const std::string& before) {
+    if (writer != controller_)
+        broken_(sole_controller,
+                fmt::format("broker {} writes {} after broker {} has become the controller",
+                            writer,
+                            write.path,
+                            controller_));
+    if (before.empty()) return;
+    if (write.version == zookeeper::any_version)
+        broken_(versioned, fmt::format("broker {} writes {} at any version", writer, write.path));
+    const std::string& after = *write.data;
+    const std::int64_t step = field_of(after, "leader") == field_of(before, "leader") ? 0 : 1;
+    if (field_of(after, "leader_epoch") < field_of(before, "leader_epoch") + step)
+        broken_(epochs_grow, fmt::format("{} changes from {} to {}", write.path, before, after));
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,38 @@
+#pragma once
+
+// SessionsKept, the promise "sessions-kept": no session expires while its client is healthy and can
+// reach the ensemble. Servers may crash and stop at any time: their clients notice it at once, and
+// nobody expires without a leader. Any other fault of the client or of the ensemble excuses an
+// expiry for two session timeouts after its end.
+
+#include "sim/history/ensemble_history.hpp"
+#include "sim/language/scenario.hpp"
+#include "sim/world/world.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace glasslog::sim {
+
+class SessionsKept {
+public:
+    // Looks at the faults ten times a second from now on.
+    SessionsKept(const Scenario& scenario, World& world, const EnsembleHistory& history);
+
+    std::optional<std::string> see(const trace::kinds::SessionChanged& change);
+
+private:
+    void look();
+    bool disturbs(const Fault& fault, NodeId client) const;
+
+    World& world_;
+    const EnsembleHistory& history_;
+    std::set<NodeId> servers_;
+    std::set<NodeId> restricted_;                // clients that cannot use every server
+    std::map<FaultId, Instant> last_active_;     // of faults that have to be healed
+    std::map<std::int64_t, Duration> timeouts_;  // of open sessions
+};
+
+}  // namespace glasslog::sim

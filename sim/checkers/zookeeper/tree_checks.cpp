@@ -1,0 +1,197 @@
+#include "sim/checkers/zookeeper/tree_checks.hpp"
+
+#include "core/base/random.hpp"
+#include "sim/properties/zookeeper/transaction_of.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace glasslog::sim {
+namespace {
+
+const std::string trees_equal = "trees-equal";
+const std::string sessions_kept = "sessions-kept";
+const std::string lock_exclusive = "lock-exclusion";
+const std::string no_herd = "no-herd";
+
+constexpr std::array frame_theorems{zk::Theorem::history_contiguous,
+                                    zk::Theorem::ephemeral_iff_session,
+                                    zk::Theorem::session_monotonic,
+                                    zk::Theorem::watch_before_value,
+                                    zk::Theorem::replies_match_model,
+                                    zk::Theorem::ensemble_serves};
+
+std::string promise_of(zk::Theorem theorem) {
+    std::string promise(name_of(theorem).name);
+    std::ranges::replace(promise, '_', '-');
+    return promise;
+}
+
+zk::TheoremSet wanted_theorems(const std::function<bool(const std::string&)>& is_wanted) {
+    zk::TheoremSet wanted = 0;
+    for (const zk::Theorem theorem : frame_theorems)
+        wanted |= is_wanted(promise_of(theorem)) ? set_of(theorem) : 0;
+    return wanted;
+}
+
+void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& znode) {
+    hash.add(path).add(znode.data.value_or("")).add(std::uint64_t{znode.acl.size()});
+    for (const std::int64_t field : {znode.czxid.value(),
+                                     znode.mzxid.value(),
+                                     znode.pzxid.value(),
+                                     znode.ctime,
+                                     znode.mtime,
+                                     znode.owner.value(),
+                                     znode.ttl_ms})
+        hash.add(static_cast<std::uint64_t>(field));
+    for (const std::int32_t field :
+         {znode.version, znode.aversion, znode.created_count, znode.child_count})
+        hash.add(static_cast<std::uint64_t>(field));
+}
+
+}  // namespace
+
+const std::vector<std::string>& tree_promises() {
+    static const std::vector<std::string> names = [] {
+        std::vector<std::string> all{trees_equal, sessions_kept};
+        for (const zk::Theorem theorem : frame_theorems)
+            all.push_back(promise_of(theorem));
+        return all;
+    }();
+    return names;
+}
+
+const std::vector<std::string>& recipe_promises() {
+    static const std::vector<std::string> names{lock_exclusive, no_herd, "copies-current"};
+    return names;
+}
+
+TreeChecks::TreeChecks(const Scenario& scenario,
+                       World& world,
+                       const EnsembleHistory& history,
+                       const std::function<bool(const std::string& promise)>& is_wanted,
+                       ReportViolation broken)
+    : scenario_(scenario),
+      world_(world),
+      history_(history),
+      broken_(std::move(broken)),
+      theorems_(wanted_theorems(is_wanted)),
+      mode_(theorems_.model(), history, broken_),
+      sessions_kept_(scenario, world, history) {}
+
+EnsembleObservers TreeChecks::observers() {
+    return {
+        .wrap_transport = [this](runtime::Transport& inner) -> runtime::Transport& {
+            return transports_.emplace_back(inner, theorems_, [this] { report_finding(); });
+        },
+        .on_applied =
+            [this](NodeId server, const auto& command, const auto& stamp, const auto& tree) {
+                see_applied(server, command, stamp, tree);
+            },
+        .on_granted = [this](const std::string& znode, zk::Zxid at) { see_granted(znode, at); }};
+}
+
+void TreeChecks::note(const std::string& promise, const std::optional<std::string>& text) {
+    if (text) broken_(promise, *text);
+}
+
+void TreeChecks::report_finding() {
+    if (const auto& finding = theorems_.finding())
+        broken_(promise_of(finding->theorem), finding->text);
+}
+
+void TreeChecks::see(NodeId node, const trace::AnyKind& kind) {
+    namespace kinds = trace::kinds;
+    if (scenario_.is_zookeeper_mode) mode_.see(node, kind);
+    kind.match([&](const kinds::SessionChanged& e) { note(sessions_kept, sessions_kept_.see(e)); },
+               [&](const kinds::TokenChecked& e) { see_write(e); },
+               [&](const kinds::WatchFired& e) { see_wake_up(e); });
+}
+
+void TreeChecks::see_applied(NodeId server,
+                             const zookeeper::Command& command,
+                             const zookeeper::Stamp& stamp,
+                             const zookeeper::Tree& tree) {
+    const zk::Zxid zxid = tree.state().zxid;
+    const bool has_transaction = static_cast<std::uint32_t>(zxid.value()) != 0;
+    if (has_transaction && zxid > theorems_.model().newest()) {
+        const zk::Transaction transaction = zk::transaction_of(command, stamp, tree.state());
+        theorems_.see_transaction(transaction);
+        if (scenario_.is_zookeeper_mode) mode_.see_transaction(transaction);
+    }
+    see_tree(server, tree.state());
+    report_finding();
+}
+
+// The digest omits what changes without a zxid: the connections of sessions, and the configuration.
+void TreeChecks::see_tree(NodeId server, const zookeeper::TreeState& tree) {
+    StableHash hash;
+    tree.znodes.for_each_below("/", [&](std::string_view path, const zookeeper::Znode& znode) {
+        if (path != "/zookeeper/config") add_znode(hash, path, znode);
+    });
+    for (const auto& [id, session] : tree.sessions)
+        hash.add(static_cast<std::uint64_t>(id.value()));
+    theorems_.see_server(server, tree.zxid, zk::ephemerals_of(tree));
+    const auto [first, digest] =
+        digests_.try_emplace(tree.zxid, server, hash.value()).first->second;
+    if (digest == hash.value()) return;
+    broken_(trees_equal,
+            fmt::format("at zxid {} {} and {} have different trees",
+                        hex(tree.zxid),
+                        world_.name_of(first),
+                        world_.name_of(server)));
+}
+
+void TreeChecks::see_granted(const std::string& znode, zk::Zxid at) {
+    Lock& lock = locks_[zk::parent_of(znode)];
+    note(lock_exclusive, lock.exclusion.see_granted(theorems_.model(), znode, at));
+    if (const auto* const found = theorems_.model().find(znode, at))
+        lock.czxids[number_in(znode.substr(znode.rfind('-') + 1))] = found->stat.czxid;
+}
+
+void TreeChecks::see_write(const trace::kinds::TokenChecked& write) {
+    if (write.what != "write" || !write.is_accepted) return;
+    const std::string& writer = world_.name_of(NodeId(write.from));
+    const auto load = std::ranges::find(scenario_.loads, writer, &LoadSpec::client);
+    Lock& lock = locks_[std::get<SessionLoad>(load->work).path];
+    note(lock_exclusive, lock.exclusion.see_accepted(lock.czxids[write.token]));
+}
+
+// A watch that fires at a reconnection has no zxid. Its waiter may no longer be the next one.
+void TreeChecks::see_wake_up(const trace::kinds::WatchFired& event) {
+    if (!event.is_received || event.zxid < 0 || event.event != "NodeDeleted") return;
+    if (!locks_.contains(zk::parent_of(event.path))) return;
+    const std::int64_t first = woken_.try_emplace(event.path, event.session).first->second;
+    if (first == event.session) return;
+    broken_(no_herd,
+            fmt::format("the deletion of {} wakes {} and {}",
+                        event.path,
+                        world_.name_of(history_.client_of(first)),
+                        world_.name_of(history_.client_of(event.session))));
+}
+
+std::optional<std::string> TreeChecks::stale_copy() const {
+    for (const LoadSpec& load : scenario_.loads) {
+        const auto* const session = std::get_if<SessionLoad>(&load.work);
+        const auto* const watch =
+            session == nullptr ? nullptr : std::get_if<WatchWork>(&session->work);
+        const NodeId node = *world_.find_node(load.client);
+        if (watch == nullptr || !world_.is_running(node)) continue;
+        const bool is_count =
+            watch->is_of_children && history_.of_znode("exists", session->path) == 1;
+        const std::int64_t stored =
+            history_.of_znode(is_count ? "children" : "data", session->path);
+        const std::int64_t copy = history_.client(node).copy;
+        if (copy != stored)
+            return fmt::format("{} has the value {}, but {} has {}",
+                               load.client,
+                               copy,
+                               session->path,
+                               stored);
+    }
+    return std::nullopt;
+}
+
+}  // namespace glasslog::sim

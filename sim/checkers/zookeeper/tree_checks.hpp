@@ -1,0 +1,74 @@
+#pragma once
+
+// TreeChecks: checks the trees of the servers, the frames of the clients, and the locks against the
+// theorems in sim/properties/zookeeper; in ZooKeeper mode also what the controllers do.
+
+#include "sim/checkers/zookeeper/mode_checks.hpp"
+#include "sim/checkers/zookeeper/sessions_kept.hpp"
+#include "sim/cluster/observed_transport.hpp"
+#include "sim/cluster/scenario_ensemble.hpp"
+#include "sim/properties/zookeeper/lock_exclusion.hpp"
+
+#include <deque>
+#include <map>
+#include <optional>
+
+namespace glasslog::sim {
+
+// The names of the checks of the ensemble itself.
+const std::vector<std::string>& tree_promises();
+
+// Those of the programs of its clients.
+const std::vector<std::string>& recipe_promises();
+
+class TreeChecks {
+public:
+    // is_wanted: whether the scenario has this promise. Of the theorems about frames, only the
+    // first violation of a wanted one is reported.
+    TreeChecks(const Scenario& scenario,
+               World& world,
+               const EnsembleHistory& history,
+               const std::function<bool(const std::string& promise)>& is_wanted,
+               ReportViolation broken);
+
+    EnsembleObservers observers();
+
+    void see(NodeId node, const trace::AnyKind& kind);
+
+    ModeChecks& mode() { return mode_; }
+
+    // Describes a running reader whose copy differs from its znode.
+    std::optional<std::string> stale_copy() const;
+
+private:
+    struct Lock {
+        zk::LockExclusion exclusion;
+        std::map<std::int64_t, zk::Zxid> czxids;  // by token
+    };
+
+    void see_applied(NodeId server,
+                     const zookeeper::Command& command,
+                     const zookeeper::Stamp& stamp,
+                     const zookeeper::Tree& tree);
+    void see_tree(NodeId server, const zookeeper::TreeState& tree);
+    void see_granted(const std::string& znode, zk::Zxid at);
+    void see_write(const trace::kinds::TokenChecked& write);
+    void see_wake_up(const trace::kinds::WatchFired& event);
+    void report_finding();
+    void note(const std::string& promise, const std::optional<std::string>& text);
+
+    const Scenario& scenario_;
+    World& world_;
+    const EnsembleHistory& history_;
+    ReportViolation broken_;
+    zk::EnsembleChecks theorems_;
+    ModeChecks mode_;
+    SessionsKept sessions_kept_;
+    std::deque<ObservedTransport> transports_;  // of all incarnations
+    std::map<zk::Zxid, std::pair<NodeId, std::uint64_t>>
+        digests_;                                // of the first tree with the zxid
+    std::map<std::string, Lock> locks_;          // by path
+    std::map<std::string, std::int64_t> woken_;  // the session, by the deleted znode of a lock
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,132 @@
+// Creates the program of each kind of load; a part of ScenarioCluster.
+
+#include "core/base/overloaded.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+#include "sim/mistakes/scenario_mistakes.hpp"
+#include "sim/workloads/ecosystem/job_program.hpp"
+#include "sim/workloads/ecosystem/registry_program.hpp"
+#include "sim/workloads/ecosystem/source_program.hpp"
+#include "sim/workloads/member_program.hpp"
+#include "sim/workloads/pipeline_program.hpp"
+#include "sim/workloads/reassign_program.hpp"
+#include "sim/workloads/streams_program.hpp"
+#include "sim/workloads/transactional_program.hpp"
+#include "sim/workloads/worker_program.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+// With the default, a broker without power could block a ReassignLoad for the whole run.
+std::optional<Duration> request_timeout_of(const LoadSpec& load) {
+    using Timeout = std::optional<Duration>;
+    return std::visit(
+        overloaded{[](const ProduceLoad& work) { return Timeout(work.request_timeout); },
+                   [](const ConsumeLoad& work) { return Timeout(work.request_timeout); },
+                   [](const MemberLoad& work) { return Timeout(work.request_timeout); },
+                   [](const WorkerLoad& work) { return Timeout(work.request_timeout); },
+                   [](const ReassignLoad&) { return Timeout(Duration::seconds(2)); },
+                   [](const PipelineLoad&) { return Timeout(Duration::seconds(2)); },
+                   [](const auto&) { return Timeout(); }},
+        load.work);
+}
+
+std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
+                                            const client::ClusterConfig& cluster,
+                                            const LoadSpec& load,
+                                            const Scenario& scenario,
+                                            History& history) {
+    const auto& member = std::get<MemberLoad>(load.work);
+    if (member.protocol == "streams") {
+        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
+        return std::make_unique<StreamsProgram>(runtime, cluster, load, *topic);
+    }
+    if (!member.output.empty())
+        return std::make_unique<ProcessorProgram>(runtime, cluster, load, scenario, history);
+    return std::make_unique<MemberProgram>(runtime, cluster, load, history);
+}
+
+}  // namespace
+
+std::unique_ptr<LoadProgram> ScenarioCluster::voters_program(const LoadSpec& load,
+                                                             const runtime::Runtime& runtime,
+                                                             client::ClusterConfig cluster) {
+    cluster.bootstrap.clear();
+    std::vector<VotersProgram::Member> members;
+    for (const std::string& name : scenario_.controllers) {
+        cluster.bootstrap.push_back({name, controller_port});
+        members.push_back({*world_.find_node(name), {"CONTROLLER", name, controller_port}});
+    }
+    return std::make_unique<VotersProgram>(runtime, cluster, std::move(members), load, history_);
+}
+
+std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
+                                                           const runtime::Runtime& runtime) {
+    client::ClusterConfig cluster = client_config_;
+    cluster.client_id = load.client;
+    cluster.request_timeout = request_timeout_of(load).value_or(cluster.request_timeout);
+    for (runtime::Endpoint& broker : cluster.bootstrap) {
+        if (scenario_.security.plaintext.contains(load.client)) broker.port = plaintext_port;
+    }
+    const auto topic = std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
+    const EnsembleRules rules = ensemble_rules_with(scenario_.mistake);
+    using Made = std::unique_ptr<LoadProgram>;
+    return std::visit(
+        overloaded{
+            [&](const TopicsLoad&) -> Made {
+                return std::make_unique<TopicsProgram>(runtime, cluster, load, history_);
+            },
+            [&](const ProduceLoad& work) -> Made {
+                if (work.transaction_records > 0)
+                    return std::make_unique<TransactionProgram>(runtime,
+                                                                cluster,
+                                                                load,
+                                                                scenario_,
+                                                                history_);
+                return std::make_unique<ProducerProgram>(runtime, cluster, load, history_);
+            },
+            [&](const ConsumeLoad&) -> Made {
+                return std::make_unique<ConsumerProgram>(runtime,
+                                                         cluster,
+                                                         load,
+                                                         topic->partitions,
+                                                         history_);
+            },
+            [&](const MemberLoad&) {
+                return member_program(runtime, cluster, load, scenario_, history_);
+            },
+            [&](const WorkerLoad&) -> Made {
+                return std::make_unique<WorkerProgram>(runtime, cluster, load);
+            },
+            [&](const PipelineLoad&) -> Made {
+                return std::make_unique<PipelineProgram>(runtime, cluster, load, history_);
+            },
+            [&](const SourceLoad&) -> Made {
+                return std::make_unique<SourceProgram>(runtime, cluster, load, history_);
+            },
+            [&](const JobLoad&) -> Made {
+                return std::make_unique<JobProgram>(runtime, cluster, load, history_);
+            },
+            [&](const RegistryLoad&) -> Made {
+                return std::make_unique<RegistryProgram>(runtime, cluster, load, history_);
+            },
+            [&](const SessionLoad&) { return ensemble_.load_program(load, runtime, rules); },
+            [&](const ResourceLoad&) { return ensemble_.load_program(load, runtime, rules); },
+            [&](const VotersLoad&) { return voters_program(load, runtime, cluster); },
+            [&](const ReassignLoad&) -> Made {
+                std::vector<NodeId> brokers;
+                for (const std::string& name : scenario_.brokers)
+                    brokers.push_back(*world_.find_node(name));
+                return std::make_unique<ReassignProgram>(runtime,
+                                                         cluster,
+                                                         std::move(brokers),
+                                                         *topic,
+                                                         load,
+                                                         history_);
+            }},
+        load.work);
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,70 @@
+// The steps of an operator; declared in scenario_cluster.hpp.
+
+#include "core/broker/reactor.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+#include "sim/language/parser/security_parser.hpp"
+
+#include <algorithm>
+
+namespace glasslog::sim {
+
+OperatorProgram& ScenarioCluster::operator_client() {
+    if (!world_.find_node("operator")) {
+        const auto program = [this](std::vector<runtime::Runtime> reactors) {
+            return std::make_unique<OperatorProgram>(
+                security_.secured("operator", reactors.front()),
+                client_config_);
+        };
+        NodeConfig config;
+        config.name = "operator";
+        config.role = "admin";
+        world_.start(world_.add_node(config, program));
+    }
+    return dynamic_cast<OperatorProgram&>(*world_.program(*world_.find_node("operator")));
+}
+
+void ScenarioCluster::move_replicas(NodeId node) {
+    auto* const program = dynamic_cast<BrokerProgram*>(world_.program(node));
+    if (program == nullptr || !program->is_ready() || !program->reactor(0).is_ready()) return;
+    const auto count = static_cast<std::size_t>(scenario_.directories);
+    for (std::int32_t i = 0; i < scenario_.reactors; ++i) {
+        program->reactor(0).tell(ReactorId(i), [count](broker::Reactor& there) {
+            for (const replication::LogSize& log : there.replicas().log_sizes())
+                there.replicas().move(log.partition, (log.wanted + 1) % count);
+        });
+    }
+}
+
+void ScenarioCluster::change_acl(const AclStep& step) {
+    world_.emit(no_node, trace::kinds::FaultInjected{print_acl_step(step)});
+    operator_client().change_acl(step);
+}
+
+void ScenarioCluster::grow(const GrowStep& step) {
+    TopicSpec& topic = *std::ranges::find(scenario_.topics, step.topic, &TopicSpec::name);
+    operator_client().grow(step, [&topic, step] { topic.partitions = step.partitions; });
+}
+
+void ScenarioCluster::configure(const SetTopicStep& step) {
+    if (!are_topics_created()) {
+        const Instant later = world_.now() + Duration::milliseconds(10);
+        return world_.at(later, [this, step] { configure(step); });
+    }
+    if (has_retention(step.configs)) history_.topic_deletes(step.topic);
+    if (has_compaction(step.configs)) history_.topic_compacts(step.topic);
+    operator_client().configure(step);
+}
+
+void ScenarioCluster::configure(const SetProducerStep& step) {
+    LoadSpec& load = *std::ranges::find(scenario_.loads, step.producer, &LoadSpec::client);
+    ProduceLoad& work = std::get<ProduceLoad>(load.work);
+    if (!step.acks.empty()) work.acks = step.acks;
+    if (step.rate_per_second) {
+        work.rate_per_second = *step.rate_per_second;
+        work.every.reset();
+    }
+    if (auto* const producer = dynamic_cast<ProducerProgram*>(running_load(load)))
+        producer->change(work);
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,58 @@
+#include "sim/cluster/machine_checks.hpp"
+
+#include "core/coordinator/share/machine/share_partition.hpp"
+#include "core/coordinator/transaction/machine/coordinator.hpp"
+#include "core/metadata/controller/invariants.hpp"
+#include "core/raft/machine/raft.hpp"
+
+#include <fmt/format.h>
+
+namespace glasslog::sim {
+
+raft::StepObserver quorum_observer(const std::string& name,
+                                   const std::function<void(const BrokenRule&)>& report) {
+    return [name, report](const raft::Mark& before, const raft::State& after) {
+        auto broken = raft::check_step(before, after);
+        if (!broken) broken = raft::check_invariants(after);
+        if (!broken) return;
+        report({"raft-invariants", "quorum node on " + name, *std::move(broken)});
+    };
+}
+
+void check_machines(broker::BrokerRules& rules,
+                    const std::string& name,
+                    const std::function<void(const BrokenRule&)>& report) {
+    rules.on_partition_step = [name, report](const std::string& topic,
+                                             PartitionIndex index,
+                                             const replication::Mark& before,
+                                             const replication::State& after) {
+        auto broken = replication::check_step(before, after);
+        if (!broken) broken = replication::check_invariants(after);
+        if (!broken) return;
+        report({"partition-invariants",
+                fmt::format("partition {}-{} on {}", topic, index, name),
+                *std::move(broken)});
+    };
+    rules.on_quorum_step = quorum_observer(name, report);
+    rules.on_transaction_step = [name, report](const coordinator::transaction::State& state) {
+        const auto broken = check_invariants(state);
+        if (!broken) return;
+        report(
+            {"transaction-invariants", "transaction coordinator on " + name, std::string(*broken)});
+    };
+    rules.on_share_step = [name, report](const coordinator::share::PartitionStep& step) {
+        auto broken = check_step(step.before, step.after);
+        if (!broken) broken = check_invariants(step.after);
+        if (!broken) return;
+        report({"share-invariants",
+                fmt::format("share partition {} on {}", step.key.text(), name),
+                std::string(*broken)});
+    };
+    rules.on_controller_step = [name, report](const metadata::ControllerStep& step) {
+        auto broken = metadata::check(step);
+        if (!broken) return;
+        report({"controller-invariants", "controller on " + name, *std::move(broken)});
+    };
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,38 @@
+#pragma once
+
+// ObservedTransport: the transport of a ZooKeeper client, which shows every frame to the theorems
+// at the moment when the client writes or reads it. It changes neither bytes nor times.
+
+#include "core/runtime/transport.hpp"
+#include "sim/language/server_properties.hpp"
+#include "sim/properties/zookeeper/ensemble_checks.hpp"
+
+#include <functional>
+
+namespace glasslog::sim {
+
+class ObservedTransport final : public runtime::Transport {
+public:
+    // on_frames: called after `checks` has seen some frames.
+    ObservedTransport(runtime::Transport& inner,
+                      zk::EnsembleChecks& checks,
+                      std::function<void()> on_frames)
+        : inner_(inner), checks_(checks), on_frames_(std::move(on_frames)) {}
+
+    Expected<std::unique_ptr<runtime::Listener>, IoError> listen(
+        const runtime::ListenerConfig& config) override {
+        return inner_.listen(config);
+    }
+
+    // Only connections to ensemble_port are observed.
+    void connect(const runtime::Endpoint& endpoint, ConnectDone done) override;
+
+private:
+    class Connection;
+
+    runtime::Transport& inner_;
+    zk::EnsembleChecks& checks_;
+    std::function<void()> on_frames_;
+};
+
+}  // namespace glasslog::sim

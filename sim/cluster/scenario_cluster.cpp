@@ -1,0 +1,473 @@
+#include "sim/cluster/scenario_cluster.hpp"
+
+#include "core/base/check.hpp"
+#include "core/base/overloaded.hpp"
+#include "core/coordinator/group/driver/service.hpp"
+#include "core/metadata/driver/bootstrap.hpp"
+#include "core/metadata/driver/service.hpp"
+#include "core/metadata/image/features.hpp"
+#include "core/metadata/image/releases.hpp"
+#include "core/trace/log.hpp"
+#include "sim/mistakes/scenario_mistakes.hpp"
+#include "sim/world/sim_store.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr const char* copy_suffix = "-copy";
+
+WorldConfig world_config(const Scenario& scenario, std::uint64_t seed, Chooser choose) {
+    WorldConfig config;
+    config.seed = seed;
+    config.choose = std::move(choose);
+    config.network.latency = scenario.latency;
+    return config;
+}
+
+bool is_one_of(const std::vector<std::string>& names, const std::string& name) {
+    return std::ranges::find(names, name) != names.end();
+}
+
+const metadata::Release& release_named(const std::string& name) {
+    return *(name.empty() ? metadata::find_release(metadata::default_metadata_version)
+                          : metadata::find_release(name));
+}
+
+NodeConfig node_config(const std::string& name, const std::string& role) {
+    NodeConfig config;
+    config.name = name;
+    config.role = role;
+    return config;
+}
+
+}  // namespace
+
+PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string& group) {
+    const std::string& name = scenario.brokers.front();
+    const auto config = broker::config_from(server_properties(scenario, name), name);
+    const auto count = static_cast<std::size_t>(config->groups.offsets.partition_count);
+    return coordinator::partition_of(group, count);
+}
+
+PartitionIndex transaction_partition_of(const Scenario& scenario, const std::string& id) {
+    const std::string& name = scenario.brokers.front();
+    const auto config = broker::config_from(server_properties(scenario, name), name);
+    const auto count = static_cast<std::size_t>(config->transactions.topic.partition_count);
+    return coordinator::partition_of(id, count);
+}
+
+ScenarioCluster::ScenarioCluster(const Scenario& scenario,
+                                 std::uint64_t seed,
+                                 History& history,
+                                 EnsembleHistory& sessions,
+                                 Chooser choose)
+    : scenario_(scenario),
+      history_(history),
+      ensemble_(scenario_, world_, sessions),
+      security_(scenario_, world_),
+      world_(world_config(scenario, seed, std::move(choose))) {
+    for (const std::string& name : scenario_.brokers) {
+        if (!is_one_of(scenario_.late_brokers, name))
+            client_config_.bootstrap.push_back({name, broker_port});
+    }
+    for (const std::string& name : server_names(scenario_))
+        add_server(name);
+    for (const std::string& name : server_names(scenario_)) {
+        if (!scenario_.controllers.empty()) format(name);
+    }
+    for (const std::string& name : scenario_.ensemble)
+        add_zookeeper_server(name);
+    if (!scenario_.brokers.empty()) add_admin();
+    for (const LoadSpec& load : scenario_.loads)
+        add_load(load);
+    if (!scenario_.brokers.empty()) add_auditor();
+}
+
+void ScenarioCluster::add_server(const std::string& name) {
+    names_.push_back(name);
+    add_broker_node(name, server_properties(scenario_, name));
+}
+
+void ScenarioCluster::add_zookeeper_server(const std::string& name) {
+    names_.push_back(name);
+    NodeConfig config = node_config(name, "zookeeper");
+    config.disk = scenario_.disk;
+    world_.add_node(config, [this, name](std::vector<runtime::Runtime> reactors) {
+        const auto ended = [this, name](bool has_started, const IoError& error) {
+            end_broker(name, has_started ? BrokerEnd::failed_later : BrokerEnd::never_ready, error);
+        };
+        stopping_.erase(*world_.find_node(name));
+        EnsembleRules rules = ensemble_rules_with(mistake_of(name));
+        rules.server.on_quorum_step = quorum_observer(name, broken_rule_);
+        return ensemble_.server_program(name, reactors.front(), std::move(rules), ended);
+    });
+}
+
+void ScenarioCluster::add_broker_node(const std::string& name,
+                                      const broker::Properties& properties) {
+    const bool is_controller = is_one_of(scenario_.controllers, name);
+    const bool is_broker = is_one_of(scenario_.brokers, name) || !is_controller;
+    NodeConfig config = node_config(name, is_broker ? "broker" : "controller");
+    config.reactors = is_broker ? scenario_.reactors : 1;
+    config.disk = scenario_.disk;
+    auto parsed = broker::config_from(properties, name);
+    CHECK(parsed.has_value(), "the parser has checked it");
+    security_.configure(*parsed);
+    world_.add_node(
+        config,
+        [this, name, settings = *std::move(parsed)](std::vector<runtime::Runtime> reactors) {
+            const auto ended = [this, name](BrokerEnd end, const IoError& error) {
+                end_broker(name, end, error);
+            };
+            stopping_.erase(*world_.find_node(name));
+            broker::BrokerRules rules = rules_of(name);
+            check_machines(rules, name, broken_rule_);
+            std::vector<runtime::Runtime> observed;
+            for (runtime::Runtime& reactor : reactors) {
+                if (has_store(scenario_)) reactor.store = &world_.store().attach(reactor);
+                observed.push_back(security_.secured(name, ensemble_.observed(reactor)));
+            }
+            return std::make_unique<BrokerProgram>(std::move(observed), settings, rules, ended);
+        });
+}
+
+Uuid ScenarioCluster::draw_id(const std::string& entity) {
+    const std::uint64_t high = world_.draw(no_node, "format", entity);
+    const std::uint64_t low = world_.draw(no_node, "format", entity);
+    return Uuid::version_4(high, low);
+}
+
+// Formats the data directory before the run starts. All nodes get the same cluster id.
+void ScenarioCluster::format(const std::string& name) {
+    if (cluster_id_.empty()) {
+        cluster_id_ = draw_id("cluster").text();
+        for (const std::string& one : scenario_.controllers)
+            voters_.voters.push_back({*world_.find_node(one),
+                                      draw_id(one),
+                                      {{"CONTROLLER", one, controller_port}},
+                                      {0, 1}});
+    }
+    const NodeId node = *world_.find_node(name);
+    const auto own = std::ranges::find(voters_.voters, node, &raft::Voter::voter_id);
+    const bool is_voter = own != voters_.voters.end();
+    format_as(name, is_voter ? own->voter_directory_id : draw_id(name), is_voter);
+}
+
+// Writes the files of `glasslog storage format`.
+void ScenarioCluster::format_as(const std::string& name, const Uuid& directory_id, bool is_voter) {
+    const NodeId node = *world_.find_node(name);
+    const auto levels = metadata::initial_levels(release_named(scenario_.release), {});
+    CHECK(levels.has_value(), "the default feature levels are valid");
+    metadata::Formatting formatting;
+    formatting.meta = {cluster_id_, node, directory_id};
+    formatting.records = metadata::level_records(*levels);
+    for (const metadata::Record& record : security_.bootstrap_records())
+        formatting.records.push_back(record);
+    if (is_voter) formatting.voters = voters_;
+    formatting.now = WorldConfig{}.wall_start.milliseconds();
+    for (const metadata::FormattedFile& file : metadata::formatted_files(formatting))
+        world_.disk(node).put("data/" + file.name, file.content);
+    for (std::int32_t i = 2; is_one_of(scenario_.brokers, name) && i <= scenario_.directories;
+         ++i) {
+        const std::string text =
+            storage::encode_meta_properties({cluster_id_, node, draw_id(name)});
+        world_.disk(node).put(fmt::format("data{}/meta.properties", i),
+                              Bytes::copy_of(as_bytes(text)));
+    }
+}
+
+bool ScenarioCluster::clone(const std::string& name) {
+    const std::string copy = name + copy_suffix;
+    const auto earlier = world_.find_node(copy);
+    if (earlier && world_.is_running(*earlier)) return false;
+    if (!earlier) add_copy(name, copy);
+    const NodeId node = *world_.find_node(copy);
+    world_.disk(node) = world_.disk(*world_.find_node(name));
+    world_.disk(node).drop_pins();
+    world_.restart(node);
+    return true;
+}
+
+void ScenarioCluster::add_copy(const std::string& name, const std::string& copy) {
+    broker::Properties properties = server_properties(scenario_, name);
+    for (const char* const key : {"listeners", "advertised.listeners"}) {
+        std::string& value = properties[key];
+        const std::string host = "//" + name + ":";
+        for (auto at = value.find(host); at != std::string::npos; at = value.find(host, at + 1))
+            value.replace(at, host.size(), "//" + copy + ":");
+    }
+    add_broker_node(copy, properties);
+}
+
+void ScenarioCluster::end_clone(const std::string& name) {
+    if (!has_running_copy(name)) return;
+    ignore(world_.power_loss(*world_.find_node(name + copy_suffix), CrashModel{}),
+           "nothing reads the disk of a copy");
+}
+
+void ScenarioCluster::end_clones() {
+    for (const std::string& name : server_names(scenario_))
+        end_clone(name);
+}
+
+bool ScenarioCluster::has_running_copy(const std::string& name) {
+    const auto copy = world_.find_node(name + copy_suffix);
+    return copy && world_.is_running(*copy);
+}
+
+void ScenarioCluster::wipe(const std::string& name) {
+    const NodeId node = *world_.find_node(name);
+    ignore(world_.power_loss(node, CrashModel{}), "all data is lost anyway");
+    world_.disk(node) = DiskImage();
+    if (!scenario_.controllers.empty() && !ensemble_.has_server(node))
+        format_as(name, draw_id(name), false);
+}
+
+void ScenarioCluster::backup(const std::string& name) {
+    DiskImage& copy = backups_[name];
+    copy = world_.disk(*world_.find_node(name));
+    copy.drop_pins();
+}
+
+bool ScenarioCluster::restore(const std::string& name) {
+    const auto copy = backups_.find(name);
+    if (copy == backups_.end()) return false;
+    const NodeId node = *world_.find_node(name);
+    ignore(world_.power_loss(node, CrashModel{}), "the disk is replaced");
+    world_.disk(node) = copy->second;
+    return true;
+}
+
+void ScenarioCluster::upgrade(const std::string& name, const std::string& release) {
+    upgraded_[name] = release;
+    stop(*world_.find_node(name));
+}
+
+std::string ScenarioCluster::mistake_of(const std::string& name) const {
+    return upgraded_.contains(name) ? "" : scenario_.mistake;
+}
+
+broker::BrokerRules ScenarioCluster::rules_of(const std::string& name) const {
+    const auto upgraded = upgraded_.find(name);
+    const bool is_upgraded = upgraded != upgraded_.end();
+    broker::BrokerRules rules = rules_with(mistake_of(name));
+    rules.metadata_version_max =
+        release_named(is_upgraded ? upgraded->second : scenario_.release).level;
+    return rules;
+}
+
+// True if the cluster has finalized a metadata.version that the server's release does not support.
+bool ScenarioCluster::is_outdated(const std::string& name) {
+    return std::ranges::any_of(server_names(scenario_), [&](const std::string& other) {
+        return metadata_version(*world_.find_node(other)) > rules_of(name).metadata_version_max;
+    });
+}
+
+bool ScenarioCluster::has_damaged_server() {
+    return std::ranges::any_of(all_server_names(scenario_), [this](const std::string& name) {
+        return has_disk_fault(*world_.find_node(name)) || has_running_copy(name);
+    });
+}
+
+// True when a fault made the node's disk fail or return wrong data.
+bool ScenarioCluster::has_disk_fault(NodeId node) {
+    return std::ranges::any_of(world_.faults(), [node](const FaultReport& report) {
+        return std::visit(overloaded{[node](const FullDisk& f) { return f.node == node; },
+                                     [node](const FailSync& f) { return f.node == node; },
+                                     [node](const BitRot& f) { return f.node == node; },
+                                     [node](const DeadDisk& f) { return f.node == node; },
+                                     [node](const FailRead& f) { return f.node == node; },
+                                     [node](const NoDescriptors& f) { return f.node == node; },
+                                     [](const auto&) { return false; }},
+                          report.fault);
+    });
+}
+
+// A broker whose disk failed is crashed: the scenario may restart it, and the promises are still
+// checked. A broker is also rejected while a copy of it has its place in the cluster, or if its
+// release is too old. Without such a fault, the end of a broker is a problem.
+void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {
+    const NodeId node = *world_.find_node(name);
+    if (name.ends_with(copy_suffix)) {
+        world_.at(world_.now(), [this, node] { world_.crash(node); });
+        return;
+    }
+    if (!has_disk_fault(node) && !has_running_copy(name) && !is_outdated(name)) {
+        const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";
+        problems_.push_back(
+            fmt::format("{} {} although its disk has no fault: {}", name, what, error.text()));
+    }
+    end_process(name, ensemble_.has_server(node) ? "zookeeper" : "broker", error.text());
+}
+
+void ScenarioCluster::end_process(const std::string& name,
+                                  const char* room,
+                                  const std::string& reason) {
+    const NodeId node = *world_.find_node(name);
+    const std::string text = fmt::format("{} ended: {}", name, reason);
+    world_.at(world_.now(), [this, node, room, text] {
+        const auto level = static_cast<std::int8_t>(trace::LogLevel::error);
+        world_.emit(node, trace::kinds::LogLine{level, room, text});
+        world_.crash(node);
+    });
+}
+
+void ScenarioCluster::add_admin() {
+    world_.add_node(node_config("admin", "admin"), [this](std::vector<runtime::Runtime> reactors) {
+        return std::make_unique<AdminProgram>(security_.secured("admin", reactors.front()),
+                                              client_config_,
+                                              scenario_.topics,
+                                              [this](std::optional<std::string> problem) {
+                                                  if (problem) problems_.push_back(*problem);
+                                                  world_.at(world_.now(),
+                                                            [this] { start_loads(); });
+                                              });
+    });
+}
+
+void ScenarioCluster::add_load(const LoadSpec& load) {
+    names_.push_back(load.client);
+    const char* const role = std::visit(overloaded{[](const ProduceLoad&) { return "producer"; },
+                                                   [](const ConsumeLoad&) { return "consumer"; },
+                                                   [](const MemberLoad&) { return "consumer"; },
+                                                   [](const WorkerLoad&) { return "consumer"; },
+                                                   [](const SourceLoad&) { return "connector"; },
+                                                   [](const JobLoad&) { return "job"; },
+                                                   [](const RegistryLoad&) { return "registry"; },
+                                                   [](const SessionLoad&) { return "client"; },
+                                                   [](const ResourceLoad&) { return "resource"; },
+                                                   [](const auto&) { return "admin"; }},
+                                        load.work);
+    world_.add_node(node_config(load.client, role),
+                    [this, &load](std::vector<runtime::Runtime> reactors) {
+                        stopping_.erase(*world_.find_node(load.client));
+                        auto program =
+                            load_program(load, security_.secured(load.client, reactors.front()));
+                        program->on_failure([this, &load](const std::string& reason) {
+                            end_process(load.client, "client", reason);
+                        });
+                        if (are_loads_finished_) program->finish();  // a restart after the end
+                        return program;
+                    });
+}
+
+void ScenarioCluster::add_auditor() {
+    world_.add_node(node_config("auditor", "consumer"),
+                    [this](std::vector<runtime::Runtime> reactors) {
+                        std::vector<TopicPartition> partitions;
+                        for (const TopicSpec& topic : scenario_.topics) {
+                            for (std::int32_t i = 0; i < topic.partitions; ++i)
+                                partitions.push_back({topic.name, PartitionIndex(i)});
+                        }
+                        return std::make_unique<AuditProgram>(
+                            security_.secured("auditor", reactors.front()),
+                            client_config_,
+                            std::move(partitions),
+                            history_,
+                            std::move(audited_));
+                    });
+}
+
+void ScenarioCluster::begin() {
+    for (const std::string& name : all_server_names(scenario_)) {
+        if (!is_one_of(scenario_.late_brokers, name)) world_.start(*world_.find_node(name));
+    }
+    if (scenario_.brokers.empty()) return start_loads();
+    world_.start(*world_.find_node("admin"));
+}
+
+void ScenarioCluster::start_loads() {
+    if (const auto admin = world_.find_node("admin")) world_.stop(*admin);
+    if (are_loads_finished_) return;
+    for (const LoadSpec& load : scenario_.loads) {
+        const auto starts_later = [](const auto& work) {
+            if constexpr (requires { work.starts_later; }) return work.starts_later;
+            return false;
+        };
+        if (!std::visit(starts_later, load.work)) world_.restart(*world_.find_node(load.client));
+    }
+}
+
+bool ScenarioCluster::is_stopping(NodeId node) {
+    return stopping_.contains(node) && world_.is_running(node);
+}
+
+void ScenarioCluster::stop(NodeId node) {
+    if (auto* const load = dynamic_cast<LoadProgram*>(world_.program(node))) {
+        if (!stopping_.insert(node).second) return;
+        if (!load->leave([this, node] { world_.stop(node); })) world_.stop(node);
+        return;
+    }
+    auto* const server = dynamic_cast<ServerProgram*>(world_.program(node));
+    if (server == nullptr) {
+        world_.stop(node);
+        return;
+    }
+    stopping_.insert(node);
+    server->stop([this, node] {
+        world_.at(world_.now(), [this, node] {
+            world_.stop(node);
+            // At the end every server is started again; this one may still have been stopping.
+            world_.at(world_.now(), [this, node] {
+                if (are_loads_finished_) world_.restart(node);
+            });
+        });
+    });
+}
+
+// --- the end of a run ---------------------------------------------------------------------------
+
+void ScenarioCluster::finish_loads() {
+    are_loads_finished_ = true;
+    for (const LoadSpec& load : scenario_.loads) {
+        if (LoadProgram* const program = running_load(load)) program->finish();
+    }
+}
+
+bool ScenarioCluster::are_loads_idle() {
+    return std::ranges::all_of(scenario_.loads, [this](const LoadSpec& load) {
+        const LoadProgram* const program = running_load(load);
+        return program == nullptr || program->is_idle();
+    });
+}
+
+LoadProgram* ScenarioCluster::running_load(const LoadSpec& load) {
+    return dynamic_cast<LoadProgram*>(world_.program(*world_.find_node(load.client)));
+}
+
+void ScenarioCluster::start_brokers() {
+    for (auto& [name, release] : upgraded_)
+        release.clear();
+    for (const std::string& name : all_server_names(scenario_))
+        world_.restart(*world_.find_node(name));
+}
+
+bool ScenarioCluster::are_brokers_ready() {
+    return std::ranges::all_of(all_server_names(scenario_), [this](const std::string& name) {
+        const auto* const server =
+            dynamic_cast<ServerProgram*>(world_.program(*world_.find_node(name)));
+        return server != nullptr && server->is_ready();
+    });
+}
+
+bool ScenarioCluster::are_topics_created() {
+    return scenario_.brokers.empty() || !world_.is_running(*world_.find_node("admin"));
+}
+
+void ScenarioCluster::audit(AuditProgram::Done done) {
+    audited_ = std::move(done);
+    world_.start(*world_.find_node("auditor"));
+}
+
+std::string ScenarioCluster::audit_progress() {
+    const auto* const audit =
+        dynamic_cast<AuditProgram*>(world_.program(*world_.find_node("auditor")));
+    return audit == nullptr ? "the auditor is not running" : audit->progress();
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,98 @@
+#pragma once
+
+// ScenarioEnsemble: the ZooKeeper servers of a scenario, and the programs of their clients.
+
+#include "core/metadata/image/image.hpp"
+#include "core/zookeeper/server/server.hpp"
+#include "sim/history/ensemble_history.hpp"
+#include "sim/language/scenario.hpp"
+#include "sim/language/server_properties.hpp"
+#include "sim/workloads/load_program.hpp"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace glasslog::sim {
+
+// Of the log, on the disk of each server.
+inline const std::string ensemble_log_folder = "data/glasslog/__cluster_metadata-0";
+
+// The defaults of the simulator, overridden by the scenario. The myid is the number of the node.
+Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario,
+                                                        const std::string& name,
+                                                        const std::string& where);
+
+// The mistakes that a scenario can plant in servers and in the programs of clients.
+struct EnsembleRules {
+    zookeeper::Rules member;
+    zookeeper::ServerRules server;
+    bool makes_herds = false;     // of all locks
+    bool ignores_tokens = false;  // at all resources
+};
+
+// Each is called while the code of the node is running. They must be set before a node starts.
+struct EnsembleObservers {
+    std::function<runtime::Transport&(runtime::Transport&)> wrap_transport;  // of each client
+    std::function<void(
+        NodeId, const zookeeper::Command&, const zookeeper::Stamp&, const zookeeper::Tree&)>
+        on_applied;
+    std::function<void(const std::string& znode, zookeeper::Zxid at)> on_granted;  // a lock
+};
+
+class ScenarioEnsemble {
+public:
+    // A real process would exit then.
+    using Ended = UniqueFunction<void(bool has_started, const IoError& error)>;
+
+    // Does not use the world yet.
+    ScenarioEnsemble(const Scenario& scenario, World& world, EnsembleHistory& history);
+
+    void observe(EnsembleObservers observers) { observers_ = std::move(observers); }
+
+    // The runtime for a client of the ensemble.
+    runtime::Runtime observed(const runtime::Runtime& runtime) const;
+
+    std::unique_ptr<Program> server_program(const std::string& name,
+                                            const runtime::Runtime& runtime,
+                                            EnsembleRules rules,
+                                            Ended ended);
+
+    // For a SessionLoad or a ResourceLoad.
+    std::unique_ptr<LoadProgram> load_program(const LoadSpec& load,
+                                              const runtime::Runtime& runtime,
+                                              const EnsembleRules& rules);
+
+    // The client of the step must be running.
+    void perform(const ZnodeStep& step);
+
+    bool has_server(NodeId node) const { return servers_.contains(node); }
+
+    const std::set<NodeId>& servers() const { return servers_; }
+
+    // nullptr when the node is not a running server.
+    const zookeeper::Server* server(NodeId node);
+
+    // Of the servers that serve clients as the leader, the one with the highest epoch.
+    std::optional<NodeId> leader();
+
+    // The first other running server, while there is a leader.
+    std::optional<NodeId> follower();
+
+    // The brokers, topics and partition states in the newest tree that a running server has had at
+    // any call. It is what a controller would read.
+    metadata::ImagePtr stored_image();
+
+private:
+    const Scenario& scenario_;
+    World& world_;
+    EnsembleHistory& history_;
+    std::set<NodeId> servers_;
+    EnsembleObservers observers_;
+    zookeeper::Zxid image_zxid_;
+    metadata::ImagePtr image_;
+};
+
+}  // namespace glasslog::sim

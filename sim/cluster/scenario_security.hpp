@@ -1,0 +1,118 @@
+#pragma once
+
+// ScenarioSecurity: gives the nodes of a scenario their settings, passwords and certificates,
+// carries out the faults of is_security_fault(), and counts what happens to each client.
+
+#include "core/broker/config/config.hpp"
+#include "core/metadata/image/records.hpp"
+#include "sim/language/scenario.hpp"
+#include "sim/language/server_properties.hpp"
+#include "sim/workloads/layers.hpp"
+#include "sim/workloads/tls_model.hpp"
+#include "sim/world/world.hpp"
+
+#include <list>
+#include <map>
+#include <set>
+
+namespace glasslog::sim {
+
+// Without a `security` line it changes nothing.
+class ScenarioSecurity {
+public:
+    // A message before TLS. reactor: that writes it.
+    struct Message {
+        std::int64_t connection = 0;
+        ReactorId reactor;
+        const std::string& listener;
+        const runtime::MessageTag& tag;
+        const Bytes& bytes;
+    };
+
+    struct Ends {
+        NodeId client;  // it has opened the connection
+        NodeId server;
+    };
+
+    // `world` is not used before the first call.
+    ScenarioSecurity(const Scenario& scenario, World& world)
+        : scenario_(scenario), spec_(scenario.security), world_(world) {}
+
+    // --- for the cluster
+
+    void configure(broker::Config& config) const;
+
+    // The first users and ACLs.
+    const std::vector<metadata::Record>& bootstrap_records();
+
+    // Called for each reactor at each start of a node.
+    runtime::Runtime secured(const std::string& name, const runtime::Runtime& runtime);
+
+    // --- faults
+
+    // For all but `change-acl`. other: no_node for all others.
+    FaultId inject(const std::string& verb, NodeId node, NodeId other);
+    void heal(FaultId id);
+    void heal_all();
+
+    // For `change-acl`: removes one of the first ACLs, or adds one that may concern this node.
+    AclStep random_acl_change(NodeId node);
+
+    // --- what has happened
+
+    // Returns true if counts() has changed.
+    bool see(const trace::Event& event);
+
+    // For conditions: "denied 5", with the number of the node that opened the connections.
+    const std::map<std::string, std::int64_t>& counts() const { return counts_; }
+
+    // Called for the first event of each sort, with a sentence in English and in Portuguese.
+    using Listener = std::function<void(const std::string& en, const std::string& pt)>;
+
+    void on_note(Listener listener) { on_note_ = std::move(listener); }
+
+    void on_message(std::function<void(const Message&)> see) { on_message_ = std::move(see); }
+
+    const Ends& ends(std::int64_t connection) const { return connections_.at(connection); }
+
+    bool is_load(const std::string& name) const { return find_load(name) != nullptr; }
+
+    // The principal that the node can prove; empty if it cannot log in.
+    std::string principal_of(const std::string& name) const;
+
+private:
+    struct Attack {
+        std::string verb;  // empty when it is healed
+        NodeId node;
+        NodeId other;
+        std::int64_t since_ms = 0;  // by the wall clock
+    };
+
+    const LoadSpec* find_load(const std::string& name) const;
+    std::optional<LoginSpec> login_of(const std::string& name) const;
+    std::string password_of(const std::string& user) const;
+    Certificate certificate_of(const std::string& name) const;
+    ConnectionPtr wrap(const std::string& name,
+                       const runtime::Runtime& runtime,
+                       ConnectionPtr inner);
+    bool is_attacked(const char* verb, std::int64_t connection) const;
+    void attack(runtime::Trace& trace, std::int64_t connection, Bytes& message);
+    void see_access(const trace::AnyKind& kind);
+    void see_wire(const trace::AnyKind& kind, NodeId node);
+    void count(const std::string& what, std::int64_t connection);
+    void note(const std::string& key, const std::string& en, const std::string& pt);
+
+    const Scenario& scenario_;
+    const SecuritySpec& spec_;
+    World& world_;
+    std::vector<metadata::Record> records_;
+    std::list<LayeredTransport> transports_;  // also of processes that have ended
+    std::vector<Attack> attacks_;             // by id
+    std::map<std::int64_t, Ends> connections_;
+    std::map<std::string, std::int64_t> counts_;
+    std::set<std::string> noted_;
+    Listener on_note_;
+    std::function<void(const Message&)> on_message_;
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,19 @@
+#pragma once
+
+// Replays the script of a direct simulation into a trace, so that the window can play it.
+
+#include "core/trace/file/sink.hpp"
+#include "sim/direct/partitions/script.hpp"
+#include "sim/direct/raft/script.hpp"
+
+namespace glasslog::sim {
+
+// introduction: the first narration.
+Expected<void, IoError> write_trace(const direct::Script& script,
+                                    const std::string& introduction,
+                                    trace::Sink& sink);
+Expected<void, IoError> write_trace(const partitions::Script& script,
+                                    const std::string& introduction,
+                                    trace::Sink& sink);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,85 @@
+#pragma once
+
+// Stage: writes a trace of a direct world, which has none of its own. It gets the state of the
+// nodes after each command, and emits the events that lead to it.
+
+#include "core/trace/file/writer.hpp"
+#include "sim/properties/replica_log.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+struct StagedLog {
+    std::string topic;
+    PartitionIndex partition;
+    std::vector<StoredBatch> batches;
+    Offset start{0};
+    Offset synced{0};
+    Offset high_watermark{0};
+    NodeId leader = no_node;
+    LeaderEpoch leader_epoch = no_leader_epoch;
+    std::string isr;  // of a leader: "1,3,2"
+};
+
+struct StagedNode {
+    NodeId id;
+    std::string name;
+    std::string role;
+    bool is_up = false;
+    bool is_paused = false;
+    bool is_fenced = false;
+    std::string quorum_role;  // empty for a node that is not in a quorum
+    NodeId voted = no_node;
+    std::vector<StagedLog> logs;  // of a node in a quorum, only the metadata log
+};
+
+struct StagedMessage {
+    NodeId from;
+    NodeId to;
+    std::int16_t api_key = 0;
+    bool is_response = false;
+};
+
+class Stage {
+public:
+    // script: for the header.
+    Stage(trace::Sink& sink, const std::string& script);
+
+    template <typename Kind>
+    void emit(NodeId node, const Kind& fields) {
+        emit_bytes(node, Kind::kind.number, trace::encode(fields));
+    }
+
+    // The time of one command passes. With a message, it travels meanwhile.
+    void pass_time(const std::optional<StagedMessage>& message = {});
+
+    // The first node reports who is fenced. how: of nodes that are down now, as in NodeCrashed.
+    void show(const std::vector<StagedNode>& nodes, const std::string& how = "process");
+
+    // A stop of the narration. sentence: without a capital and a full stop.
+    void say(std::string sentence);
+
+    // Called once, before finish(). violation: may be empty.
+    void judge(const std::string& theorem, const std::string& violation);
+    Expected<void, IoError> finish();
+
+private:
+    void emit_bytes(NodeId node, std::uint16_t kind, Bytes payload);
+    void show_process(const StagedNode& before, const StagedNode& now, const std::string& how);
+    void show_batches(NodeId node, const StagedLog& before, const StagedLog& now);
+    void show_marks(const StagedNode& node, const StagedLog& before, const StagedLog& now);
+
+    trace::TraceWriter writer_;
+    Instant now_;
+    trace::kinds::Verdict verdict_;
+    std::uint64_t event_count_ = 0;
+    std::int64_t message_count_ = 0;
+    std::map<std::pair<NodeId, NodeId>, std::int64_t> connections_;  // by opener and acceptor
+    std::map<NodeId, StagedNode> shown_;
+};
+
+}  // namespace glasslog::sim

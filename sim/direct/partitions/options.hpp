@@ -1,0 +1,31 @@
+#pragma once
+
+// The options of a world of partitions, and the planted mistakes in it.
+
+#include "core/metadata/controller/rules.hpp"
+#include "core/replication/partition/rules.hpp"
+#include "sim/properties/replication/theorems.hpp"
+
+namespace glasslog::sim::partitions {
+
+inline constexpr int brokers_max = 5;
+inline constexpr int partitions_max = 2;
+
+struct PlantedRules {
+    replication::Rules partition;
+    metadata::Rules controller;
+};
+
+// The replicas of each partition are at first on brokers 1 to `replicas`.
+struct WorldOptions {
+    int brokers = 3;
+    int replicas = 3;
+    int partitions = 1;
+    int min_isr = 2;
+    int flush = 0;        // flush.messages; 0: the logs are not synced
+    int batch_count = 2;  // batches in a response to a follower
+    PlantedRules rules;
+    TheoremSet watched = all_theorems;
+};
+
+}  // namespace glasslog::sim::partitions

@@ -1,0 +1,39 @@
+#pragma once
+
+// Explores all runs of a small world up to a depth. In each state, every message can arrive, every
+// timer can expire, every sync can complete, and each node can crash (with or without its unsynced
+// data), restart, or write a record. There is no command for message loss: a lost message is one
+// that is never delivered. A state that was explored with the same remaining depth is skipped
+// (world_fingerprint.cpp).
+
+#include "sim/direct/raft/world.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace glasslog::sim::direct {
+
+struct ExhaustiveOptions {
+    int voters = 3;
+    int depth = 12;
+    int crashes_max = 1;
+    int proposals_max = 1;
+    std::uint64_t states_max = 2'000'000;
+    bool begins_led = false;  // start with a leader and its followers
+    raft::Rules rules;
+    TheoremSet watched = all_theorems;
+};
+
+struct ExhaustiveReport {
+    int depth = 0;  // completely explored
+    std::uint64_t states = 0;
+    std::uint64_t steps = 0;
+    bool is_complete = true;  // up to the requested depth
+    std::optional<Finding> finding;
+    std::vector<Command> path;  // to the finding
+};
+
+// Increases the depth step by step, so that the path to a finding is as short as possible.
+ExhaustiveReport explore_all(const ExhaustiveOptions& options);
+
+}  // namespace glasslog::sim::direct

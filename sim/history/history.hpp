@@ -1,0 +1,259 @@
+#pragma once
+
+// History: the requests and responses of each client, and the records in the logs at the end. It is
+// stored outside of the simulated nodes, so crashes do not change it.
+
+#include "core/base/uuid.hpp"
+#include "core/client/records.hpp"
+#include "sim/history/journal.hpp"
+#include "sim/history/transaction_history.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+using client::TopicPartition;
+
+enum class Outcome : std::uint8_t { unknown, acked, failed };
+
+// One record that was passed to a producer. Its value identifies it: see record_value().
+struct ProducedRecord {
+    Outcome outcome = Outcome::unknown;
+    TopicPartition partition;
+    Offset offset = no_offset;  // as acked
+    std::uint64_t key_hash = 0;
+};
+
+// The hash of the last value of each key, by the hash of the key. A tombstone removes its key.
+using KeyTable = std::map<std::uint64_t, std::uint64_t>;
+
+// Of a key or a value; 0 without one.
+std::uint64_t hash_of(const std::optional<Bytes>& bytes);
+
+// The records of one producer, by their number.
+struct ProducerHistory {
+    std::vector<ProducedRecord> records;
+    std::int64_t acked = 0;
+    std::int64_t failed = 0;
+    std::vector<std::int64_t> starts;  // the first number of each process that ran
+    bool is_idempotent = false;
+    bool is_acked_by_offset = true;  // false with acks=0: responses contain no offset
+};
+
+struct SeenRecord {
+    Offset offset;
+    std::uint64_t value_hash = 0;
+    std::uint64_t key_hash = 0;
+    bool is_transactional = false;
+};
+
+// The records that one consumer received, by partition. next: the offset after the last one.
+struct ConsumerHistory {
+    bool is_read_committed = false;
+    std::map<TopicPartition, std::vector<SeenRecord>> seen;
+    std::map<TopicPartition, Offset> next;
+    std::int64_t consumed = 0;
+    std::map<TopicPartition, Offset> furthest;   // the highest `next` so far
+    std::int64_t gaps = 0;                       // times that offsets were skipped
+    std::int64_t repeats = 0;                    // records that were received again
+    std::map<std::string, std::int64_t> newest;  // the highest number from each producer
+    std::int64_t reordered = 0;  // new records that came after a later one of their producer
+    std::string first_fault;     // "orders-0: 17 after 12"
+    std::map<TopicPartition, KeyTable> tables;
+    std::map<std::uint64_t, std::int32_t> numbers;  // the values of the tables that are numbers
+};
+
+// What a source or a job has stored for its next start.
+struct Checkpoint {
+    std::int64_t position = 0;                   // the next row or offset
+    std::map<std::string, std::int64_t> counts;  // of a job, by key
+};
+
+// A record that was in the log at the end.
+struct AuditedRecord {
+    Offset offset;
+    std::uint64_t value_hash = 0;
+    std::string producer;
+    std::int64_t number = -1;
+};
+
+// The topics that one load requested, by number. The n-th is topic_name(load, n).
+struct CreatorHistory {
+    struct Asked {
+        Outcome outcome = Outcome::unknown;
+        Uuid id;  // from the response
+    };
+
+    std::vector<Asked> topics;
+    std::int64_t acked = 0;
+    std::int64_t failed = 0;
+    std::int64_t lost = 0;  // acked, but unknown to a controller at the end
+};
+
+// "a1-7".
+std::string topic_name(const std::string& creator, std::int64_t number);
+
+class History {
+public:
+    Journal& journal() { return journal_; }
+
+    const Journal& journal() const { return journal_; }
+
+    // --- producers; a number counts from 0
+    ProducerHistory& producer(const std::string& name) { return producers_[name]; }
+
+    std::int64_t produced(const std::string& name);
+    void set_key(const std::string& name, std::int64_t number, const client::NewRecord& record);
+    void acked(const std::string& name, std::int64_t number, const client::RecordPlace& place);
+    void failed(const std::string& name, std::int64_t number);
+
+    // --- consumers
+    ConsumerHistory& consumer(const std::string& name) { return consumers_[name]; }
+
+    void consumed(const std::string& name, const client::ConsumedRecord& record);
+
+    // Only for the journal; consumed() and processed() include it.
+    void polled(const std::string& name, const client::ConsumedRecord& record);
+    void clear_table(const std::string& name);
+
+    // The consumer has skipped markers and aborted records, up to `position`.
+    void advanced(const std::string& name, const TopicPartition& partition, Offset position);
+
+    // --- transactions
+    TransactionHistory& transactions() { return transactions_; }
+
+    const TransactionHistory& transactions() const { return transactions_; }
+
+    bool has_transactions() const { return !transactions_.clients().empty(); }
+
+    // A member of a group has received the record with read_committed.
+    void received_committed(const std::string& name, const client::ConsumedRecord& record);
+
+    // The same for a member that has processed it in its open transaction.
+    void processed(const std::string& name, const client::ConsumedRecord& record);
+
+    // --- clients that create topics; a number counts from 0
+    std::int64_t asked_topic(const std::string& name);
+    void created_topic(const std::string& name, std::int64_t number, const Uuid& id);
+    void failed_topic(const std::string& name, std::int64_t number);
+
+    void lost_topic(const std::string& name) { ++creators_[name].lost; }
+
+    // --- who changes voters or replicas: changes that were acknowledged
+    void changed(const std::string& name);
+
+    std::int64_t changes(const std::string& name) const;
+
+    // --- who pipelines requests: reads that have succeeded behind a successful write
+    struct PipelinedReads {
+        std::int64_t count = 0;
+        std::int64_t stale_count = 0;  // those that lack the record
+    };
+
+    void pipelined(const std::string& name, bool is_stale);
+    PipelinedReads pipelined_reads(const std::string& name) const;
+
+    // --- sources, jobs and registries
+    void store(const std::string& name, Checkpoint checkpoint);
+    Checkpoint stored(const std::string& name) const;
+    void refused_schema(const std::string& name);
+    std::int64_t refused_schemas(const std::string& name) const;
+
+    const std::map<std::string, CreatorHistory>& creators() const { return creators_; }
+
+    // The topic deletes old records, so those below its log start are not lost.
+    void topic_deletes(const std::string& topic) { deleting_.insert(topic); }
+
+    bool may_be_deleted(const TopicPartition& partition, Offset offset) const;
+
+    // The topic is compacted, so its offsets can have gaps.
+    void topic_compacts(const std::string& topic) { compacting_.insert(topic); }
+
+    bool is_compacted(const std::string& topic) const { return compacting_.contains(topic); }
+
+    bool removes_records(const std::string& topic) const {
+        return deleting_.contains(topic) || compacting_.contains(topic);
+    }
+
+    // True if the topic is compacted, and the audit has found a later record with the same key,
+    // or a tombstone for the key may be at this offset or a later one.
+    bool is_replaced(const TopicPartition& partition, const SeenRecord& record) const;
+
+    // True if retention or compaction may have removed this acknowledged record.
+    bool may_be_removed(const std::string& name, std::int64_t number) const;
+
+    // --- the end
+    void audited(const client::ConsumedRecord& record);
+
+    // The same with read_committed; only if there are transactions.
+    void audited_visible(const client::ConsumedRecord& record);
+
+    // The audit has read the partition up to its log end offset `end`.
+    void audited_to(const TopicPartition& partition, Offset end);
+
+    void audit_is_complete() { is_audited_ = true; }
+
+    bool is_audited() const { return is_audited_; }
+
+    const std::map<std::string, ProducerHistory>& producers() const { return producers_; }
+
+    const std::map<std::string, ConsumerHistory>& consumers() const { return consumers_; }
+
+    const std::map<TopicPartition, std::vector<AuditedRecord>>& log() const { return log_; }
+
+    const std::map<TopicPartition, std::vector<AuditedRecord>>& visible_log() const {
+        return visible_;
+    }
+
+    // The audited records that this consumer can receive.
+    const std::vector<AuditedRecord>& log_for(const ConsumerHistory& consumer,
+                                              const TopicPartition& partition) const;
+
+    // Called after each change of a value that conditions can use.
+    void on_change(UniqueFunction<void()> callback);
+
+private:
+    void notify();
+
+    std::map<std::string, ProducerHistory> producers_;
+    std::map<std::string, ConsumerHistory> consumers_;
+    std::map<std::string, CreatorHistory> creators_;
+    std::map<std::string, std::int64_t> changes_;
+    std::map<std::string, Checkpoint> checkpoints_;
+    std::map<std::string, std::int64_t> refusals_;
+    std::map<std::string, PipelinedReads> pipelined_;
+    std::map<TopicPartition, std::vector<AuditedRecord>> log_;
+    std::map<TopicPartition, std::vector<AuditedRecord>> visible_;
+    TransactionHistory transactions_;
+    Journal journal_;
+    std::set<std::string> deleting_;
+    std::set<std::string> compacting_;
+    std::map<std::pair<TopicPartition, std::uint64_t>, Offset> latest_;  // audited, by key_hash
+    // By topic and key_hash: the producer and the number of each tombstone.
+    std::multimap<std::pair<std::string, std::uint64_t>, std::pair<std::string, std::int64_t>>
+        tombstones_;
+    bool is_audited_ = false;
+    UniqueFunction<void()> changed_;
+};
+
+// "p1/17 ", followed by letters up to `size`. Never shorter than the name.
+Bytes record_value(const std::string& producer, std::int64_t number, std::size_t size);
+
+// The records of one producer that are in the logs.
+struct ProducerAudit {
+    std::int64_t in_log = 0;
+    std::int64_t lost = 0;          // acked, but not at the acknowledged offset
+    std::int64_t duplicated = 0;    // found more than once
+    std::int64_t out_of_order = 0;  // found after a later one of the same partition and process
+    std::string first_loss;         // "record 17, acked at orders-0 offset 12"
+    std::string first_disorder;
+};
+
+ProducerAudit audit_producer(const History& history, const std::string& name);
+
+}  // namespace glasslog::sim

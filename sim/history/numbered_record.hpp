@@ -1,0 +1,19 @@
+#pragma once
+
+// The records that the producers of a scenario send.
+
+#include "core/client/records.hpp"
+#include "sim/language/scenario.hpp"
+
+namespace glasslog::sim {
+
+// Identifies a record of `load` whose value is not record_value().
+client::Header name_header(const LoadSpec& load, std::int64_t number);
+
+// The record of `load` with this number, counted from 0. Its value is record_value(); a tombstone
+// has a name_header().
+client::NewRecord numbered_record(const LoadSpec& load,
+                                  const ProduceLoad& work,
+                                  std::int64_t number);
+
+}  // namespace glasslog::sim

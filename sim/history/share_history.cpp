@@ -1,0 +1,202 @@
+#include "sim/history/share_history.hpp"
+
+namespace glasslog::sim {
+namespace {
+
+using coordinator::share::all_offsets;
+using coordinator::share::OffsetRange;
+
+template <typename Kind>
+std::string queue_name(const Kind& kind) {
+    return fmt::format("{}-{}", kind.topic, kind.partition);
+}
+
+template <typename Pieces, typename Counts>
+std::int64_t offset_count(const Pieces& pieces, Counts counts) {
+    std::int64_t sum = 0;
+    for (const auto& [range, value] : pieces) {
+        if (counts(value)) sum += range.count();
+    }
+    return sum;
+}
+
+constexpr auto any_value = [](const auto& /*value*/) { return true; };
+
+}  // namespace
+
+const std::vector<std::string>& queue_promises() {
+    static const std::vector<std::string> names{"one-lock-holder",
+                                                "accepted-stays",
+                                                "delivery-limit",
+                                                "no-record-passed",
+                                                "queue-drains",
+                                                "dead-letters-exact"};
+    return names;
+}
+
+const std::vector<std::string>& work_promises() {
+    static const std::vector<std::string> names{"worked-once", "worked-in-order"};
+    return names;
+}
+
+void ShareHistory::watch(std::int64_t delivery_count_max, Broken broken) {
+    delivery_count_max_ = delivery_count_max;
+    broken_ = std::move(broken);
+}
+
+bool ShareHistory::see(NodeId node, const trace::AnyKind& kind) {
+    if (groups_.empty()) return false;
+    return kind.match(
+        [&](const trace::kinds::ShareLoaded& loaded) {
+            Queue& queue = groups_[loaded.group].queues[queue_name(loaded)];
+            if (queue.first == no_offset) queue.first = loaded.start;
+            if (queue.latest == no_node ||
+                queue.leaders.at(queue.latest).epoch <= loaded.leader_epoch)
+                queue.latest = node;
+            queue.leaders[node] = {loaded.leader_epoch};
+            queue.start = std::max(queue.start, loaded.start);
+            check_passed(queue_name(loaded), queue);
+        },
+        [&](const trace::kinds::ShareChanged& change) { see_change(node, change); },
+        [&](const trace::kinds::WorkReported& work) { see_work(work); });
+}
+
+void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& change) {
+    Group& group = groups_[change.group];
+    const std::string name = queue_name(change);
+    Queue& queue = group.queues[name];
+    Leader& leader = queue.leaders[node];
+    const OffsetRange range{change.first, change.last};
+    const auto locks = leader.locks.within(range);
+    for (const auto& [part, holder] : locks) {
+        if (change.member.empty() || change.member == holder) continue;
+        broken_("one-lock-holder",
+                fmt::format("{}: record {} is locked for one member, and {} by another",
+                            name,
+                            part.first,
+                            change.state));
+    }
+    queue.start = std::max(queue.start, change.start);
+    leader.locks.erase(range);
+    if (change.state == "acknowledged" || change.state == "archived")
+        queue.finished.set(range, change.state == "acknowledged");
+    if (change.state == "archiving") leader.archiving.set(range, true);
+    if (change.state == "archived") {
+        for (const auto& piece : leader.archiving.within(range))
+            queue.given_up.set(piece.range, true);
+    }
+    if (change.state != "acquired") return;
+    leader.locks.set(range, change.member);
+    if (!locks.empty()) return;  // renewed
+    group.counts["deliveries"] += range.count();
+    if (change.deliveries > 1) group.counts["redeliveries"] += range.count();
+    if (change.deliveries > delivery_count_max_) {
+        broken_("delivery-limit",
+                fmt::format("{}: record {} is delivered {} times; the limit is {}",
+                            name,
+                            range.first,
+                            change.deliveries,
+                            delivery_count_max_));
+    }
+    for (const auto& [part, epoch] : queue.confirmed.within(range)) {
+        if (leader.epoch >= epoch)
+            broken_("accepted-stays",
+                    fmt::format("{}: record {} is delivered again after its end was confirmed",
+                                name,
+                                part.first));
+    }
+}
+
+void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
+    Group& group = groups_[work.group];
+    const std::string name = queue_name(work);
+    Queue& queue = group.queues[name];
+    if (work.what == "unconfirmed") ++group.counts["unconfirmed"];
+    if (work.what == "accepted" || work.what == "rejected")
+        queue.confirmed.set({work.offset, work.offset}, queue.leaders.at(queue.latest).epoch);
+    if (work.what == "accepted") {
+        // A late acceptance of a record below the start offset is confirmed, and has no effect.
+        const auto finished = queue.finished.within({work.offset, work.offset});
+        if (offset_count(finished, std::identity()) > 0) queue.accepted.insert(work.offset);
+    }
+    if (work.what != "processed") return;
+    ++processed_count_;
+    if (!queue.processed.insert(work.offset).second) {
+        ++group.counts["worked-twice"];
+        broken_("worked-once",
+                fmt::format("{}: record {} is processed a second time", name, work.offset));
+    } else if (const Offset highest = *queue.processed.rbegin(); highest > work.offset) {
+        ++group.counts["overtaken"];
+        broken_(
+            "worked-in-order",
+            fmt::format("{}: record {} is processed after record {}", name, work.offset, highest));
+    }
+}
+
+void ShareHistory::check_passed(const std::string& name, const Queue& queue) const {
+    if (queue.start <= queue.first) return;
+    Offset next = queue.first;
+    for (const auto& [range, is_acknowledged] :
+         queue.finished.within({queue.first, queue.start - 1})) {
+        if (range.first == next) next = range.last + 1;
+    }
+    if (next < queue.start)
+        broken_("no-record-passed",
+                fmt::format("{}: the start offset is {}, but record {} was never finished",
+                            name,
+                            queue.start,
+                            next));
+}
+
+void ShareHistory::conclude() const {
+    for (const auto& [id, group] : groups_) {
+        for (const auto& [name, queue] : group.queues)
+            check_passed(name, queue);
+    }
+}
+
+void ShareHistory::check_letters(Letters letters) const {
+    for (const auto& [id, group] : groups_) {
+        for (const auto& [name, queue] : group.queues)
+            check_letters(name, queue, letters[id + " " + name]);
+    }
+}
+
+void ShareHistory::check_letters(const std::string& name,
+                                 const Queue& queue,
+                                 const std::set<Offset>& letters) const {
+    const auto report = [&](Offset offset, std::string_view what) {
+        broken_("dead-letters-exact", fmt::format("{}: record {} {}", name, offset, what));
+    };
+    for (const auto& [last, piece] : queue.given_up.pieces()) {
+        for (Offset at = piece.range.first; at <= last; at = at + 1) {
+            if (!letters.contains(at)) report(at, "was archived without its dead letter");
+        }
+    }
+    for (const Offset offset : letters) {
+        if (queue.accepted.contains(offset)) report(offset, "has a dead letter, but was accepted");
+    }
+}
+
+std::int64_t ShareHistory::value(const std::string& function,
+                                 const std::string& group,
+                                 const EndOf& end_of) const {
+    const Group& own = groups_.at(group);
+    if (own.counts.contains(function)) return own.counts.at(function);
+    std::int64_t sum = 0;
+    for (const auto& [name, queue] : own.queues) {
+        const auto finished = queue.finished.within(all_offsets);
+        if (function == "accepted") sum += offset_count(finished, std::identity());
+        if (function == "archived") sum += offset_count(finished, std::logical_not());
+        if (function == "locked" && queue.latest != no_node)
+            sum +=
+                offset_count(queue.leaders.at(queue.latest).locks.within(all_offsets), any_value);
+        if (function == "queued")
+            sum += std::max<std::int64_t>(
+                end_of(name) - std::max(queue.first, Offset(0)) - offset_count(finished, any_value),
+                0);
+    }
+    return sum;
+}
+
+}  // namespace glasslog::sim

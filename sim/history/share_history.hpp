@@ -1,0 +1,104 @@
+#pragma once
+
+// ShareHistory: what leaders and workers have reported about the records of share groups. It checks
+// these promises, together "queues-sound":
+//
+//   one-lock-holder       a leader locks a record for one member, and only that one acknowledges it
+//   accepted-stays        a record is not delivered after its acceptance or rejection was
+//                         confirmed, except by a former leader that has missed its successor
+//   delivery-limit        no record has a higher delivery count than the limit
+//   no-record-passed      the start offset passes only finished records
+//   queue-drains          after the faults, a group with a member finishes all records
+//   dead-letters-exact    each record that went from archiving to archived has a dead letter, and
+//                         no record with one is accepted
+//
+// The promises "worked-once" and "worked-in-order" also depend on the workers.
+
+#include "core/client/cluster_view.hpp"
+#include "core/coordinator/share/machine/progress.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/worker.hpp"
+
+#include <functional>
+#include <set>
+
+namespace glasslog::sim {
+
+const std::vector<std::string>& queue_promises();
+const std::vector<std::string>& work_promises();
+
+class ShareHistory {
+public:
+    using Broken = std::function<void(const std::string& promise, const std::string& text)>;
+    using EndOf = std::function<Offset(const std::string& partition)>;
+
+    void add_queue(const std::string& group, const client::TopicPartition& partition) {
+        groups_[group].queues.try_emplace(partition.text());
+    }
+
+    void watch(std::int64_t delivery_count_max, Broken broken);
+
+    // Returns true if the event concerns a share group.
+    bool see(NodeId node, const trace::AnyKind& kind);
+
+    // The value of a function of conditions. end_of: the high watermark.
+    std::int64_t value(const std::string& function,
+                       const std::string& group,
+                       const EndOf& end_of) const;
+
+    // Checks "no-record-passed". Called once, at the end.
+    void conclude() const;
+
+    // The offsets that dead letters name, by "GROUP TOPIC-PARTITION".
+    using Letters = std::map<std::string, std::set<Offset>>;
+
+    // Checks "dead-letters-exact". Called once, at the end.
+    void check_letters(Letters letters) const;
+
+    std::int64_t processed_count() const { return processed_count_; }
+
+    bool is_empty() const { return groups_.empty(); }
+
+private:
+    template <typename Value>
+    using Ranges = coordinator::share::OffsetRanges<Value>;
+
+    // Of the last state that a broker has loaded.
+    struct Leader {
+        LeaderEpoch epoch;
+        Ranges<std::string> locks;  // with their members
+        Ranges<bool> archiving = {};
+    };
+
+    struct Queue {
+        Offset first = no_offset;  // the start that the first leader has chosen
+        Offset start = no_offset;
+        NodeId latest = no_node;  // the leader with the highest epoch
+        std::map<NodeId, Leader> leaders;
+        Ranges<bool> finished;          // true: acknowledged; false: archived
+        Ranges<LeaderEpoch> confirmed;  // with the highest epoch at that time
+        std::set<Offset> processed;
+        std::set<Offset> accepted;  // and confirmed
+        Ranges<bool> given_up;      // archived after archiving
+    };
+
+    struct Group {
+        std::map<std::string, Queue> queues;
+        std::map<std::string, std::int64_t> counts;  // by the name of their function
+    };
+
+    void see_change(NodeId node, const trace::kinds::ShareChanged& change);
+    void see_work(const trace::kinds::WorkReported& work);
+    void check_passed(const std::string& name, const Queue& queue) const;
+    void check_letters(const std::string& name,
+                       const Queue& queue,
+                       const std::set<Offset>& letters) const;
+
+    std::map<std::string, Group> groups_;
+    std::int64_t delivery_count_max_ = 0;
+    std::int64_t processed_count_ = 0;
+    Broken broken_;
+};
+
+}  // namespace glasslog::sim

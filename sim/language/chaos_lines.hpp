@@ -1,0 +1,40 @@
+#pragma once
+
+// The `chaos` lines of a parsed scenario. The grammar: docs/scenario.md, "Random faults".
+
+#include "sim/language/steps.hpp"
+
+namespace glasslog::sim {
+
+// After a random fault has ended, its node counts as faulty for this long.
+inline constexpr Duration settling_time = Duration::seconds(1);
+
+// One kind of random fault: `crash 0.2/s ..2s`.
+struct ChaosKind {
+    std::string verb;                       // of those that chaos_words() names
+    std::int64_t per_thousand_seconds = 0;  // 0 in a line with an event
+    Duration lasting_min;
+    Duration lasting_max = Duration::seconds(1);
+};
+
+// Faults from `from` to `to`: at random times, or at nodes that have just had an event.
+struct Chaos {
+    Duration from;
+    Duration to = Duration::max();  // without a limit: until the end of the scenario
+    bool is_swarm = false;          // each seed omits some of the kinds
+    bool is_paired = false;         // a fault is often followed by the same one on another node
+    std::string event;              // one of event_words(); empty: at random times
+    std::int64_t percent = 0;       // of these events
+    std::vector<ChaosKind> kinds;
+    std::string targets = "servers";  // or "controllers", "brokers", "clients", "members", …
+    std::int64_t at_most = 1;         // targets that may be faulty at a time: the fault budget
+};
+
+// `chaos at 3.2s crash b1 for 1s`: a random fault, written down. Unlike a step, it is skipped if
+// its node is down, or if it would lose more data than replication can survive.
+struct TimedFault {
+    Duration time;
+    FaultStep step;
+};
+
+}  // namespace glasslog::sim

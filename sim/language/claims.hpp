@@ -1,0 +1,51 @@
+#pragma once
+
+// The lines of a parsed scenario that state what must hold. The grammar: docs/scenario.md.
+
+#include "sim/language/steps.hpp"
+
+namespace glasslog::sim {
+
+// The name of the Always that the line `history kafka` stands for.
+inline constexpr const char* history_promise = "history";
+
+// A check of the whole run: "acked-records-kept", …; see sim/properties.
+struct Always {
+    std::string name;
+    TextPlace place;
+    std::string subject;  // the only partition or load that is checked; empty: all
+    std::string unless;   // an event after which the promise no longer counts; may be empty
+};
+
+// Something that a campaign must reach in at least one run: an event, or else a condition.
+struct Sometimes {
+    std::string event;
+    std::string node;  // of the event: "b1" or "{L}"; empty: any
+    Condition condition;
+};
+
+// Must be true at some moment from `from` to `from + within`.
+struct Eventually {
+    Duration within;
+    Duration from;
+    Condition condition;
+    std::string equal_partition;  // in place of a condition: all its replicas are equal
+    TextPlace place;
+};
+
+// Inverts a check: the scenario passes only if this check fails.
+struct ExpectViolation {
+    std::string name;
+    TextPlace place;
+    std::string load;  // that must have the anomaly; empty: any
+};
+
+// Checked at the end, after all faults are healed and the logs are read.
+struct ExpectCondition {
+    Condition condition;
+    TextPlace place;
+};
+
+using Expect = std::variant<ExpectViolation, ExpectCondition>;
+
+}  // namespace glasslog::sim

@@ -1,0 +1,208 @@
+#include "sim/language/parser/chaos_parser.hpp"
+
+#include "core/base/text/parse.hpp"
+#include "sim/language/event_words.hpp"
+#include "sim/language/parser/security_parser.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+template <typename T>
+using Read = Expected<T, InputError>;
+
+constexpr std::int64_t rate_max = 1'000'000;  // in a thousand seconds
+
+// "..2s" or "50ms..2s".
+Read<void> take_lasting(TokenReader& line, ChaosKind& kind) {
+    const std::string expected = "the maximum duration, such as ..2s, or a range such as 50ms..2s";
+    const std::string_view text = line.peek().text;
+    const std::size_t dots = text.find("..");
+    if (dots == text.npos) return Unexpected{line.error(expected)};
+    const auto low = dots == 0 ? Duration() : to_duration(text.substr(0, dots));
+    const auto high = to_duration(text.substr(dots + 2));
+    if (!low || !high || *low < Duration() || *low >= *high || *high > Duration::seconds(3'600))
+        return Unexpected{line.error(expected)};
+    kind.lasting_min = *low;
+    kind.lasting_max = *high;
+    TRY(line.take_word(expected));
+    return {};
+}
+
+Read<ChaosKind> take_kind(TokenReader& line) {
+    ChaosKind kind;
+    kind.verb = TRY(line.take_one_of(chaos_words()));
+    const std::string rate = "a rate such as 0.2/s, at most 1000/s";
+    const std::string& text = line.peek().text;
+    const bool is_rate = text.ends_with("/s");
+    const auto value =
+        is_rate ? to_thousandths(std::string_view(text).substr(0, text.size() - 2)) : std::nullopt;
+    if (!value || *value < 1 || *value > rate_max) return Unexpected{line.error(rate)};
+    kind.per_thousand_seconds = *value;
+    TRY(line.take_word(rate));
+    if (line.peek().kind == TokenKind::word) TRY(take_lasting(line, kind));
+    return kind;
+}
+
+// After the word "from".
+Read<void> take_period(TokenReader& line, Chaos& chaos) {
+    chaos.from = TRY(line.take_duration());
+    TRY(line.take_one_of({"to"}));
+    const TextPlace end = line.place();
+    chaos.to = TRY(line.take_duration());
+    if (chaos.to > chaos.from) return {};
+    return Unexpected{line.error_at(end, "chaos ends before it begins", "a later time", {})};
+}
+
+Read<std::string> take_targets(TokenReader& line) {
+    return line.take_one_of(
+        {"controllers", "ensemble", "brokers", "servers", "clients", "members", "all"});
+}
+
+Read<void> take_random_times(TokenReader& line, Chaos& chaos) {
+    TRY(take_period(line, chaos));
+    chaos.is_swarm = line.skip("swarm");
+    chaos.is_paired = line.skip("paired");
+    TRY(line.take_sign("{"));
+    do {
+        chaos.kinds.push_back(TRY(take_kind(line)));
+    } while (line.skip(","));
+    TRY(line.take_sign("}"));
+    TRY(line.take_one_of({"on"}));
+    chaos.targets = TRY(take_targets(line));
+    return {};
+}
+
+Read<std::int64_t> take_percent(TokenReader& line) {
+    const std::string expected = "a chance from 1% to 100%";
+    const std::string_view text = line.peek().text;
+    const auto value = text.ends_with('%')
+                           ? parse_number<std::int64_t>(text.substr(0, text.size() - 1))
+                           : std::nullopt;
+    if (!value || *value < 1 || *value > 100) return Unexpected{line.error(expected)};
+    TRY(line.take_word(expected));
+    return *value;
+}
+
+Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
+    TRY(line.take_one_of({"event"}));
+    chaos.event = TRY(line.take_one_of(event_words()));
+    TRY(line.take_one_of({"chance"}));
+    chaos.percent = TRY(take_percent(line));
+    ChaosKind& kind = chaos.kinds.emplace_back();
+    kind.verb = TRY(line.take_one_of(chaos_words()));
+    if (chaos.event != "vote-granted" || !line.skip("voter")) TRY(line.take_one_of({"node"}));
+    if (line.skip("for")) TRY(take_lasting(line, kind));
+    if (line.skip("from")) TRY(take_period(line, chaos));
+    if (line.skip("on")) chaos.targets = TRY(take_targets(line));
+    return {};
+}
+
+Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
+    const Duration time = TRY(line.take_duration());
+    const TextPlace place = line.place();
+    if (std::ranges::count(chaos_words(), line.peek().text) == 0)
+        return Unexpected{line.error("a kind of random fault", chaos_words())};
+    FaultStep step = std::get<FaultStep>(TRY(take_step(line, vocabulary_of(scenario))));
+    const auto is_many = [](const std::string& node) { return node.starts_with("followers("); };
+    if ((step.first == "others" && !step.is_of_store()) || is_many(step.first) ||
+        is_many(step.second)) {
+        return Unexpected{line.error_at(place,
+                                        "a random fault of several nodes",
+                                        "one node first, and one node or others second",
+                                        "write a line for each node, or a step: at 3s cut …")};
+    }
+    if (step.lasting && step.label.empty()) return TimedFault{time, std::move(step)};
+    return Unexpected{line.error_at(place,
+                                    "a random fault that does not end by itself",
+                                    "for TIME, and no name",
+                                    "for example chaos at 3s crash b1 for 1s")};
+}
+
+std::string print_lasting(const ChaosKind& kind) {
+    const std::string low = kind.lasting_min == Duration() ? "" : duration_text(kind.lasting_min);
+    return low + ".." + duration_text(kind.lasting_max);
+}
+
+}  // namespace
+
+const std::vector<std::string>& chaos_words() {
+    static const std::vector<std::string> words{
+        "crash",          "power-loss",        "pause",         "cut",         "cut-one-way",
+        "clog",           "slow-disk",         "stall-disk",    "stop",        "busy",
+        "slow-link",      "throttle",          "reset",         "half-open",   "refuse-connects",
+        "hang-connects",  "wrong-host",        "full-disk",     "fail-sync",   "fail-read",
+        "no-descriptors", "dead-disk",         "clock-skew",    "clock-drift", "clock-jump",
+        "upgrade",        "stall-connections", "eavesdrop",     "meddle",      "expire-certificate",
+        "change-acl",     "dead-directory",    "move-replicas", "slow-store",  "flaky-store",
+        "dead-store",     "stale-store"};
+    return words;
+}
+
+Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
+    const TextPlace place = line.place();
+    const std::string form = TRY(line.take_one_of({"from", "on", "at"}));
+    if (form == "at") {
+        scenario.timed_faults.push_back(TRY(take_timed_fault(line, scenario)));
+        return line.take_end();
+    }
+    Chaos chaos;
+    TRY(form == "on" ? take_on_event(line, chaos) : take_random_times(line, chaos));
+    for (const ChaosKind& kind : chaos.kinds)
+        TRY(require_security(line, kind.verb, scenario.security));
+    if (line.skip("at-most")) chaos.at_most = TRY(line.take_count(1, 100));
+    if (chaos.targets == "controllers" && scenario.is_zookeeper_mode) chaos.targets = "ensemble";
+    const bool is_of_loads = chaos.targets == "clients" || chaos.targets == "members";
+    const bool is_of_all = chaos.targets == "servers" || chaos.targets == "all";
+    if (!is_of_loads && !is_of_all && targets_of(chaos, scenario).empty()) {
+        return Unexpected{line.error_at(
+            place,
+            fmt::format("chaos on {0}, but the cluster has no {0}", chaos.targets),
+            chaos.targets + " in the cluster line",
+            chaos.targets == "controllers" ? "for example cluster brokers b1 controllers 3"
+                                           : "for example cluster brokers b1 ensemble 3")};
+    }
+    scenario.chaos.push_back(std::move(chaos));
+    return line.take_end();
+}
+
+std::string print(const Chaos& chaos) {
+    const std::string period =
+        chaos.to == Duration::max()
+            ? ""
+            : fmt::format("from {} to {} ", duration_text(chaos.from), duration_text(chaos.to));
+    const std::string targets = fmt::format("on {} at-most {}", chaos.targets, chaos.at_most);
+    if (!chaos.event.empty()) {
+        return fmt::format("chaos    on event {} chance {}% {} node for {} {}{}",
+                           chaos.event,
+                           chaos.percent,
+                           chaos.kinds.front().verb,
+                           print_lasting(chaos.kinds.front()),
+                           period,
+                           targets);
+    }
+    std::vector<std::string> kinds;
+    for (const ChaosKind& kind : chaos.kinds) {
+        kinds.push_back(fmt::format("{} {}/s {}",
+                                    kind.verb,
+                                    thousandths_text(kind.per_thousand_seconds),
+                                    print_lasting(kind)));
+    }
+    return fmt::format("chaos    {}{}{}{{ {} }} {}",
+                       period,
+                       chaos.is_swarm ? "swarm " : "",
+                       chaos.is_paired ? "paired " : "",
+                       fmt::join(kinds, ", "),
+                       targets);
+}
+
+std::string print(const TimedFault& fault) {
+    return fmt::format("chaos    at {} {}", duration_text(fault.time), print(Step(fault.step)));
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,19 @@
+#pragma once
+
+// Parses and prints `chaos` lines.
+
+#include "sim/language/parser/step_parser.hpp"
+
+namespace glasslog::sim {
+
+// The kinds of faults that a chaos line may name.
+const std::vector<std::string>& chaos_words();
+
+// Parses the rest of a line after the word "chaos", and adds it to the scenario.
+Expected<void, InputError> take_chaos(TokenReader& line, Scenario& scenario);
+
+// Whole lines, without the newline.
+std::string print(const Chaos& chaos);
+std::string print(const TimedFault& fault);
+
+}  // namespace glasslog::sim

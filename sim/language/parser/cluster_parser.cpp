@@ -1,0 +1,227 @@
+#include "sim/language/parser/cluster_parser.hpp"
+
+#include "core/base/text/parse.hpp"
+#include "core/metadata/configs/configs.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/language/parser/setting_parser.hpp"
+#include "sim/language/server_properties.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr std::int64_t members_max = 9;
+
+class ClusterParser {
+public:
+    using Taken = Expected<void, InputError>;
+
+    ClusterParser(TokenReader& line,
+                  const std::set<std::string>& loads,
+                  std::set<std::string>& names,
+                  Scenario& into)
+        : line_(line), loads_(loads), names_(names), scenario_(into) {}
+
+    Taken parse() {
+        names_.insert({"controller",
+                       "follower",
+                       "others",
+                       "leader",
+                       "followers",
+                       "operator",
+                       "ensemble-leader",
+                       "ensemble-follower"});
+        const bool has_brokers = TRY(line_.take_one_of({"brokers", "ensemble"})) == "brokers";
+        place_ = line_.place();
+        TRY(has_brokers ? take_members("b", scenario_.brokers)
+                        : take_members("z", scenario_.ensemble));
+        while (!line_.is_at_end())
+            TRY(take_option());
+        if (scenario_.is_zookeeper_mode) TRY(replace_controllers());
+        TRY(check_coordination());
+        return check_settings();
+    }
+
+private:
+    Taken take_option() {
+        const bool has_brokers = !scenario_.brokers.empty();
+        const std::string word = line_.peek().text;
+        if (line_.skip("reactors")) {
+            scenario_.reactors = static_cast<std::int32_t>(TRY(line_.take_count(1, 8)));
+        } else if (has_brokers && line_.skip("directories")) {
+            scenario_.directories = static_cast<std::int32_t>(TRY(line_.take_count(1, 9)));
+        } else if (has_brokers && line_.skip("controllers")) {
+            TRY(take_controllers());
+        } else if (scenario_.ensemble.empty() && line_.skip("ensemble")) {
+            TRY(take_members("z", scenario_.ensemble));
+        } else if (has_brokers && line_.skip("coordination")) {
+            const std::string mode = TRY(line_.take_one_of({"kraft", "zookeeper"}));
+            scenario_.is_zookeeper_mode = mode == "zookeeper";
+        } else if (has_brokers && line_.skip("later")) {
+            TRY(take_late_broker());
+        } else if (!scenario_.controllers.empty() && line_.skip("release")) {
+            scenario_.release = TRY(take_release(line_));
+        } else if (word.find('=') != std::string::npos) {
+            TRY(take_setting(
+                line_,
+                is_of_ensemble(word) ? scenario_.ensemble_configs : scenario_.broker_configs));
+        } else {
+            return Unexpected{line_.error(
+                has_brokers ? "controllers, release (after controllers), ensemble, coordination, "
+                              "reactors, directories, later or key=value"
+                            : "key=value, as in zoo.cfg",
+                {"controllers", "ensemble", "coordination", "reactors"})};
+        }
+        return {};
+    }
+
+    // The keys of zoo.cfg that matter here have no dot, and those of a broker have one.
+    bool is_of_ensemble(const std::string& setting) const {
+        const bool has_ensemble = !scenario_.ensemble.empty() || scenario_.is_zookeeper_mode;
+        return scenario_.brokers.empty() || (has_ensemble && setting.find('.') > setting.find('='));
+    }
+
+    bool is_at_option() const {
+        const std::string& text = line_.peek().text;
+        return text == "reactors" || text == "controllers" || text == "release" ||
+               text == "later" || text == "ensemble" || text == "coordination" ||
+               text == "directories" || text.find('=') != std::string::npos;
+    }
+
+    // The first broker always starts, so that clients have a bootstrap server.
+    Taken take_late_broker() {
+        const std::vector<std::string> others(scenario_.brokers.begin() + 1,
+                                              scenario_.brokers.end());
+        scenario_.late_brokers.push_back(TRY(line_.take_name("a broker except the first", others)));
+        return {};
+    }
+
+    // "controllers c1 c2 c3", "controllers 3", "controllers combined": the brokers.
+    Taken take_controllers() {
+        const bool is_c_taken = std::ranges::any_of(loads_, [](const std::string& name) {
+            return name.starts_with('c') && parse_number<int>(name.substr(1));
+        });
+        if (!line_.skip("combined"))
+            return take_members(is_c_taken ? "k" : "c", scenario_.controllers);
+        scenario_.is_combined = true;
+        scenario_.controllers = scenario_.brokers;
+        return {};
+    }
+
+    // Names, or a number: "3" with the letter c means c1 c2 c3.
+    Taken take_members(const std::string& letter, std::vector<std::string>& into) {
+        const TextPlace place = line_.place();
+        if (parse_number<std::int64_t>(line_.peek().text)) {
+            const auto count = static_cast<std::size_t>(TRY(line_.take_count(1, members_max)));
+            return add_numbered(letter, count, place, into);
+        }
+        do {
+            into.push_back(TRY(take_node_name(line_, names_)));
+        } while (!line_.is_at_end() && !is_at_option());
+        return {};
+    }
+
+    Taken add_numbered(const std::string& letter,
+                       std::size_t count,
+                       TextPlace place,
+                       std::vector<std::string>& into) {
+        for (std::size_t i = 1; i <= count; ++i) {
+            const std::string name = fmt::format("{}{}", letter, i);
+            if (!names_.insert(name).second) {
+                return Unexpected{line_.error_at(place,
+                                                 fmt::format("the name '{}' is already used", name),
+                                                 "unused names",
+                                                 fmt::format("for example {0}x {0}y", letter))};
+            }
+            into.push_back(name);
+        }
+        return {};
+    }
+
+    // Separate controllers become ZooKeeper servers and keep their names, which steps may use.
+    Taken replace_controllers() {
+        const std::vector<std::string> controllers = std::exchange(scenario_.controllers, {});
+        const bool was_combined = std::exchange(scenario_.is_combined, false);
+        scenario_.release.clear();
+        if (!scenario_.ensemble.empty()) return {};
+        if (!controllers.empty() && !was_combined) {
+            scenario_.ensemble = controllers;
+            return {};
+        }
+        return add_numbered("z", scenario_.brokers.size() > 1 ? 3 : 1, place_, scenario_.ensemble);
+    }
+
+    Taken check_coordination() const {
+        const bool is_coordinated = !scenario_.controllers.empty() || scenario_.is_zookeeper_mode;
+        if (scenario_.brokers.size() <= 1 || is_coordinated) return {};
+        std::string hint = "for example controllers 3";
+        if (!scenario_.ensemble.empty()) hint = "add coordination zookeeper";
+        for (const std::string& name : scenario_.brokers) {
+            const std::string meant = nearest_word(name, {"controllers", "reactors"});
+            if (!meant.empty()) hint = fmt::format("did you mean '{}'?", meant);
+        }
+        return Unexpected{line_.error_at(place_,
+                                         "several brokers without controllers",
+                                         "one broker, or a list of controllers",
+                                         hint)};
+    }
+
+    Taken check_settings() const {
+        const std::string where = line_.error_at(place_, {}, {}, {}).where;
+        for (const std::string& name : scenario_.ensemble)
+            TRY(ensemble_config(scenario_, name, where));
+        for (const std::string& name : server_names(scenario_)) {
+            const auto config = TRY(broker::config_from(server_properties(scenario_, name), where));
+            for (const std::string& key : broker::unknown_keys(config)) {
+                return Unexpected{
+                    line_.error_at(place_,
+                                   fmt::format("unknown broker setting {}", key),
+                                   {},
+                                   similar_setting(key, metadata::broker_config_table()))};
+            }
+        }
+        return {};
+    }
+
+    TokenReader& line_;
+    const std::set<std::string>& loads_;
+    std::set<std::string>& names_;
+    Scenario& scenario_;
+    TextPlace place_;
+};
+
+}  // namespace
+
+Expected<void, InputError> take_cluster(TokenReader& line,
+                                        const std::set<std::string>& loads,
+                                        std::set<std::string>& names,
+                                        Scenario& into) {
+    return ClusterParser(line, loads, names, into).parse();
+}
+
+Expected<std::string, InputError> take_new_name(TokenReader& line, std::set<std::string>& names) {
+    const TextPlace place = line.place();
+    std::string name = TRY(line.take_word("a name"));
+    if (names.insert(name).second) return name;
+    return Unexpected{
+        line.error_at(place,
+                      fmt::format("the name '{}' is already used", name),
+                      "an unused name",
+                      "'brokers N' and 'controllers N' use the names b1, … and c1, …")};
+}
+
+Expected<std::string, InputError> take_node_name(TokenReader& line, std::set<std::string>& names) {
+    const TextPlace place = line.place();
+    std::string name = TRY(take_new_name(line, names));
+    if (name != "admin" && name != "auditor" && name != "operator") return name;
+    return Unexpected{line.error_at(place,
+                                    fmt::format("'{}' is a node of the simulator", name),
+                                    "another name",
+                                    {})};
+}
+
+}  // namespace glasslog::sim

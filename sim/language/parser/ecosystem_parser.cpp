@@ -1,0 +1,173 @@
+#include "sim/language/parser/ecosystem_parser.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr std::size_t listed_max = 100;
+constexpr std::size_t listed_bytes_max = 30;
+
+// "ana, bia, caio". kind: "a field".
+Expected<std::vector<std::string>, InputError> take_list(TokenReader& line,
+                                                         const std::string& kind) {
+    std::vector<std::string> words;
+    do {
+        const TextPlace place = line.place();
+        const std::string word = TRY(line.take_word(kind));
+        if (word.size() > listed_bytes_max || word.find('=') != std::string::npos) {
+            return Unexpected{
+                line.error_at(place,
+                              fmt::format("'{}' cannot be {}", word, kind),
+                              fmt::format("at most {} bytes, without =", listed_bytes_max),
+                              "separate the words of the list by commas")};
+        }
+        if (words.size() == listed_max) {
+            return Unexpected{line.error_at(place,
+                                            "the list is too long",
+                                            fmt::format("at most {} words", listed_max),
+                                            {})};
+        }
+        words.push_back(word);
+    } while (line.skip(","));
+    return words;
+}
+
+// used: the other topic of the load, if any.
+Expected<std::string, InputError> take_model_topic(TokenReader& line,
+                                                   const Scenario& above,
+                                                   const std::string& used) {
+    std::vector<std::string> names;
+    for (const TopicSpec& topic : above.topics)
+        names.push_back(topic.name);
+    const TextPlace place = line.place();
+    const std::string name = TRY(line.take_name("a topic defined above", names));
+    if (name == used) {
+        return Unexpected{line.error_at(place,
+                                        fmt::format("the load uses '{}' twice", name),
+                                        "another topic",
+                                        "it would read its own records")};
+    }
+    if (std::ranges::find(above.topics, name, &TopicSpec::name)->partitions == 1) return name;
+    return Unexpected{line.error_at(place,
+                                    fmt::format("'{}' has several partitions", name),
+                                    "a topic with one partition",
+                                    "this load is a small model, which uses only one")};
+}
+
+// The topic that gets a result for each record that the load reads; empty for other loads.
+std::string output_of(const LoadSpec& load) {
+    if (const auto* const job = std::get_if<JobLoad>(&load.work)) return job->output;
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    return member == nullptr ? "" : member->output;
+}
+
+}  // namespace
+
+Expected<void, InputError> take_source(TokenReader& line, const Scenario& above, LoadSpec& into) {
+    SourceLoad load;
+    into.topic = TRY(take_model_topic(line, above, {}));
+    TRY(line.take_one_of({"positions"}));
+    load.positions = TRY(take_model_topic(line, above, into.topic));
+    TRY(line.take_one_of({"rows"}));
+    load.rows = TRY(take_list(line, "a row"));
+    while (!line.is_at_end()) {
+        const std::string word = TRY(line.take_one_of({"every", "store-every", "later"}));
+        if (word == "every") load.every = TRY(line.take_duration());
+        if (word == "store-every") load.store_every = TRY(line.take_count(1));
+        if (word == "later") load.starts_later = true;
+    }
+    into.work = load;
+    return {};
+}
+
+Expected<void, InputError> take_job(TokenReader& line, const Scenario& above, LoadSpec& into) {
+    JobLoad load;
+    into.topic = TRY(take_model_topic(line, above, {}));
+    TRY(line.take_one_of({"writes"}));
+    load.output = TRY(take_model_topic(line, above, into.topic));
+    while (!line.is_at_end()) {
+        const std::string word = TRY(line.take_one_of({"store-every", "offset-only"}));
+        if (word == "store-every") load.store_every = TRY(line.take_count(1));
+        if (word == "offset-only") load.is_offset_only = true;
+    }
+    into.work = load;
+    return reject_cycle(line, above, into);
+}
+
+Expected<void, InputError> take_registry(TokenReader& line, const Scenario& above, LoadSpec& into) {
+    RegistryLoad load;
+    into.topic = TRY(take_model_topic(line, above, {}));
+    while (!line.is_at_end()) {
+        TRY(line.take_one_of({"compatibility"}));
+        load.compatibility = TRY(line.take_one_of({"backward", "forward", "full", "none"}));
+    }
+    into.work = load;
+    return {};
+}
+
+Expected<void, InputError> reject_cycle(const TokenReader& line,
+                                        const Scenario& above,
+                                        const LoadSpec& load) {
+    if (output_of(load).empty()) return {};
+    std::multimap<std::string, std::string> unvisited;  // from input to output
+    for (const LoadSpec& other : above.loads) {
+        if (!output_of(other).empty()) unvisited.emplace(other.topic, output_of(other));
+    }
+    std::vector<std::string> reached{output_of(load)};
+    for (std::size_t i = 0; i < reached.size(); ++i) {
+        while (auto step = unvisited.extract(reached[i]))
+            reached.push_back(step.mapped());
+    }
+    if (std::ranges::count(reached, load.topic) == 0) return {};
+    const std::string what = fmt::format("its results come back to '{}'", load.topic);
+    return Unexpected{line.error_at(load.place, what, {}, "write them to another topic")};
+}
+
+Expected<SchemaUse, InputError> take_schema_use(TokenReader& line, const Scenario& above) {
+    SchemaUse use;
+    use.fields = TRY(take_list(line, "a field"));
+    const TextPlace place = line.place();
+    if (!line.skip("registry")) return use;
+    std::vector<std::string> names;
+    for (const LoadSpec& load : above.loads) {
+        if (std::holds_alternative<RegistryLoad>(load.work)) names.push_back(load.client);
+    }
+    if (names.empty()) {
+        return Unexpected{line.error_at(place,
+                                        "there is no registry",
+                                        "a registry defined above",
+                                        "for example load r1 registry TOPIC")};
+    }
+    use.registry = TRY(line.take_name("a registry defined above", names));
+    return use;
+}
+
+std::string print(const SourceLoad& load) {
+    return fmt::format("positions {} rows {} every {} store-every {}{}",
+                       load.positions,
+                       fmt::join(load.rows, ", "),
+                       duration_text(load.every),
+                       load.store_every,
+                       load.starts_later ? " later" : "");
+}
+
+std::string print(const JobLoad& load) {
+    return fmt::format("writes {} store-every {}{}",
+                       load.output,
+                       load.store_every,
+                       load.is_offset_only ? " offset-only" : "");
+}
+
+std::string print_schema_use(const std::string& word, const SchemaUse& use) {
+    if (use.fields.empty()) return {};
+    const std::string out = fmt::format(" {} {}", word, fmt::join(use.fields, ", "));
+    return use.registry.empty() ? out : out + " registry " + use.registry;
+}
+
+}  // namespace glasslog::sim

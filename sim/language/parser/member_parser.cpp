@@ -1,0 +1,107 @@
+#include "sim/language/parser/member_parser.hpp"
+
+#include "sim/language/parser/transaction_parser.hpp"
+
+#include <fmt/format.h>
+
+#include <vector>
+
+namespace glasslog::sim {
+namespace {
+
+// Except in the classic protocol, the broker sets session timeout and heartbeat interval.
+Expected<void, InputError> take_member_option(TokenReader& line,
+                                              const std::vector<std::string>& topics,
+                                              MemberLoad& load) {
+    std::vector<std::string> words{"assignor",
+                                   "commit",
+                                   "from",
+                                   "batch",
+                                   "work",
+                                   "poll-interval",
+                                   "request-timeout",
+                                   "fetch-wait",
+                                   "static",
+                                   "read-committed",
+                                   "writes",
+                                   "later"};
+    std::vector<std::string> assignors{"uniform", "range"};
+    if (load.protocol == "classic") {
+        words.insert(words.end(), {"session", "heartbeat"});
+        assignors = {"range", "roundrobin", "sticky", "cooperative-sticky"};
+    }
+    if (load.protocol == "streams")
+        words =
+            {"process", "batch", "work", "poll-interval", "request-timeout", "fetch-wait", "later"};
+    if (!load.output.empty())
+        words.insert(words.end(), transaction_words().begin(), transaction_words().end());
+    if (load.output.empty()) TRY(reject_transaction_option(line, "writes TOPIC"));
+    const std::string word = TRY(line.take_one_of(words));
+    if (word == "read-committed") load.is_read_committed = true;
+    if (word == "writes") load.output = TRY(line.take_name("a topic defined above", topics));
+    if (word == "assignor") load.assignor = TRY(line.take_one_of(assignors));
+    if (word == "commit") load.commit = TRY(line.take_one_of({"after", "before", "auto", "never"}));
+    if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
+    if (word == "batch") load.poll_records_max = TRY(line.take_count(1, 10'000));
+    if (word == "work") load.work = TRY(line.take_duration());
+    if (word == "session") load.session_timeout = TRY(line.take_timeout());
+    if (word == "heartbeat") load.heartbeat_interval = TRY(line.take_timeout());
+    if (word == "poll-interval") load.poll_interval_max = TRY(line.take_timeout());
+    if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
+    if (word == "fetch-wait") load.fetch_wait_max = TRY(line.take_timeout());
+    if (word == "process") load.process = TRY(line.take_word("the name of a process"));
+    if (word == "static") load.is_static = true;
+    if (word == "later") load.starts_later = true;
+    return take_transaction_option(line, word, load.transactions);
+}
+
+}  // namespace
+
+Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
+                                                  const std::vector<std::string>& topics) {
+    MemberLoad load;
+    load.group = TRY(line.take_word("the name of a group"));
+    if (line.skip("protocol"))
+        load.protocol = TRY(line.take_one_of({"classic", "consumer", "streams"}));
+    while (!line.is_at_end()) {
+        if (line.peek().text == "protocol") {
+            return Unexpected{line.error_at(line.place(),
+                                            "protocol after other options",
+                                            "protocol directly after the name of the group",
+                                            "the other options depend on it")};
+        }
+        TRY(take_member_option(line, topics, load));
+    }
+    if (!load.output.empty() && load.commit != "after") {
+        return Unexpected{
+            line.error_at(line.place(),
+                          "commit " + load.commit + " in a member that writes",
+                          "no commit option",
+                          "its offsets are committed with its results, in one transaction")};
+    }
+    return load;
+}
+
+std::string print_member_load(const MemberLoad& load) {
+    std::string out = fmt::format("{} protocol {}", load.group, load.protocol);
+    if (!load.assignor.empty()) out += " assignor " + load.assignor;
+    if (!load.process.empty()) out += " process " + load.process;
+    if (load.protocol != "streams")
+        out += fmt::format(" commit {} from {}", load.commit, load.from);
+    out += fmt::format(" batch {} work {}", load.poll_records_max, duration_text(load.work));
+    if (load.protocol == "classic") {
+        out += " session " + duration_text(load.session_timeout);
+        out += " heartbeat " + duration_text(load.heartbeat_interval);
+    }
+    out += " poll-interval " + duration_text(load.poll_interval_max);
+    out += " request-timeout " + duration_text(load.request_timeout);
+    if (load.fetch_wait_max != MemberLoad().fetch_wait_max)
+        out += " fetch-wait " + duration_text(load.fetch_wait_max);
+    if (load.is_static) out += " static";
+    if (load.starts_later) out += " later";
+    if (load.is_read_committed) out += " read-committed";
+    if (!load.output.empty()) out += " writes " + load.output;
+    return out + print_transaction_options(load.transactions);
+}
+
+}  // namespace glasslog::sim

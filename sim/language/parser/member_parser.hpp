@@ -1,0 +1,19 @@
+#pragma once
+
+// Parses and prints what follows `group` in the line `load C consume TOPIC group G …`.
+
+#include "sim/language/parser/token_reader.hpp"
+
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+// topics: those that the member may write to.
+Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
+                                                  const std::vector<std::string>& topics);
+
+// With all options, also those that have their default.
+std::string print_member_load(const MemberLoad& load);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,219 @@
+#include "sim/language/parser/property_parser.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "core/base/text/parse.hpp"
+#include "sim/language/anomaly.hpp"
+#include "sim/language/event_words.hpp"
+#include "sim/language/parser/security_parser.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace glasslog::sim {
+namespace {
+
+template <typename T>
+using Read = Expected<T, InputError>;
+
+// A promise about one partition, as a sentence. "*" stands for the partition.
+struct Sentence {
+    std::string_view promise;
+    std::string_view words;
+};
+
+constexpr std::array sentences{
+    Sentence{"one-leader-per-epoch", "one leader per epoch of *"},
+    Sentence{"committed-records-same", "committed prefix of * is immutable"}};
+
+constexpr std::string_view all_replicas_equal = "all replicas of * equal";
+
+// Returns the partition.
+Read<std::string> take_sentence(TokenReader& line,
+                                std::string_view sentence,
+                                const Vocabulary& words) {
+    std::string partition;
+    for (const std::string_view word : split_list(sentence, ' ')) {
+        if (word == "*") {
+            partition = TRY(line.take_name("a partition", words.partitions));
+        } else {
+            TRY(line.take_one_of({std::string(word)}));
+        }
+    }
+    return partition;
+}
+
+bool begins_sentence(const TokenReader& line, std::string_view sentence) {
+    return sentence.starts_with(line.peek().text + " ");
+}
+
+std::string print_sentence(std::string_view sentence, const std::string& partition) {
+    return std::string(sentence).replace(sentence.find('*'), 1, partition);
+}
+
+std::vector<std::string> marked_events() {
+    std::vector<std::string> events = event_words();
+    events.emplace_back(unclean_election);
+    return events;
+}
+
+// "of p1", after an anomaly; may be missing.
+Read<std::string> take_owner(TokenReader& line,
+                             const std::string& anomaly,
+                             const Vocabulary& words) {
+    if (!line.skip("of")) return std::string();
+    const bool is_of_polls =
+        anomaly.find("poll") != std::string::npos || anomaly == "G1a" || anomaly == "never-sent";
+    std::vector<std::string> loads = is_of_polls ? words.consumers : words.producers;
+    const std::vector<std::string>& more = is_of_polls ? words.members : words.writers;
+    loads.insert(loads.end(), more.begin(), more.end());
+    return line.take_name(is_of_polls ? "a consumer" : "a producer", loads);
+}
+
+std::string print_owner(const std::string& load) {
+    return load.empty() ? "" : " of " + load;
+}
+
+Read<Always> take_always(TokenReader& line, const Vocabulary& words) {
+    Always always;
+    always.place = line.place();
+    const auto sentence = std::ranges::find_if(sentences, [&](const Sentence& one) {
+        return begins_sentence(line, one.words);
+    });
+    if (line.skip("no")) {
+        always.name = TRY(line.take_one_of(jepsen::anomaly_names()));
+        always.subject = TRY(take_owner(line, always.name, words));
+    } else if (sentence == sentences.end()) {
+        always.name = TRY(line.take_one_of(promise_names()));
+        TRY(require_security(line, always.name, words.security));
+    } else {
+        always.name = sentence->promise;
+        always.subject = TRY(take_sentence(line, sentence->words, words));
+    }
+    if (line.skip("unless")) always.unless = TRY(line.take_one_of(marked_events()));
+    return always;
+}
+
+Read<Always> take_history(TokenReader& line) {
+    Always always{history_promise, line.place()};
+    TRY(line.take_one_of({"kafka"}));
+    if (line.skip("unless")) always.unless = TRY(line.take_one_of(marked_events()));
+    return always;
+}
+
+Read<Sometimes> take_sometimes(TokenReader& line, const Vocabulary& words) {
+    Sometimes mark;
+    const std::string& first = line.peek().text;
+    const bool is_name =
+        std::ranges::count(words.nodes, first) + std::ranges::count(words.lets, first) > 0;
+    if (line.is_at_call() || is_name || first == "{") {
+        mark.condition = TRY(take_condition(line, words));
+        return mark;
+    }
+    mark.event = TRY(line.take_one_of(marked_events()));
+    if (mark.event == unclean_election || !line.skip("on")) return mark;
+    if (line.is_at_call())
+        return Unexpected{line.error("a node, or a name defined by a let above")};
+    mark.node = TRY(take_node(line, words));
+    return mark;
+}
+
+Read<Eventually> take_eventually(TokenReader& line, const Vocabulary& words) {
+    Eventually goal;
+    goal.place = line.place();
+    TRY(line.take_one_of({"within"}));
+    goal.within = TRY(line.take_timeout());
+    if (line.skip("of")) goal.from = TRY(line.take_duration());
+    if (begins_sentence(line, all_replicas_equal)) {
+        goal.equal_partition = TRY(take_sentence(line, all_replicas_equal, words));
+    } else {
+        goal.condition = TRY(take_condition(line, words));
+    }
+    return goal;
+}
+
+Read<void> take_expect(TokenReader& line, const Vocabulary& words, std::vector<Expect>& expects) {
+    const TextPlace place = line.place();
+    if (line.skip("violation")) {
+        std::vector<std::string> names = promise_names();
+        names.insert(names.end(), jepsen::anomaly_names().begin(), jepsen::anomaly_names().end());
+        ExpectViolation violation{TRY(line.take_one_of(names)), place};
+        if (jepsen::is_anomaly(violation.name))
+            violation.load = TRY(take_owner(line, violation.name, words));
+        expects.emplace_back(std::move(violation));
+    } else {
+        expects.emplace_back(ExpectCondition{TRY(take_condition(line, words)), place});
+    }
+    return {};
+}
+
+std::string print_always(const Always& always) {
+    std::string text = always.name;
+    for (const Sentence& one : sentences) {
+        if (one.promise == always.name && !always.subject.empty())
+            text = print_sentence(one.words, always.subject);
+    }
+    if (jepsen::is_anomaly(always.name)) text = "no " + text + print_owner(always.subject);
+    text = always.name == history_promise ? "history  kafka" : "always   " + text;
+    return always.unless.empty() ? text : text + " unless " + always.unless;
+}
+
+}  // namespace
+
+const std::vector<std::string>& property_words() {
+    static const std::vector<std::string> words{"always",
+                                                "sometimes",
+                                                "eventually",
+                                                "history",
+                                                "expect"};
+    return words;
+}
+
+Read<void> take_property(TokenReader& line,
+                         const std::string& word,
+                         const Vocabulary& words,
+                         Scenario& scenario) {
+    if (word == "always") scenario.always.push_back(TRY(take_always(line, words)));
+    if (word == "sometimes") scenario.sometimes.push_back(TRY(take_sometimes(line, words)));
+    if (word == "eventually") scenario.eventually.push_back(TRY(take_eventually(line, words)));
+    if (word == "history") scenario.always.push_back(TRY(take_history(line)));
+    if (word == "expect") TRY(take_expect(line, words, scenario.expects));
+    return line.take_end();
+}
+
+std::string print(const Sometimes& mark) {
+    if (mark.event.empty()) return print(mark.condition);
+    return mark.node.empty() ? mark.event : mark.event + " on " + mark.node;
+}
+
+std::string print(const Eventually& goal) {
+    return fmt::format("within {} of {} {}",
+                       duration_text(goal.within),
+                       duration_text(goal.from),
+                       goal.equal_partition.empty()
+                           ? print(goal.condition)
+                           : print_sentence(all_replicas_equal, goal.equal_partition));
+}
+
+std::string print_properties(const Scenario& scenario) {
+    std::string out;
+    for (const Always& always : scenario.always)
+        out += print_always(always) + "\n";
+    for (const Sometimes& mark : scenario.sometimes)
+        out += fmt::format("sometimes {}\n", print(mark));
+    for (const Eventually& goal : scenario.eventually)
+        out += fmt::format("eventually {}\n", print(goal));
+    for (const Expect& expect : scenario.expects) {
+        out += fmt::format(
+            "expect   {}\n",
+            std::visit(overloaded{[](const ExpectViolation& e) {
+                                      return "violation " + e.name + print_owner(e.load);
+                                  },
+                                  [](const ExpectCondition& e) { return print(e.condition); }},
+                       expect));
+    }
+    return out;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,544 @@
+#include "sim/language/parser/scenario_parser.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "core/base/text/parse.hpp"
+#include "sim/language/changes.hpp"
+#include "sim/language/parser/chaos_parser.hpp"
+#include "sim/language/parser/cluster_parser.hpp"
+#include "sim/language/parser/ecosystem_parser.hpp"
+#include "sim/language/parser/lesson_parser.hpp"
+#include "sim/language/parser/member_parser.hpp"
+#include "sim/language/parser/property_parser.hpp"
+#include "sim/language/parser/security_parser.hpp"
+#include "sim/language/parser/setting_parser.hpp"
+#include "sim/language/parser/step_parser.hpp"
+#include "sim/language/parser/token_reader.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/parser/worker_parser.hpp"
+#include "sim/language/parser/zookeeper_parser.hpp"
+#include "sim/language/server_properties.hpp"
+#include "sim/mistakes/scenario_mistakes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+bool shows_values(const Block& block) {
+    return std::ranges::any_of(block.steps, [](const Step& step) {
+        const auto* const show = std::get_if<ShowStep>(&step);
+        return show != nullptr && std::ranges::count(show->panes, "values") > 0;
+    });
+}
+
+// Key and number identify a record if each producer of the topic has its own single key.
+TracedValues values_of(const Scenario& scenario, const std::string& topic, bool is_shown) {
+    std::set<std::string> keys;
+    std::size_t producer_count = 0;
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const work = std::get_if<ProduceLoad>(&load.work);
+        if (work == nullptr || load.topic != topic) continue;
+        is_shown = is_shown || work->key_count > 0;
+        ++producer_count;
+        if (!work->key.empty()) keys.insert(work->key);
+    }
+    if (!is_shown) return TracedValues::none;
+    const bool is_unique = producer_count == 1 || keys.size() == producer_count;
+    return is_unique ? TracedValues::numbers : TracedValues::names;
+}
+
+// Sets `values` of the loads of a topic that a producer writes with `keys N`, and of all loads if a
+// step shows values.
+void choose_traced_values(Scenario& scenario) {
+    const bool is_shown = std::ranges::any_of(scenario.blocks, shows_values);
+    for (LoadSpec& load : scenario.loads)
+        load.values = values_of(scenario, load.topic, is_shown);
+}
+
+template <typename T>
+using Read = Expected<T, InputError>;
+
+constexpr std::int64_t partitions_max = 1'000;
+
+const std::vector<std::string>& header_words() {
+    static const std::vector<std::string> words{"scenario",
+                                                "scenario.pt",
+                                                "about",
+                                                "about.pt",
+                                                "task",
+                                                "task.pt",
+                                                "course",
+                                                "level",
+                                                "minutes",
+                                                "model",
+                                                "seed",
+                                                "twin-of",
+                                                "mistake",
+                                                "focus"};
+    return words;
+}
+
+const std::vector<std::string>& openers() {
+    static const std::vector<std::string> words = [] {
+        std::vector<std::string> all = header_words();
+        for (const char* word : {"cluster",
+                                 "net",
+                                 "disk",
+                                 "topic",
+                                 "load",
+                                 "security",
+                                 "user",
+                                 "login",
+                                 "plaintext",
+                                 "acl",
+                                 "chaos",
+                                 "use",
+                                 "at",
+                                 "when",
+                                 "after",
+                                 "branch",
+                                 "change",
+                                 "offer",
+                                 "end"})
+            all.emplace_back(word);
+        all.insert(all.end() - 1, property_words().begin(), property_words().end());
+        return all;
+    }();
+    return words;
+}
+
+// "2.3".
+Read<CoursePosition> take_course(TokenReader& line) {
+    const std::string expected = "a session and a position in it, from 1.1 to 99.99";
+    const std::string_view text = line.peek().text;
+    const std::size_t dot = text.find('.');
+    if (dot == std::string_view::npos) return Unexpected{line.error(expected)};
+    const std::int64_t session = parse_number<std::int64_t>(text.substr(0, dot)).value_or(0);
+    const std::int64_t position = parse_number<std::int64_t>(text.substr(dot + 1)).value_or(0);
+    if (std::min(session, position) < 1 || std::max(session, position) > 99)
+        return Unexpected{line.error(expected)};
+    TRY(line.take_word(expected));
+    return CoursePosition{static_cast<std::int32_t>(session), static_cast<std::int32_t>(position)};
+}
+
+class Parser {
+public:
+    explicit Parser(std::string where) : where_(std::move(where)) {}
+
+    Read<Scenario> parse(std::vector<TokenReader> lines, std::int32_t line_count) {
+        for (TokenReader line : lines) {
+            if (line.skip("load")) load_names_.insert(line.peek().text);
+        }
+        for (TokenReader& line : lines)
+            TRY(read_line(line));
+        if (all_server_names(scenario_).empty()) {
+            return Unexpected{InputError{fmt::format("{}:{}:1", where_, line_count + 1),
+                                         "the scenario has no cluster line",
+                                         "cluster brokers b1",
+                                         {}}};
+        }
+        TRY(check_focus());
+        TRY(check_goals());
+        choose_traced_values(scenario_);
+        TRY(read_branches());
+        return std::move(scenario_);
+    }
+
+private:
+    Read<void> read_line(TokenReader& line) {
+        if (line.skip("branch")) {
+            branch_lines_.push_back(line);
+            return {};
+        }
+        const bool is_try = line.peek().text == "try" || line.peek().text == "try.pt";
+        if ((line.is_indented() || is_try) && !scenario_.blocks.empty()) return read_step(line);
+        const TextPlace place = line.place();
+        if (std::ranges::find(step_words(), line.peek().text) != step_words().end()) {
+            return Unexpected{step_without_block(line)};
+        }
+        if (line.skip("from")) {
+            return Unexpected{line.error_at(place,
+                                            "from is not allowed here",
+                                            "from only as the first statement of a file",
+                                            "the scenario that it names cannot have a from line")};
+        }
+        const std::string word = TRY(line.take_one_of(openers()));
+        if (word == "at" || word == "when" || word == "after") return read_block(line, word, place);
+        if (word == "cluster") return take_cluster(line, load_names_, names_, scenario_);
+        if (word == "net") return read_net(line);
+        if (word == "disk") return read_disk(line);
+        if (word == "topic") return read_topic(line);
+        if (word == "load") return read_load(line);
+        if (is_security_line(word)) return take_security_line(line, word, scenario_);
+        if (word == "chaos") return take_chaos(line, scenario_);
+        if (word == "use") return read_use(line);
+        if (std::ranges::count(property_words(), word) > 0)
+            return take_property(line, word, vocabulary(), scenario_);
+        if (word == "end") return read_end(line);
+        return read_header(line, word);
+    }
+
+    InputError step_without_block(const TokenReader& line) const {
+        const std::string what = fmt::format("the step '{}' is not indented", line.peek().text);
+        if (!scenario_.blocks.empty()) {
+            return line.error_at(line.place(),
+                                 what,
+                                 "a step in the block above",
+                                 "indent it with at least one space");
+        }
+        return line.error_at(line.place(),
+                             what,
+                             "a block that begins with at, when or after",
+                             fmt::format("for example at 1s {}", line.peek().text));
+    }
+
+    // Header words may share a line: "level intermediate   seed 7".
+    Read<void> read_header(TokenReader& line, std::string word) {
+        while (true) {
+            if (word == "scenario") scenario_.title = TRY(line.take_text());
+            if (word == "about") scenario_.about = TRY(line.take_text());
+            if (word == "scenario.pt") scenario_.title_pt = TRY(line.take_text());
+            if (word == "about.pt") scenario_.about_pt = TRY(line.take_text());
+            if (word == "task") scenario_.task = TRY(line.take_text());
+            if (word == "task.pt") scenario_.task_pt = TRY(line.take_text());
+            if (word == "course") scenario_.course = TRY(take_course(line));
+            if (word == "twin-of") scenario_.twin_of = TRY(line.take_text());
+            if (word == "level") {
+                scenario_.level = TRY(line.take_one_of({"beginner", "intermediate", "advanced"}));
+            }
+            if (word == "minutes")
+                scenario_.minutes = static_cast<std::int32_t>(TRY(line.take_count(0, 10'000)));
+            if (word == "model") scenario_.model = TRY(line.take_one_of({"keyed/1"}));
+            if (word == "seed")
+                scenario_.seed = static_cast<std::uint64_t>(TRY(line.take_count(0)));
+            if (word == "focus") {
+                focus_place_ = line.place();
+                scenario_.focus = TRY(line.take_word("a partition, or quorum"));
+            }
+            if (word == "mistake") scenario_.mistake = TRY(line.take_one_of(mistake_names()));
+            if (line.is_at_end()) return {};
+            word = TRY(line.take_one_of(header_words()));
+        }
+    }
+
+    // Called at the end, because the topics are below.
+    Read<void> check_focus() const {
+        std::vector<std::string> known{"quorum"};
+        for (const TopicSpec& topic : scenario_.topics) {
+            for (std::int32_t i = 0; i < topic.partitions; ++i)
+                known.push_back(fmt::format("{}-{}", topic.name, i));
+        }
+        const std::string& focus = scenario_.focus;
+        if (focus.empty() || std::ranges::find(known, focus) != known.end()) return {};
+        const std::string meant = nearest_word(focus, known);
+        return Unexpected{
+            InputError{fmt::format("{}:{}:{}", where_, focus_place_.line, focus_place_.column),
+                       fmt::format("there is no partition '{}'", focus),
+                       "a partition of a topic of this scenario, or quorum",
+                       meant.empty() ? "" : fmt::format("did you mean {}?", meant)}};
+    }
+
+    // The run goes on until its last goal is due.
+    Read<void> check_goals() const {
+        for (const Eventually& goal : scenario_.eventually) {
+            if (goal.from <= scenario_.end + Duration::seconds(60)) continue;
+            return Unexpected{
+                InputError{fmt::format("{}:{}:{}", where_, goal.place.line, goal.place.column),
+                           "this goal begins more than a minute after the end of the scenario",
+                           "an earlier time after of",
+                           "or move the line end at"}};
+        }
+        return {};
+    }
+
+    // --- the cluster
+
+    Read<Latency> take_latency(TokenReader& line) {
+        Latency range = TRY(line.take_range());
+        if (line.skip("exp")) range.shape = Shape::exponential;
+        return range;
+    }
+
+    Read<void> read_net(TokenReader& line) {
+        TRY(line.take_one_of({"latency"}));
+        scenario_.latency = TRY(take_latency(line));
+        return line.take_end();
+    }
+
+    Read<void> read_disk(TokenReader& line) {
+        static const std::vector<std::string> words{"fsync", "append", "read", "crash-model"};
+        while (!line.is_at_end()) {
+            const std::string word = TRY(line.take_one_of(words));
+            if (word == "fsync") scenario_.disk.sync = TRY(take_latency(line));
+            if (word == "append") scenario_.disk.append = TRY(take_latency(line));
+            if (word == "read") scenario_.disk.read = TRY(take_latency(line));
+            if (word == "crash-model") scenario_.crash_model = TRY(take_crash_model(line));
+        }
+        return {};
+    }
+
+    Read<void> read_topic(TokenReader& line) {
+        TopicSpec topic;
+        if (scenario_.brokers.empty() && !scenario_.ensemble.empty())
+            return Unexpected{lacks(line, line.place(), "a topic", "brokers")};
+        topic.name = TRY(take_new_name(line, names_));
+        while (!line.is_at_end()) {
+            if (line.skip("partitions")) {
+                topic.partitions =
+                    static_cast<std::int32_t>(TRY(line.take_count(1, partitions_max)));
+            } else if (line.skip("replicas")) {
+                const auto broker_count = static_cast<std::int64_t>(scenario_.brokers.size());
+                topic.replicas = static_cast<std::int32_t>(
+                    TRY(line.take_count(1, std::max<std::int64_t>(broker_count, 1))));
+            } else if (line.peek().text.find('=') != std::string::npos) {
+                TRY(take_topic_setting(line, topic.configs));
+            } else {
+                return Unexpected{
+                    line.error("partitions, replicas or key=value", {"partitions", "replicas"})};
+            }
+        }
+        scenario_.topics.push_back(std::move(topic));
+        return {};
+    }
+
+    // --- load
+
+    Read<void> read_load(TokenReader& line) {
+        LoadSpec load;
+        load.place = line.place();
+        load.client =
+            TRY((scenario_.brokers.empty() ? take_new_name : take_node_name)(line, names_));
+        if (std::ranges::count(zookeeper_load_words(), line.peek().text) > 0)
+            return read_zookeeper_load(line, std::move(load));
+        std::vector<std::string> verbs{"produce",
+                                       "consume",
+                                       "topics",
+                                       "voters",
+                                       "reassign",
+                                       "pipeline",
+                                       "source",
+                                       "count",
+                                       "registry"};
+        if (!scenario_.ensemble.empty()) {
+            if (scenario_.brokers.empty()) verbs.clear();
+            verbs.insert(verbs.end(), zookeeper_load_words().begin(), zookeeper_load_words().end());
+        }
+        const std::string work = TRY(line.take_one_of(verbs));
+        if (work == "voters" && scenario_.controllers.empty()) {
+            return Unexpected{line.error_at(load.place,
+                                            "a voters load without controllers",
+                                            "controllers in the cluster line",
+                                            "for example cluster brokers b1 controllers 3")};
+        }
+        if (work != "produce" && work != "consume" && work != "reassign" && work != "pipeline") {
+            if (work == "topics") load.work = TRY(take_topics_load(line));
+            if (work == "voters") load.work = VotersLoad{TRY(take_every(line))};
+            if (work == "source") TRY(take_source(line, scenario_, load));
+            if (work == "count") TRY(take_job(line, scenario_, load));
+            if (work == "registry") TRY(take_registry(line, scenario_, load));
+            scenario_.loads.push_back(std::move(load));
+            return {};
+        }
+        std::vector<std::string> topics;
+        for (const TopicSpec& topic : scenario_.topics)
+            topics.push_back(topic.name);
+        load.topic = TRY(line.take_name("a topic defined above", topics));
+        if (work == "produce") {
+            load.work = TRY(take_produce_load(line, scenario_));
+        } else if (work == "consume" && line.skip("group")) {
+            load.work = TRY(take_member_load(line, topics));
+            TRY(check_session(line, load));
+        } else if (work == "consume" && !scenario_.is_zookeeper_mode && line.skip("share")) {
+            load.work = TRY(take_worker_load(line));
+        } else if (work == "consume") {
+            load.work = TRY(take_consume_load(line, scenario_));
+        } else if (work == "pipeline") {
+            load.work = PipelineLoad{TRY(take_every(line))};
+        } else {
+            load.work = ReassignLoad{TRY(take_every(line))};
+        }
+        if (const std::string conflict = conflict_of(load, scenario_.loads); !conflict.empty())
+            return Unexpected{
+                line.error_at(load.place, conflict, {}, "it cannot process each record once")};
+        TRY(reject_cycle(line, scenario_, load));
+        scenario_.loads.push_back(std::move(load));
+        return {};
+    }
+
+    // The coordinator would refuse the member, and every promise about its group would hold.
+    Read<void> check_session(const TokenReader& line, const LoadSpec& load) const {
+        const auto& member = std::get<MemberLoad>(load.work);
+        if (member.protocol == "streams" && scenario_.is_zookeeper_mode)
+            return Unexpected{line.error_at(load.place,
+                                            "a streams group in ZooKeeper mode",
+                                            "protocol classic",
+                                            "only KRaft has streams groups")};
+        if (member.protocol != "classic" || scenario_.brokers.empty()) return {};
+        const std::string& broker = scenario_.brokers.front();
+        const auto config = broker::config_from(server_properties(scenario_, broker), broker);
+        const auto& [low, high] = std::tie(config->groups.classic.session_timeout_min,
+                                           config->groups.classic.session_timeout_max);
+        if (low <= member.session_timeout && member.session_timeout <= high) return {};
+        return Unexpected{
+            line.error_at(load.place,
+                          "the brokers refuse the session timeout of this member",
+                          fmt::format("from {} to {}", duration_text(low), duration_text(high)),
+                          "or set group.min.session.timeout.ms or group.max.session.timeout.ms in "
+                          "the cluster line")};
+    }
+
+    Read<void> read_zookeeper_load(TokenReader& line, LoadSpec load) {
+        if (scenario_.ensemble.empty())
+            return Unexpected{lacks(line, load.place, "a ZooKeeper client", "ensemble")};
+        const std::string verb = TRY(line.take_one_of(zookeeper_load_words()));
+        TRY(take_zookeeper_load(line, verb, scenario_, load));
+        scenario_.loads.push_back(std::move(load));
+        return {};
+    }
+
+    static InputError lacks(const TokenReader& line,
+                            TextPlace place,
+                            const std::string& what,
+                            const std::string& word) {
+        return line.error_at(place,
+                             fmt::format("{}, but the cluster has no {}", what, word),
+                             word + " in the cluster line",
+                             "for example cluster brokers b1 ensemble 3");
+    }
+
+    // --- what happens
+
+    Read<void> read_use(TokenReader& line) {
+        Use use{TRY(line.take_word("the name of an extension"))};
+        while (!line.is_at_end())
+            use.words.push_back(TRY(line.take_word("a word, a number or a time")));
+        scenario_.uses.push_back(std::move(use));
+        return {};
+    }
+
+    Read<void> read_block(TokenReader& line, const std::string& word, TextPlace place) {
+        Block block;
+        block.place = place;
+        if (word == "at") {
+            block.trigger = At{TRY(line.take_duration())};
+        } else if (word == "after") {
+            block.trigger = After{TRY(line.take_duration())};
+        } else {
+            block.trigger = TRY(read_when(line));
+        }
+        scenario_.blocks.push_back(std::move(block));
+        if (line.is_at_end()) return {};
+        return read_step(line);
+    }
+
+    Read<When> read_when(TokenReader& line) {
+        When when;
+        when.condition = TRY(take_condition(line, vocabulary()));
+        if (line.skip("within")) when.within = TRY(line.take_duration());
+        if (line.skip("else")) {
+            TRY(line.take_one_of({"fail"}));
+            when.fail = TRY(line.take_text());
+        }
+        return when;
+    }
+
+    Read<void> read_step(TokenReader& line) {
+        std::vector<Step>& steps = scenario_.blocks.back().steps;
+        if (TRY(take_translation(line, steps))) return line.take_end();
+        const TextPlace place = line.place();
+        Step step = TRY(take_step(line, vocabulary()));
+        TRY(check_lesson_order(line, place, step, scenario_.blocks));
+        if (const auto* let = std::get_if<LetStep>(&step)) {
+            if (!names_.insert(let->name).second) {
+                return Unexpected{line.error_at(line.place(),
+                                                fmt::format("'{}' is already defined", let->name),
+                                                "a new name",
+                                                {})};
+            }
+            lets_.push_back(let->name);
+        }
+        if (const auto* fault = std::get_if<FaultStep>(&step);
+            fault != nullptr && !fault->label.empty()) {
+            labels_.push_back(fault->label);
+        }
+        steps.push_back(std::move(step));
+        return line.take_end();
+    }
+
+    // Called at the end, because a branch may use names that are defined below it.
+    Read<void> read_branches() {
+        Vocabulary words = vocabulary();
+        words.has_commands = true;
+        std::multimap<Duration, Step> by_time;
+        for (TokenReader& line : branch_lines_) {
+            TRY(line.take_one_of({"at"}));
+            const Duration time = TRY(line.take_duration());
+            by_time.emplace(time, TRY(take_step(line, words)));
+            TRY(line.take_end());
+        }
+        for (auto& [time, step] : by_time)
+            scenario_.branches.push_back({time, std::move(step)});
+        return {};
+    }
+
+    Vocabulary vocabulary() const {
+        Vocabulary words = vocabulary_of(scenario_);
+        words.lets = lets_;
+        words.labels = labels_;
+        return words;
+    }
+
+    Read<void> read_end(TokenReader& line) {
+        line.skip("at");
+        scenario_.end = TRY(line.take_duration());
+        return line.take_end();
+    }
+
+    std::string where_;
+    TextPlace focus_place_;
+    Scenario scenario_;
+    std::set<std::string> names_;
+    std::set<std::string> load_names_;
+    std::vector<std::string> lets_;
+    std::vector<std::string> labels_;
+    std::vector<TokenReader> branch_lines_;
+};
+
+}  // namespace
+
+Expected<Scenario, InputError> parse_scenario(std::string_view text, const std::string& where) {
+    return parse_with_changes(text, where, [&](std::vector<TokenReader> lines, std::int32_t count) {
+        return Parser(where).parse(std::move(lines), count);
+    });
+}
+
+Expected<Command, InputError> parse_command(std::string_view text,
+                                            const Scenario& scenario,
+                                            std::int32_t number) {
+    TokenReader line = TRY(TokenReader::split(text, "stdin", number));
+    if (line.skip("run")) {
+        const std::string word = TRY(line.take_one_of({"until", "for"}));
+        const Duration time = TRY(line.take_duration());
+        TRY(line.take_end());
+        if (word == "until") return Command(RunUntil{time});
+        return Command(RunFor{time});
+    }
+    if (line.skip("end")) {
+        TRY(line.take_end());
+        return Command(Finish{});
+    }
+    DoAt act;
+    if (line.skip("at")) act.time = TRY(line.take_duration());
+    Vocabulary words = vocabulary_of(scenario);
+    words.has_commands = true;
+    act.steps.push_back(TRY(take_step(line, words)));
+    TRY(line.take_end());
+    return Command(std::move(act));
+}
+
+}  // namespace glasslog::sim

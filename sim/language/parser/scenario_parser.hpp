@@ -1,0 +1,47 @@
+#pragma once
+
+// Parses scenarios line by line: the first word of a line is its keyword; the steps of a block are
+// indented. Every error has the position, the problem, what was expected, and a similar valid word.
+
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
+#include "sim/language/scenario.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace glasslog::sim {
+
+// where: the name of the file, for error messages ("x.scenario:3:7").
+Expected<Scenario, InputError> parse_scenario(std::string_view text, const std::string& where);
+
+// The commands of `glasslog sim serve`.
+struct RunUntil {
+    Duration time;
+};
+
+struct RunFor {
+    Duration time;
+};
+
+struct DoAt {
+    std::optional<Duration> time;  // none: now
+    std::vector<Step> steps;
+};
+
+// Runs to the end of the scenario, with its verdict.
+struct Finish {};
+
+using Command = std::variant<RunUntil, RunFor, DoAt, Finish>;
+
+// "run until 3s", "run for 20ms", "crash b1", "at 3s crash b1", "end". `scenario` defines the
+// names. number: of the line, from 1.
+Expected<Command, InputError> parse_command(std::string_view line,
+                                            const Scenario& scenario,
+                                            std::int32_t number = 1);
+
+// The candidate with the smallest edit distance; empty when none is similar.
+std::string nearest_word(const std::string& word, const std::vector<std::string>& candidates);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,202 @@
+#include "sim/language/parser/security_parser.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace glasslog::sim {
+namespace {
+
+using protocol::Acl;
+
+// In the order of their numbers, which begin at 2.
+const std::vector<std::string> acl_operation_words{"all",
+                                                   "read",
+                                                   "write",
+                                                   "create",
+                                                   "delete",
+                                                   "alter",
+                                                   "describe",
+                                                   "cluster-action",
+                                                   "describe-configs",
+                                                   "alter-configs",
+                                                   "idempotent-write"};
+const std::vector<std::string> acl_resource_words{"topic", "group", "cluster", "transactional-id"};
+
+Expected<std::int8_t, InputError> take_acl_number(TokenReader& line,
+                                                  const std::vector<std::string>& words) {
+    const std::string word = TRY(line.take_one_of(words));
+    return static_cast<std::int8_t>(std::ranges::find(words, word) - words.begin() + 2);
+}
+
+std::vector<std::string> users_and(const SecuritySpec& spec, std::vector<std::string> others) {
+    for (const auto& [user, password] : spec.passwords)
+        others.push_back(user);
+    return others;
+}
+
+std::string print_acl(const Acl& acl) {
+    const bool has_name = acl.type != protocol::ResourceType::cluster;
+    return fmt::format("{} {} {} {}{}{}",
+                       acl.permission == protocol::Permission::allow ? "allow" : "deny",
+                       acl.principal.substr(acl.principal.find(':') + 1),
+                       acl_operation_words[static_cast<std::size_t>(acl.operation) - 2],
+                       acl_resource_words[static_cast<std::size_t>(acl.type) - 2],
+                       has_name ? " " + acl.resource : "",
+                       acl.pattern == protocol::PatternType::prefixed ? "*" : "");
+}
+
+Expected<void, InputError> take_protections(TokenReader& line, Scenario& into) {
+    const TextPlace place = line.place();
+    const auto refuse = [&](const char* what, const char* expected) {
+        return Unexpected{line.error_at(place, what, expected, {})};
+    };
+    SecuritySpec& spec = into.security;
+    if (spec.is_given) return refuse("a second security line", "one line with all its words");
+    if (into.controllers.empty())
+        return refuse("security, but the cluster has no controllers",
+                      "a line such as cluster brokers b1 controllers combined above");
+    spec.is_given = true;
+    if (line.skip("none")) return {};
+    do {
+        const std::string word =
+            TRY(line.take_one_of({"tls", "sasl", "session", "acls", "allow-without-acl"}));
+        if (word == "tls") spec.has_tls = true;
+        if (word == "sasl") spec.has_sasl = true;
+        if (word == "session") spec.session_max = TRY(line.take_timeout());
+        if (word == "acls") spec.has_acls = true;
+        if (word == "allow-without-acl") spec.allows_without_acl = true;
+    } while (!line.is_at_end());
+    if (spec.has_acls && !spec.has_tls && !spec.has_sasl)
+        return refuse("with ACLs but no logins, servers have no rights", "tls or sasl, too");
+    if (spec.session_max > Duration() && !spec.has_sasl) return refuse("no sessions", "sasl, too");
+    if (spec.allows_without_acl && !spec.has_acls) return refuse("no authorizer", "acls, too");
+    return {};
+}
+
+Expected<void, InputError> take_user(TokenReader& line, SecuritySpec& spec) {
+    const std::string name = line.peek().text;
+    if (std::ranges::count(users_and(spec, {cluster_user, "ANONYMOUS", "*"}), name) > 0)
+        return Unexpected{line.error("the name of a new user")};
+    TRY(line.take_word("the name of a new user"));
+    spec.passwords[name] = name + "-secret";
+    if (line.skip("password")) spec.passwords[name] = TRY(line.take_word("a password"));
+    return {};
+}
+
+Expected<std::vector<std::string>, InputError> take_clients(TokenReader& line,
+                                                            const Scenario& above) {
+    std::vector<std::string> loads;
+    for (const LoadSpec& load : above.loads)
+        loads.push_back(load.client);
+    std::vector<std::string> clients;
+    do {
+        clients.push_back(TRY(line.take_name("a load defined above", loads)));
+    } while (line.skip(","));
+    return clients;
+}
+
+Expected<void, InputError> take_login(TokenReader& line, Scenario& into) {
+    const std::vector<std::string> clients = TRY(take_clients(line, into));
+    TRY(line.take_one_of({"as"}));
+    LoginSpec login{TRY(line.take_name("a user", users_and(into.security, {cluster_user})))};
+    if (!line.is_at_end()) TRY(require_security(line, "password", into.security));
+    if (line.skip("by")) login.is_plain = TRY(line.take_one_of({"plain", "scram"})) == "plain";
+    if (line.skip("password")) login.password = TRY(line.take_word("a password"));
+    for (const std::string& client : clients)
+        into.security.logins[client] = login;
+    return {};
+}
+
+}  // namespace
+
+bool is_security_line(std::string_view word) {
+    return word == "security" || word == "user" || word == "login" || word == "plaintext" ||
+           word == "acl";
+}
+
+bool is_security_fault(std::string_view verb) {
+    return verb == "eavesdrop" || verb == "meddle" || verb == "change-acl" ||
+           verb.ends_with("-certificate");
+}
+
+Expected<void, InputError> require_security(const TokenReader& line,
+                                            const std::string& word,
+                                            const SecuritySpec& spec) {
+    const char* missing = nullptr;
+    if (is_security_fault(word) && !spec.is_given) missing = "none";
+    const bool is_of_users = word == "user" || word == "login" || word == "plaintext";
+    if (is_of_users && !spec.has_tls && !spec.has_sasl) missing = "sasl";
+    if (word == "password" && !spec.has_sasl) missing = "sasl";
+    if (word.ends_with("-certificate") && !spec.has_tls) missing = "tls";
+    if ((word.ends_with("acl") || word.starts_with("acls-")) && !spec.has_acls)
+        missing = "sasl acls";
+    if (missing == nullptr) return {};
+    return Unexpected{line.error_at(line.place(),
+                                    word + " does not fit the security of this cluster",
+                                    fmt::format("a line such as security {} above", missing),
+                                    {})};
+}
+
+Expected<Acl, InputError> take_acl(TokenReader& line, const SecuritySpec& spec) {
+    Acl acl;
+    if (TRY(line.take_one_of({"allow", "deny"})) == "deny")
+        acl.permission = protocol::Permission::deny;
+    acl.principal = "User:" + TRY(line.take_name("a user", users_and(spec, {"*", "ANONYMOUS"})));
+    acl.operation = protocol::AclOperation{TRY(take_acl_number(line, acl_operation_words))};
+    acl.type = protocol::ResourceType{TRY(take_acl_number(line, acl_resource_words))};
+    acl.resource = protocol::cluster_resource;
+    if (acl.type == protocol::ResourceType::cluster) return acl;
+    acl.resource = TRY(line.take_word("a name, a prefix such as pay*, or *"));
+    if (acl.resource.size() > 1 && acl.resource.ends_with('*')) {
+        acl.resource.pop_back();
+        acl.pattern = protocol::PatternType::prefixed;
+    }
+    return acl;
+}
+
+Expected<void, InputError> take_security_line(TokenReader& line,
+                                              const std::string& word,
+                                              Scenario& into) {
+    TRY(require_security(line, word, into.security));
+    if (word == "security") TRY(take_protections(line, into));
+    if (word == "user") TRY(take_user(line, into.security));
+    if (word == "login") TRY(take_login(line, into));
+    if (word == "plaintext") {
+        const std::vector<std::string> clients = TRY(take_clients(line, into));
+        into.security.plaintext.insert(clients.begin(), clients.end());
+    }
+    if (word == "acl") into.security.acls.push_back(TRY(take_acl(line, into.security)));
+    return line.take_end();
+}
+
+std::string print_security(const Scenario& scenario) {
+    const SecuritySpec& spec = scenario.security;
+    if (!spec.is_given) return {};
+    std::string out = "security";
+    if (!spec.has_tls && !spec.has_sasl) out += " none";
+    if (spec.has_tls) out += " tls";
+    if (spec.has_sasl) out += " sasl";
+    if (spec.session_max > Duration()) out += " session " + duration_text(spec.session_max);
+    if (spec.has_acls) out += " acls";
+    if (spec.allows_without_acl) out += " allow-without-acl";
+    for (const auto& [user, password] : spec.passwords)
+        out += fmt::format("\nuser     {} password {}", user, password);
+    for (const LoadSpec& load : scenario.loads) {
+        if (spec.plaintext.contains(load.client)) out += "\nplaintext " + load.client;
+        if (!spec.logins.contains(load.client)) continue;
+        const LoginSpec& login = spec.logins.at(load.client);
+        out += fmt::format("\nlogin    {} as {}", load.client, login.user);
+        if (login.is_plain) out += " by plain";
+        if (!login.password.empty()) out += " password " + login.password;
+    }
+    for (const Acl& acl : spec.acls)
+        out += "\nacl      " + print_acl(acl);
+    return out + "\n";
+}
+
+std::string print_acl_step(const AclStep& step) {
+    return (step.is_added ? "add-acl " : "remove-acl ") + print_acl(step.acl);
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,34 @@
+#pragma once
+
+// Parses the settings of brokers, topics and loads, in the head of a scenario and in `set` steps.
+
+#include "core/metadata/configs/configs.hpp"
+#include "sim/language/parser/step_parser.hpp"
+
+#include <span>
+#include <string>
+
+namespace glasslog::sim {
+
+// Appends one key=value, and removes an earlier value of the key.
+Expected<void, InputError> take_setting(TokenReader& line, Settings& into);
+
+// Also rejects an unknown key and an invalid value.
+Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into);
+
+// A hint with the most similar key of the table; empty if no key is similar.
+std::string similar_setting(const std::string& key,
+                            std::span<const metadata::ConfigDefinition> table);
+
+// The options of a load, up to the end of the line.
+Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above);
+Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Scenario& above);
+Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line);
+
+// "every 2s": how often a load changes something; by default once a second.
+Expected<Duration, InputError> take_every(TokenReader& line);
+
+// The rest of a `set` step.
+Expected<Step, InputError> take_set_step(TokenReader& line, const Vocabulary& words);
+
+}  // namespace glasslog::sim

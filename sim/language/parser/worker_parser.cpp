@@ -1,0 +1,52 @@
+#include "sim/language/parser/worker_parser.hpp"
+
+#include "sim/language/scenario.hpp"
+
+#include <fmt/format.h>
+
+namespace glasslog::sim {
+
+Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line) {
+    WorkerLoad load;
+    load.group = TRY(line.take_word("the name of a share group"));
+    while (!line.is_at_end()) {
+        const std::string word = TRY(line.take_one_of({"from",
+                                                       "batch",
+                                                       "work",
+                                                       "poison",
+                                                       "fail-every",
+                                                       "reject-every",
+                                                       "renew-every",
+                                                       "dead-letters",
+                                                       "request-timeout",
+                                                       "later"}));
+        if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
+        if (word == "batch") load.poll_records_max = TRY(line.take_count(1, 10'000));
+        if (word == "work") load.work = TRY(line.take_duration());
+        if (word == "poison") load.poison = TRY(line.take_count(0));
+        if (word == "fail-every") load.fail_every = TRY(line.take_count(1));
+        if (word == "reject-every") load.reject_every = TRY(line.take_count(1));
+        if (word == "renew-every") load.renew_every = TRY(line.take_timeout());
+        if (word == "dead-letters") load.dead_letters = TRY(line.take_word("the name of a topic"));
+        if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
+        if (word == "later") load.starts_later = true;
+    }
+    return load;
+}
+
+std::string print_worker_load(const WorkerLoad& load) {
+    std::string out = fmt::format("{} from {} batch {} work {}",
+                                  load.group,
+                                  load.from,
+                                  load.poll_records_max,
+                                  duration_text(load.work));
+    if (load.poison) out += fmt::format(" poison {}", *load.poison);
+    if (load.fail_every > 0) out += fmt::format(" fail-every {}", load.fail_every);
+    if (load.reject_every > 0) out += fmt::format(" reject-every {}", load.reject_every);
+    if (load.renew_every) out += " renew-every " + duration_text(*load.renew_every);
+    if (!load.dead_letters.empty()) out += " dead-letters " + load.dead_letters;
+    out += " request-timeout " + duration_text(load.request_timeout);
+    return load.starts_later ? out + " later" : out;
+}
+
+}  // namespace glasslog::sim

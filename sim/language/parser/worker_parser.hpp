@@ -1,0 +1,13 @@
+#pragma once
+
+// Parses and prints what follows `share` in the line of a load.
+
+#include "sim/language/parser/token_reader.hpp"
+#include "sim/language/worker_load.hpp"
+
+namespace glasslog::sim {
+
+Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line);
+std::string print_worker_load(const WorkerLoad& load);
+
+}  // namespace glasslog::sim

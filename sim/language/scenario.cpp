@@ -1,0 +1,261 @@
+#include "sim/language/scenario.hpp"
+
+#include "core/base/overloaded.hpp"
+#include "sim/language/parser/chaos_parser.hpp"
+#include "sim/language/parser/ecosystem_parser.hpp"
+#include "sim/language/parser/member_parser.hpp"
+#include "sim/language/parser/property_parser.hpp"
+#include "sim/language/parser/security_parser.hpp"
+#include "sim/language/parser/token_reader.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/parser/worker_parser.hpp"
+#include "sim/language/parser/zookeeper_parser.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+
+namespace glasslog::sim {
+namespace {
+
+std::string print_settings(const Settings& settings) {
+    std::string out;
+    for (const auto& [key, value] : settings)
+        out += fmt::format(" {}={}", key, value);
+    return out;
+}
+
+std::string print_range(const Latency& latency) {
+    const bool is_single = latency.low == latency.high;
+    std::string out = duration_text(latency.low);
+    if (!is_single) out += ".." + duration_text(latency.high);
+    if (latency.shape == Shape::exponential) out += " exp";
+    return out;
+}
+
+std::string print_header(const Scenario& s) {
+    std::string out = fmt::format("scenario \"{}\"\n", s.title);
+    if (!s.title_pt.empty()) out += fmt::format("scenario.pt \"{}\"\n", s.title_pt);
+    if (!s.about.empty()) out += fmt::format("about    \"{}\"\n", s.about);
+    if (!s.about_pt.empty()) out += fmt::format("about.pt \"{}\"\n", s.about_pt);
+    if (!s.task.empty()) out += fmt::format("task     \"{}\"\n", s.task);
+    if (!s.task_pt.empty()) out += fmt::format("task.pt  \"{}\"\n", s.task_pt);
+    for (const Change& offer : s.offers)
+        out += fmt::format("offer    {}\n", print(offer));
+    if (s.course.session > 0)
+        out += fmt::format("course   {}.{}\n", s.course.session, s.course.position);
+    if (!s.twin_of.empty()) out += fmt::format("twin-of  \"{}\"\n", s.twin_of);
+    if (!s.mistake.empty()) out += fmt::format("mistake  {}\n", s.mistake);
+    if (!s.focus.empty()) out += fmt::format("focus    {}\n", s.focus);
+    if (!s.level.empty()) out += fmt::format("level    {}\n", s.level);
+    if (s.minutes > 0) out += fmt::format("minutes  {}\n", s.minutes);
+    return out + fmt::format("model    {}      seed {}\n\n", s.model, s.seed);
+}
+
+std::string print_producer(const std::string& topic, const ProduceLoad& p) {
+    std::string out = fmt::format("produce {} rate {}/s size {} acks={} linger {}",
+                                  topic,
+                                  p.rate_per_second,
+                                  p.size_bytes,
+                                  p.acks,
+                                  duration_text(p.linger));
+    if (p.every) out += " every " + duration_text(*p.every);
+    if (p.is_idempotent) out += " idempotent";
+    if (p.is_keyed) out += " keyed";
+    if (!p.key.empty()) out += " key " + p.key;
+    if (p.key_count > 0) out += fmt::format(" keys {}", p.key_count);
+    if (p.delete_every > 0) out += fmt::format(" delete-every {}", p.delete_every);
+    if (p.in_flight_count > 0) out += fmt::format(" in-flight {}", p.in_flight_count);
+    if (p.starts_later) out += " later";
+    if (p.count) out += fmt::format(" count {}", *p.count);
+    if (p.request_timeout != ProduceLoad().request_timeout)
+        out += " request-timeout " + duration_text(p.request_timeout);
+    if (p.transaction_records > 0) out += fmt::format(" transaction {}", p.transaction_records);
+    return out + print_transaction_options(p.transactions) + print_schema_use("fields", p.schema);
+}
+
+std::string print_load(const LoadSpec& load) {
+    const std::string work = std::visit(
+        overloaded{
+            [&](const ProduceLoad& p) { return print_producer(load.topic, p); },
+            [&](const ConsumeLoad& c) {
+                std::string out = fmt::format("consume {}{}{}",
+                                              load.topic,
+                                              c.is_repeating ? " forgetful" : "",
+                                              c.is_read_committed ? " read-committed" : "");
+                if (c.request_timeout != ConsumeLoad().request_timeout)
+                    out += " request-timeout " + duration_text(c.request_timeout);
+                return out + print_schema_use("needs", c.schema);
+            },
+            [&](const MemberLoad& m) {
+                return fmt::format("consume {} group {}", load.topic, print_member_load(m));
+            },
+            [&](const WorkerLoad& w) {
+                return fmt::format("consume {} share {}", load.topic, print_worker_load(w));
+            },
+            [](const TopicsLoad& t) {
+                std::string out =
+                    fmt::format("topics rate {}/s partitions {}", t.rate_per_second, t.partitions);
+                if (t.count) out += fmt::format(" count {}", *t.count);
+                return out;
+            },
+            [](const VotersLoad& v) {
+                return fmt::format("voters every {}", duration_text(v.every));
+            },
+            [&](const ReassignLoad& r) {
+                return fmt::format("reassign {} every {}", load.topic, duration_text(r.every));
+            },
+            [&](const PipelineLoad& p) {
+                return fmt::format("pipeline {} every {}", load.topic, duration_text(p.every));
+            },
+            [&](const SourceLoad& s) { return fmt::format("source {} {}", load.topic, print(s)); },
+            [&](const JobLoad& j) { return fmt::format("count {} {}", load.topic, print(j)); },
+            [&](const RegistryLoad& r) {
+                return fmt::format("registry {} compatibility {}", load.topic, r.compatibility);
+            },
+            [](const SessionLoad& s) { return print(s); },
+            [](const ResourceLoad& r) {
+                return std::string(r.is_fenced ? "resource" : "resource unfenced");
+            }},
+        load.work);
+    return fmt::format("load     {} {}\n", load.client, work);
+}
+
+std::string print_cluster(const Scenario& s) {
+    std::string out = s.brokers.empty() ? "cluster" : "cluster  brokers";
+    for (const std::string& broker : s.brokers)
+        out += " " + broker;
+    if (!s.controllers.empty()) out += "   controllers";
+    if (s.is_combined) {
+        out += " combined";
+    } else {
+        for (const std::string& controller : s.controllers)
+            out += " " + controller;
+    }
+    if (!s.ensemble.empty()) out += fmt::format("   ensemble {}", fmt::join(s.ensemble, " "));
+    out += print_settings(s.ensemble_configs);
+    if (s.is_zookeeper_mode) out += "   coordination zookeeper";
+    for (const std::string& broker : s.late_brokers)
+        out += "   later " + broker;
+    if (!s.release.empty()) out += "   release " + s.release;
+    if (s.directories > 1) out += fmt::format("   directories {}", s.directories);
+    return out + fmt::format("   reactors {}{}\n", s.reactors, print_settings(s.broker_configs));
+}
+
+std::string print_trigger(const Block& block) {
+    return std::visit(
+        overloaded{[](const At& at) { return "at " + duration_text(at.time); },
+                   [](const After& after) { return "after " + duration_text(after.time); },
+                   [](const When& when) {
+                       std::string out = fmt::format("when {} within {}",
+                                                     print(when.condition),
+                                                     duration_text(when.within));
+                       if (!when.fail.empty()) out += fmt::format(" else fail \"{}\"", when.fail);
+                       return out;
+                   }},
+        block.trigger);
+}
+
+}  // namespace
+
+std::vector<std::string> server_names(const Scenario& scenario) {
+    std::vector<std::string> names = scenario.brokers;
+    if (!scenario.is_combined) {
+        names.insert(names.end(), scenario.controllers.begin(), scenario.controllers.end());
+    }
+    return names;
+}
+
+std::vector<std::string> all_server_names(const Scenario& scenario) {
+    std::vector<std::string> names = server_names(scenario);
+    names.insert(names.end(), scenario.ensemble.begin(), scenario.ensemble.end());
+    return names;
+}
+
+bool has_retention(const Settings& configs) {
+    return std::ranges::any_of(configs, [](const auto& config) {
+        const bool is_limit = config.first == "retention.ms" || config.first == "retention.bytes";
+        return is_limit && config.second != "-1";
+    });
+}
+
+bool has_compaction(const Settings& configs) {
+    return std::ranges::any_of(configs, [](const auto& config) {
+        return config.first == "cleanup.policy" &&
+               config.second.find("compact") != std::string::npos;
+    });
+}
+
+bool has_store(const Scenario& scenario) {
+    const Settings::value_type enabled{"remote.log.storage.system.enable", "true"};
+    return std::ranges::count(scenario.broker_configs, enabled) > 0;
+}
+
+std::string print(const Change& change) {
+    return change.name + " " + change.words;
+}
+
+std::string print(const Use& use) {
+    std::string text = "use " + use.name;
+    for (const std::string& word : use.words)
+        text += " " + word;
+    return text;
+}
+
+std::string print_setup(const Scenario& s) {
+    std::string out = print_cluster(s);
+    out += fmt::format("net      latency {}\n", print_range(s.latency));
+    out += fmt::format("disk     fsync {} append {} read {} crash-model {}\n",
+                       print_range(s.disk.sync),
+                       print_range(s.disk.append),
+                       print_range(s.disk.read),
+                       text(s.crash_model));
+    for (const TopicSpec& topic : s.topics) {
+        out += fmt::format("topic    {} partitions {} replicas {}{}\n",
+                           topic.name,
+                           topic.partitions,
+                           topic.replicas,
+                           print_settings(topic.configs));
+    }
+    for (const LoadSpec& load : s.loads)
+        out += print_load(load);
+    return out + print_security(s);
+}
+
+std::string print(const Scenario& s) {
+    std::string out = print_header(s) + (s.changes.empty() ? print_setup(s) : s.unchanged_setup);
+    for (const Change& change : s.changes)
+        out += fmt::format("change   {}\n", print(change));
+    out += "\n";
+    for (const Chaos& chaos : s.chaos)
+        out += print(chaos) + "\n";
+    for (const TimedFault& fault : s.timed_faults)
+        out += print(fault) + "\n";
+    for (const Use& use : s.uses)
+        out += print(use) + "\n";
+    for (const Block& block : s.blocks) {
+        out += print_trigger(block) + "\n";
+        for (const Step& step : block.steps)
+            out += fmt::format("         {}\n", print(step));
+    }
+    for (const Branch& branch : s.branches)
+        out += fmt::format("branch   at {} {}\n", duration_text(branch.time), print(branch.step));
+    return out + fmt::format("\n{}end      at {}\n", print_properties(s), duration_text(s.end));
+}
+
+std::vector<std::string> targets_of(const Chaos& chaos, const Scenario& scenario) {
+    if (chaos.targets == "brokers") return scenario.brokers;
+    if (chaos.targets == "controllers") return scenario.controllers;
+    if (chaos.targets == "ensemble") return scenario.ensemble;
+    if (chaos.targets == "members") return vocabulary_of(scenario).members;
+    std::vector<std::string> names;
+    if (chaos.targets != "clients") names = all_server_names(scenario);
+    if (chaos.targets == "servers") return names;
+    for (const LoadSpec& load : scenario.loads)
+        names.push_back(load.client);
+    return names;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,31 @@
+#pragma once
+
+// The addresses and the server.properties of the servers that a scenario declares.
+
+#include "core/broker/config/config.hpp"
+#include "sim/language/scenario.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+inline constexpr std::uint16_t broker_port = 9092;
+inline constexpr std::uint16_t controller_port = 9093;
+inline constexpr std::uint16_t ensemble_port = 2181;
+
+// The port of the listener for the loads of `plaintext` lines.
+inline constexpr std::uint16_t plaintext_port = 9094;
+
+// "SASL_SSL": the protocol of all other listeners, and the name of that for clients.
+std::string security_protocol(const SecuritySpec& spec);
+
+// "z1:2181,z2:2181".
+std::string connection_string(const std::vector<std::string>& servers);
+
+// The configuration of a broker or controller: defaults of the simulator, overridden by the
+// settings of the scenario. Its node.id is its number in the world.
+broker::Properties server_properties(const Scenario& scenario, const std::string& name);
+
+}  // namespace glasslog::sim

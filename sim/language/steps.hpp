@@ -1,0 +1,201 @@
+#pragma once
+
+// The conditions and steps of a parsed scenario. The grammar: docs/scenario.md.
+
+#include "core/base/time.hpp"
+#include "sim/language/security.hpp"
+#include "sim/language/zookeeper_loads.hpp"
+#include "sim/world/disk/crash_model.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace glasslog::sim {
+
+// A position in the text, counted from 1.
+struct TextPlace {
+    std::int32_t line = 0;
+    std::int32_t column = 0;
+};
+
+// In the order of the text.
+using Settings = std::vector<std::pair<std::string, std::string>>;
+
+// --- conditions
+
+struct Number {
+    std::int64_t value = 0;
+};
+
+// The name of a `let` or a node.
+struct Name {
+    std::string name;
+    TextPlace place;
+};
+
+// log-end(orders-0), lost(p1), …; see condition_evaluator.hpp.
+struct Call {
+    std::string function;
+    std::string argument;
+    TextPlace place;
+};
+
+using Term = std::variant<Number, Name, Call>;
+
+enum class Relation : std::uint8_t { equal, unequal, less, at_most, more, at_least, in, not_in };
+
+// The right side is a set after `in` and `not in`, and if an ISR is compared with nodes.
+struct Comparison {
+    Term left;
+    Relation relation = Relation::equal;
+    Term right;
+    std::vector<Term> set;  // in place of `right`
+};
+
+// All comparisons must hold.
+using Condition = std::vector<Comparison>;
+
+// --- steps
+
+// Narration; pt may be empty.
+struct SayStep {
+    std::string en;
+    std::string pt;
+};
+
+// A question in one language.
+struct Question {
+    std::string text;
+    std::vector<std::string> choices;
+};
+
+// A question that the run will answer; pt may be empty.
+struct AskStep {
+    Question en;
+    Question pt;
+    std::size_t right = 0;  // the index of a choice
+};
+
+// The run has answered the last question.
+struct RevealStep {};
+
+enum class HighlightKind : std::uint8_t { node, log, high_watermark, last_stable, group, znode };
+
+// name: of a node as in FaultStep, of a partition, or of a group.
+struct Highlight {
+    HighlightKind kind = HighlightKind::node;
+    std::string name;
+};
+
+// What the narration of the block is about.
+struct HighlightStep {
+    std::vector<Highlight> targets;
+};
+
+// The panes that the GUI shows from now on.
+struct ShowStep {
+    std::vector<std::string> panes;
+};
+
+// What to try after the lesson; pt may be empty.
+struct TryStep {
+    std::string en;
+    std::string pt;
+};
+
+// A fault: its verb (kind_of(Fault), or "stop": an orderly stop) and the verb's arguments. Nodes
+// are resolved when the step runs: "b1", "controller", or "{L}" of a let. label: `as split`.
+// lasting: `for 2s`.
+struct FaultStep {
+    std::string verb;
+    std::string first;
+    std::string second;
+    std::int64_t number = 0;
+    Duration time;
+    std::string path;
+    std::string release;  // of `upgrade`; empty: the newest
+    std::optional<CrashModel> model;
+    std::optional<Duration> lasting;
+    std::string label;
+    TextPlace place;
+
+    // Such a fault has no node: `first` is "others".
+    bool is_of_store() const { return verb.ends_with("-store"); }
+};
+
+struct HealStep {
+    std::string label;
+    TextPlace place;
+};
+
+// Gives a name to a value. A name can be set once.
+struct LetStep {
+    std::string name;
+    Term value;
+    TextPlace place;
+};
+
+// The condition must hold when the step runs.
+struct CheckStep {
+    Condition condition;
+    TextPlace place;
+};
+
+// Requests the feature levels of the newest release.
+struct FinalizeStep {};
+
+// Deletes a topic and creates it again.
+struct RecreateStep {
+    std::string topic;
+};
+
+// Increases the number of partitions of a topic to `partitions`.
+struct GrowStep {
+    std::string topic;
+    std::int32_t partitions = 0;
+};
+
+// Changes configurations of a topic.
+struct SetTopicStep {
+    std::string topic;
+    Settings configs;
+};
+
+// Changes a producer, also after its restarts. An empty value is not changed.
+struct SetProducerStep {
+    std::string producer;
+    std::string acks;
+    std::optional<std::int64_t> rate_per_second;
+};
+
+// Moves a partition. brokers: its new replicas, the preferred leader first; nodes as in FaultStep.
+struct ReassignStep {
+    std::string partition;
+    std::vector<std::string> brokers;
+    TextPlace place;
+};
+
+using Step = std::variant<SayStep,
+                          AskStep,
+                          RevealStep,
+                          HighlightStep,
+                          ShowStep,
+                          TryStep,
+                          FaultStep,
+                          FinalizeStep,
+                          RecreateStep,
+                          GrowStep,
+                          SetTopicStep,
+                          SetProducerStep,
+                          ReassignStep,
+                          ZnodeStep,
+                          AclStep,
+                          HealStep,
+                          LetStep,
+                          CheckStep>;
+
+}  // namespace glasslog::sim

@@ -1,0 +1,61 @@
+#pragma once
+
+// Reads the segments of a partition from a simulated disk, without the broker's recovery.
+
+#include "core/log/batch_facts.hpp"
+#include "core/storage/names.hpp"
+#include "sim/world/disk/disk_image.hpp"
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+struct FileRecord {
+    Offset offset;
+    std::uint64_t key_hash = 0;    // as hash_of()
+    std::uint64_t value_hash = 0;  // the same; 0: a tombstone
+    std::uint64_t headers_hash = 0;
+    std::int64_t timestamp_ms = 0;
+
+    friend bool operator==(const FileRecord&, const FileRecord&) = default;
+};
+
+struct FileBatch {
+    log::BatchFacts facts;
+    std::uint64_t position = 0;
+    Bytes bytes;
+    std::vector<FileRecord> records;
+    std::string writer;  // the load in the first value: see record_value()
+};
+
+struct FileSegment {
+    std::string directory;
+    Offset base;
+    std::string ending;  // ".cleaned" before the swap of a compaction
+    std::vector<FileBatch> batches = {};
+    std::string fault = {};  // why the bytes after the batches are invalid; empty: there are none
+
+    std::string path(storage::SegmentFile kind) const;
+};
+
+// The folder of a partition, "data2/orders-0" for "orders-0", in whichever log directory has it.
+std::string folder_of(const DiskImage& disk, const std::string& partition);
+
+// The base offsets of the files of this kind, ascending.
+std::vector<Offset> bases_in(const DiskImage& disk,
+                             const std::string& directory,
+                             storage::SegmentFile kind);
+
+// Sets `batches` and `fault`. position: of the first batch to read.
+void read_batches(const DiskImage& disk, FileSegment& segment, std::uint64_t position = 0);
+
+// nullptr if no batch begins at `base`.
+const FileBatch* find_batch(std::span<const FileSegment> segments, Offset base);
+
+// nullptr if the batch has no record at `offset`, or is nullptr.
+const FileRecord* find_record(const FileBatch* batch, Offset offset);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,154 @@
+#include "sim/run/chaos.hpp"
+
+#include "core/base/random.hpp"
+#include "sim/language/parser/step_parser.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+// Between the two faults of a pair.
+constexpr Duration pair_gap_max = Duration::milliseconds(300);
+
+}  // namespace
+
+FaultStep random_fault(const ChaosKind& kind, const std::string& target, Duration lasting) {
+    static const std::map<std::string, std::int64_t> numbers{{"slow-disk", 20},
+                                                             {"flaky-store", 3},
+                                                             {"throttle", 200'000},
+                                                             {"full-disk", 20'000},
+                                                             {"clock-drift", 50'000},
+                                                             {"clock-jump", 20'000'000'000}};
+    static const std::map<std::string, Duration> times{{"slow-link", Duration::milliseconds(20)},
+                                                       {"slow-store", Duration::milliseconds(700)},
+                                                       {"stale-store", Duration::seconds(2)},
+                                                       {"clock-skew", Duration::seconds(30)},
+                                                       {"clock-jump", Duration::seconds(3)}};
+    FaultStep step;
+    step.verb = kind.verb;
+    step.first = step.is_of_store() ? "others" : target;
+    step.second = "others";
+    step.path = step.verb == "dead-directory" ? "data2" : "data/";
+    step.lasting = lasting;
+    if (const auto number = numbers.find(step.verb); number != numbers.end())
+        step.number = number->second;
+    if (const auto time = times.find(step.verb); time != times.end()) step.time = time->second;
+    return step;
+}
+
+void ChaosPlay::begin(const Scenario& scenario) {
+    const Instant end = Instant() + scenario.end;
+    for (const Chaos& chaos : scenario.chaos) {
+        lines_.push_back(
+            {.chaos = chaos,
+             .key = fmt::format("line {}", lines_.size() + 1),
+             .nodes = targets_of(chaos, scenario),
+             .end = Instant() + (chaos.to == Duration::max() ? scenario.end : chaos.to),
+             .budget = budget_of(chaos),
+             .event = find_event_word(chaos.event)});
+        if (chaos.event.empty() && !lines_.back().nodes.empty()) choose_kinds(lines_.back());
+    }
+    for (const TimedFault& fault : scenario.timed_faults) {
+        if (Instant() + fault.time > end) continue;
+        world_.at(Instant() + fault.time, [this, &fault] { happen_(fault.step); });
+    }
+}
+
+// A line with an event shares the budget of the first line with the same targets.
+ChaosPlay::Budget* ChaosPlay::budget_of(const Chaos& chaos) {
+    for (const Line& line : lines_) {
+        if (!chaos.event.empty() && line.chaos.targets == chaos.targets) return line.budget;
+    }
+    return &budgets_.emplace_back();
+}
+
+void ChaosPlay::choose_kinds(const Line& line) {
+    bool is_any = false;
+    for (const ChaosKind& kind : line.chaos.kinds) {
+        const bool is_in = draw(line, "swarm", kind, 2) == 0;
+        const bool is_last = &kind == &line.chaos.kinds.back();
+        if (line.chaos.is_swarm && !is_in && (is_any || !is_last)) continue;
+        is_any = true;
+        plan(line, kind, Instant() + line.chaos.from);
+    }
+}
+
+// Plans the next fault of a kind, at the rate of the line on average.
+void ChaosPlay::plan(const Line& line, const ChaosKind& kind, Instant after) {
+    const auto mean = static_cast<std::uint64_t>(1'000'000'000'000 / kind.per_thousand_seconds);
+    const std::uint64_t gap = draw(line, "gap", kind, 2 * mean) + 1;
+    const Instant at = after + Duration::nanoseconds(static_cast<std::int64_t>(gap));
+    if (at > line.end) return;
+    world_.at(at, [this, &line, &kind, at] {
+        const auto target = std::size_t(draw(line, "target", kind, line.nodes.size()));
+        const std::optional<Duration> lasting = strike(line, kind, target);
+        if (lasting && line.chaos.is_paired) plan_second(line, kind, target, *lasting);
+        plan(line, kind, at);
+    });
+}
+
+// While the first fault lasts, if the budget allows two, and else as soon as it allows the next.
+void ChaosPlay::plan_second(const Line& line,
+                            const ChaosKind& kind,
+                            std::size_t first,
+                            Duration lasting) {
+    const std::size_t count = line.nodes.size();
+    if (count < 2) return;
+    const auto second = (first + 1 + std::size_t(draw(line, "second", kind, count - 1))) % count;
+    const auto gap_max = std::uint64_t(std::min(lasting, pair_gap_max).nanoseconds());
+    const Duration gap =
+        line.chaos.at_most > 1
+            ? Duration::nanoseconds(std::int64_t(draw(line, "pair", kind, gap_max)))
+            : lasting + settling_time;
+    if (world_.now() + gap > line.end) return;
+    world_.at(world_.now() + gap, [this, &line, &kind, second] { strike(line, kind, second); });
+}
+
+// The fault comes a nanosecond later, so that a `chaos at` line with its time repeats it exactly.
+void ChaosPlay::see(const trace::Event& event) {
+    for (const Line& line : lines_) {
+        if (line.event == nullptr || !line.event->matches(event)) continue;
+        if (event.time < Instant() + line.chaos.from || event.time >= line.end) continue;
+        const ChaosKind& kind = line.chaos.kinds.front();
+        const auto node = std::ranges::find(line.nodes, world_.name_of(event.node));
+        if (node == line.nodes.end()) continue;
+        if (std::int64_t(draw(line, "chance", kind, 100)) >= line.chaos.percent) continue;
+        const auto target = std::size_t(node - line.nodes.begin());
+        world_.at(event.time + Duration::nanoseconds(1),
+                  [this, &line, &kind, target] { strike(line, kind, target); });
+    }
+}
+
+// Returns the duration of the fault; empty if the budget does not allow it.
+std::optional<Duration> ChaosPlay::strike(const Line& line,
+                                          const ChaosKind& kind,
+                                          std::size_t target) {
+    const std::string& node = line.nodes[target];
+    const auto other = std::size_t(draw(line, "other", kind, line.nodes.size() + 1));
+    const auto range = std::uint64_t((kind.lasting_max - kind.lasting_min).nanoseconds());
+    const Duration lasting =
+        kind.lasting_min + Duration::nanoseconds(std::int64_t(draw(line, "time", kind, range) + 1));
+    const Instant now = world_.now();
+    Budget& faulty = *line.budget;
+    std::erase_if(faulty, [now](const auto& entry) { return entry.second <= now; });
+    if (faulty.contains(node) || std::ssize(faulty) >= line.chaos.at_most) return std::nullopt;
+    faulty[node] = now + lasting + settling_time;
+    FaultStep step = random_fault(kind, node, lasting);
+    if (other < line.nodes.size() && other != target) step.second = line.nodes[other];
+    happen_(std::move(step));
+    return lasting;
+}
+
+std::uint64_t ChaosPlay::draw(const Line& line,
+                              const char* purpose,
+                              const ChaosKind& kind,
+                              std::uint64_t bound) {
+    const std::string key = fmt::format("{} {} {}", line.key, purpose, kind.verb);
+    return glasslog::below(world_.draw(no_node, "chaos", key), bound);
+}
+
+}  // namespace glasslog::sim

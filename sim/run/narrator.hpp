@@ -1,0 +1,50 @@
+#pragma once
+
+// Narrator: executes the steps of a lesson. They emit events, and have no effect on the cluster.
+
+#include "sim/language/steps.hpp"
+#include "sim/world/world.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+class Narrator {
+public:
+    // Receives one line of narration. pt is empty if the scenario has no translation.
+    using Listener = UniqueFunction<void(const std::string& en, const std::string& pt)>;
+
+    // Returns the nodes that a name of the scenario refers to now.
+    using FindNodes = UniqueFunction<std::vector<NodeId>(const std::string& name)>;
+
+    Narrator(World& world, FindNodes find_nodes)
+        : world_(world), find_nodes_(std::move(find_nodes)) {}
+
+    void on_line(Listener listener) { listener_ = std::move(listener); }
+
+    // From now on, {NAME} in a text stands for the name of the node, or for the number.
+    void define(const LetStep& let, std::int64_t value);
+
+    void perform(const SayStep& step);
+    void perform(const AskStep& step);
+    void perform(const RevealStep& step);
+    void perform(const HighlightStep& step);
+    void perform(const ShowStep& step);
+    void perform(const TryStep& step);
+
+private:
+    std::string filled(std::string text) const;
+    Question filled(Question question) const;
+    void narrate(const std::string& en, const std::string& pt);
+
+    World& world_;
+    FindNodes find_nodes_;
+    Listener listener_;
+    std::map<std::string, std::string> values_;  // "{L}": "b2"
+    std::optional<AskStep> question_;            // that is not revealed yet
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,598 @@
+#include "sim/run/run.hpp"
+
+#include "core/base/check.hpp"
+#include "core/timeline/query/diff.hpp"
+#include "core/trace/file/writer.hpp"
+#include "sim/checkers/access_checks.hpp"
+#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/expectations.hpp"
+#include "sim/checkers/group_checks.hpp"
+#include "sim/checkers/history_check.hpp"
+#include "sim/checkers/liveness_checks.hpp"
+#include "sim/checkers/queue_checks.hpp"
+#include "sim/checkers/quorum_checks.hpp"
+#include "sim/checkers/replica_checks.hpp"
+#include "sim/checkers/storage_checks.hpp"
+#include "sim/checkers/transaction_checks.hpp"
+#include "sim/checkers/zookeeper/zookeeper_checks.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/run/marks.hpp"
+#include "sim/run/step_runner.hpp"
+#include "sim/run/testbed.hpp"
+#include "sim/workloads/worker_program.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <list>
+#include <utility>
+
+namespace glasslog::sim {
+
+struct Run::Parts {
+    Parts(const Scenario& given, std::uint64_t seed_given, RunOptions options_given)
+        : scenario(given),
+          seed(seed_given),
+          options(std::move(options_given)),
+          conditions(history),
+          cluster(scenario, seed, history, conditions.ensemble_history(), options.choose),
+          expectations(scenario, history),
+          steps(scenario, cluster, conditions, expectations) {
+        const auto broken = [this](const std::string& promise, const std::string& text) {
+            expectations.see_broken(promise, text);
+        };
+        conditions.measure_in(cluster.world());
+        add_applications();
+        watch_workers(scenario, conditions.share_history(), broken);
+        if (!conditions.group_history().groups().empty()) group_checks.emplace(conditions, broken);
+        if (history.has_transactions())
+            transaction_checks.emplace(cluster.world(), history, conditions, broken);
+        const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
+        if (std::ranges::any_of(storage_promises(), is_named))
+            storage_checks.emplace(scenario, cluster.world(), history, broken);
+        if (wants_zookeeper_checks(scenario, expectations))
+            zookeeper_checks.emplace(scenario,
+                                     cluster,
+                                     history,
+                                     conditions.ensemble_history(),
+                                     expectations);
+        const bool has_replica_promise = is_named("replication-sound") ||
+                                         !scenario.eventually.empty() ||
+                                         std::ranges::any_of(replica_promises(), is_named);
+        if (!scenario.controllers.empty() || (scenario.is_zookeeper_mode && has_replica_promise))
+            replica_checks.emplace(cluster, broken);
+        if (scenario.security.is_given) access_checks.emplace(scenario.security, cluster, broken);
+        if (has_marks(scenario)) {
+            const ReplicaChecks* const replicas = replica_checks ? &*replica_checks : nullptr;
+            marks.emplace(
+                Marks::Context{scenario, cluster, conditions, steps, expectations, replicas});
+        }
+        if (scenario.controllers.empty()) return;
+        quorum_checks.emplace(cluster, history, broken);
+        if (std::ranges::any_of(liveness_promises(), is_named))
+            liveness_checks.emplace(scenario, cluster, conditions, broken);
+    }
+
+    // Destroyed after the world, because callbacks of stopped programs refer to them.
+    Scenario scenario;
+    std::uint64_t seed;
+    RunOptions options;
+    History history;
+    ConditionEvaluator conditions;
+    std::optional<trace::TraceWriter> writer;
+    std::list<Testbed> testbeds;
+    ScenarioCluster cluster;
+    Expectations expectations;
+    StepRunner steps;
+    std::optional<QuorumChecks> quorum_checks;            // only with controllers
+    std::optional<ZooKeeperChecks> zookeeper_checks;      // only if the scenario names one
+    std::optional<ReplicaChecks> replica_checks;          // with controllers, or in ZooKeeper mode
+    std::optional<LivenessChecks> liveness_checks;        // only if the scenario names one of them
+    std::optional<StorageChecks> storage_checks;          // the same
+    std::optional<GroupChecks> group_checks;              // only with groups
+    std::optional<TransactionChecks> transaction_checks;  // only with transactions
+    std::optional<AccessChecks> access_checks;            // only with a security line
+    std::optional<Marks> marks;                           // only if the scenario has some
+
+    void poke() {
+        steps.poke();
+        if (marks) marks->poke();
+    }
+
+    void see(const trace::Event& event) {
+        if (writer) writer->add(event);
+        if (options.observe) options.observe(event);
+        if (event.id == options.last_event) is_aborted = true;
+        steps.see(event);
+        if (cluster.security().see(event)) poke();
+        if (access_checks) access_checks->see(event);
+        if (marks) marks->see(event);
+        const trace::AnyKind kind = decode_if_relevant(event);
+        if (kind.empty()) return;
+        if (zookeeper_checks) zookeeper_checks->see(event.node, kind);
+        if (!cluster.ensemble().has_server(event.node)) see_kafka(event, kind);
+        if (conditions.see(event.node, kind)) poke();
+    }
+
+    void see_kafka(const trace::Event& event, const trace::AnyKind& kind) {
+        expectations.see(event.node, kind);
+        if (quorum_checks) quorum_checks->see(event.node, kind);
+        if (replica_checks) replica_checks->see(event.node, kind);
+        if (storage_checks) storage_checks->see(event.node, kind);
+        if (transaction_checks) transaction_checks->see(event.node, kind);
+        if (group_checks) group_checks->see(event.node, kind);
+    }
+
+    // True when a state machine broke one of its rules, or after RunOptions::last_event: no further
+    // event runs.
+    bool is_aborted = false;
+    bool has_ended = false;  // the time of `end at` has passed
+    bool is_history_empty = false;
+    std::size_t next_branch = 0;
+
+    void add_applications();
+    void wait_for_queues();
+    void attach_extensions();
+    void abort_run(const BrokenRule& rule);
+    bool run_until(UniqueFunction<bool()> finished, Duration limit);
+    void run_branch(const Step& step);
+    void check_final_state();
+    void end_of_run(RunReport& report);
+    void count_records(RunReport& report);
+    void wait_for_quiet();
+    void wait_for_transactions();
+    void wait_for_groups();
+    void wait_for_consumers();
+    bool are_records_committed() const;
+    bool are_commits_replicated() const;
+    std::optional<std::string> audit();
+};
+
+namespace {
+
+// Limits, in virtual time, for what happens after the end of the scenario.
+constexpr Duration ready_limit = Duration::seconds(60);
+constexpr Duration idle_limit = Duration::seconds(180);
+constexpr Duration quiet_limit = Duration::seconds(60);
+constexpr Duration leader_limit = Duration::seconds(10);  // a late timer can cause an election
+constexpr Duration in_sync_limit = Duration::seconds(60);
+constexpr Duration catch_up_limit = Duration::seconds(30);
+constexpr Duration converge_limit = Duration::seconds(120);  // several sessions of 45 s
+constexpr Duration converge_step = Duration::milliseconds(50);
+constexpr Duration audit_limit = Duration::seconds(30);
+
+// The trace has the printed scenario, whose lines have other numbers, and must replay from it.
+std::string without_line(const std::string& text) {
+    return text.starts_with("line ") ? text.substr(text.find(": ") + 2) : text;
+}
+
+// The settings of a topic, with the defaults of the cluster for the removal of records.
+Settings removal_settings(const Scenario& scenario, const TopicSpec& topic) {
+    std::map<std::string, std::string> all;
+    for (const auto& [key, value] : scenario.broker_configs) {
+        const bool is_coarse = key == "log.retention.minutes" || key == "log.retention.hours";
+        if (key.starts_with("log.")) all[is_coarse ? "retention.ms" : key.substr(4)] = value;
+    }
+    for (const auto& [key, value] : topic.configs)
+        all[key] = value;
+    return {all.begin(), all.end()};
+}
+
+}  // namespace
+
+Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
+    : parts_(std::make_unique<Parts>(scenario, seed, std::move(options))) {
+    Parts& parts = *parts_;
+    if (parts.options.sink != nullptr) {
+        trace::TraceHeader header;
+        header.seed = seed;
+        header.build = "glasslog sim";
+        header.configuration = print(scenario);
+        parts.writer.emplace(*parts.options.sink, header);
+    }
+    for (const TopicSpec& topic : scenario.topics) {
+        const Settings settings = removal_settings(scenario, topic);
+        if (has_retention(settings)) parts.history.topic_deletes(topic.name);
+        if (has_compaction(settings)) parts.history.topic_compacts(topic.name);
+    }
+    for (const LoadSpec& load : scenario.loads) {
+        if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;
+        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
+        for (std::int32_t i = 0; i < topic->partitions; ++i)
+            parts.conditions.reads(load.client, {load.topic, PartitionIndex(i)});
+    }
+    parts.cluster.world().observe([&parts](const trace::Event& event) { parts.see(event); });
+    parts.history.on_change([&parts] {
+        parts.expectations.see_consumers();
+        if (parts.transaction_checks) parts.transaction_checks->see_history();
+        parts.poke();
+    });
+    parts.expectations.on_violation([&parts](const Violation& violation) {
+        World& world = parts.cluster.world();
+        const trace::kinds::InvariantViolated event{violation.promise, violation.text};
+        world.at(world.now(), [&world, event] { world.emit(no_node, event); });
+    });
+    parts.expectations.on_now([&parts] { return parts.cluster.world().now(); });
+    parts.cluster.on_broken_rule([&parts](const BrokenRule& rule) { parts.abort_run(rule); });
+    parts.steps.on_say([&parts](const std::string& en, const std::string& pt) {
+        if (parts.options.say) parts.options.say(parts.cluster.world().now(), en, pt);
+    });
+    parts.cluster.security().on_note([&parts](const std::string& en, const std::string& pt) {
+        if (parts.options.note) parts.options.note(parts.cluster.world().now(), en, pt);
+    });
+    parts.steps.on_random_fault(std::move(parts.options.on_random_fault));
+    if (parts.options.on_operation || wants_history_check(parts.expectations))
+        parts.history.journal().begin([&parts] { return parts.cluster.world().now(); });
+    parts.attach_extensions();
+    parts.cluster.begin();
+    parts.steps.begin();
+}
+
+void Run::Parts::add_applications() {
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const member = std::get_if<MemberLoad>(&load.work);
+        if (transactions_of(load) != nullptr) {
+            TransactionalClient& client = history.transactions().client(load.client);
+            client.transactional_id = transactional_id_of(load);
+            if (member != nullptr) client.group = member->group;
+            conditions.coordinates(load.client,
+                                   transaction_partition_of(scenario, client.transactional_id));
+        }
+        if (member == nullptr) continue;
+        conditions.group_history().add_application(*cluster.world().find_node(load.client),
+                                                   load,
+                                                   offsets_partition_of(scenario, member->group));
+        if (member->protocol != "streams") continue;
+        const std::string& name = scenario.brokers.front();
+        const auto config = broker::config_from(server_properties(scenario, name), name);
+        conditions.group_history().set_standby_count(config->groups.streams.standby_count);
+    }
+}
+
+void Run::Parts::wait_for_queues() {
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+        if (worker == nullptr ||
+            !cluster.world().is_running(*cluster.world().find_node(load.client)))
+            continue;
+        const auto queued = [&] { return conditions.of_queue("queued", worker->group); };
+        if (run_until([&] { return queued() == 0; }, converge_limit) || is_aborted) continue;
+        expectations.see_broken("queue-drains",
+                                fmt::format("{}: {} records are unfinished {} after the end",
+                                            worker->group,
+                                            queued(),
+                                            converge_limit));
+        break;
+    }
+    conclude_queues(scenario, conditions, cluster.world());
+}
+
+void Run::Parts::attach_extensions() {
+    const Testbed::Context context{scenario, history, cluster, expectations, writer.has_value()};
+    for (const Use& use : scenario.uses)
+        testbeds.emplace_back(context, use).attach();
+}
+
+Run::~Run() = default;
+
+World& Run::world() {
+    return parts_->cluster.world();
+}
+
+void Run::run_until(Instant when) {
+    const Instant end = std::min(when, Instant() + parts_->scenario.end);
+    if (end > world().now()) parts_->run_until([] { return false; }, end - world().now());
+}
+
+bool Run::Parts::run_until(UniqueFunction<bool()> finished, Duration limit) {
+    const auto is_over = [this, &finished] { return is_aborted || finished(); };
+    World& world = cluster.world();
+    const Instant deadline = world.now() + limit;
+    for (; next_branch < scenario.branches.size(); ++next_branch) {
+        const Branch& branch = scenario.branches[next_branch];
+        const Instant when = Instant() + branch.time;
+        if (when > deadline) break;
+        if (world.run_until(is_over, when - world.now())) return true;
+        run_branch(branch.step);
+    }
+    return world.run_until(is_over, deadline - world.now());
+}
+
+// A branch is planned only when its time has come: each planned event of the world draws a random
+// number, which would change the order of earlier events.
+void Run::Parts::run_branch(const Step& step) {
+    if (has_ended) return steps.skip(step, "the scenario has ended");
+    World& world = cluster.world();
+    world.at(world.now(), [this, step] { steps.command(step); });
+}
+
+// The event is emitted in the middle of the step, so that the trace shows what caused it.
+void Run::Parts::abort_run(const BrokenRule& rule) {
+    if (std::exchange(is_aborted, true)) return;
+    World& world = cluster.world();
+    const std::string text = fmt::format("{}: {} (seed {}, event {})",
+                                         rule.machine,
+                                         rule.text,
+                                         seed,
+                                         world.event_count());
+    expectations.see_broken_rule(rule.invariants, text);
+    world.emit(no_node, trace::kinds::InvariantViolated{rule.invariants, text});
+}
+
+void Run::plan(std::optional<Instant> when, std::vector<Step> steps) {
+    World& target = world();
+    target.at(std::max(when.value_or(target.now()), target.now()),
+              [this, steps = std::move(steps)] {
+                  for (const Step& step : steps)
+                      parts_->steps.command(step);
+              });
+}
+
+void Run::set_branches(std::vector<Branch> branches) {
+    CHECK(branches.size() >= parts_->next_branch);
+    parts_->scenario.branches = std::move(branches);
+}
+
+std::optional<std::string> Run::refusal_of(const Step& step) {
+    return parts_->steps.refusal_of(step);
+}
+
+void Run::flush() {
+    if (parts_->writer) parts_->writer->flush();
+}
+
+// Heals all faults, starts all servers, and waits until clients and servers are idle.
+void Run::Parts::wait_for_quiet() {
+    World& world = cluster.world();
+    for (const FaultReport& fault : world.faults())
+        world.heal(fault.id);
+    cluster.security().heal_all();
+    cluster.end_clones();
+    cluster.start_brokers();
+    cluster.finish_loads();
+    run_until([this] { return cluster.are_brokers_ready() && cluster.are_topics_created(); },
+              ready_limit);
+    if (!run_until([this] { return cluster.are_loads_idle(); }, idle_limit)) {
+        expectations.problem(fmt::format("{} still wait for responses {} after the end",
+                                         scenario.ensemble.empty() ? "producers" : "clients",
+                                         idle_limit));
+    }
+    if (!run_until([this] { return cluster.is_metadata_quiet(); }, quiet_limit)) {
+        expectations.problem(
+            fmt::format("controllers and brokers have different metadata {} after the end",
+                        quiet_limit));
+    }
+    if (quorum_checks)
+        run_until([this] { return quorum_checks->has_common_leader(); }, leader_limit);
+    if (zookeeper_checks)
+        run_until([this] { return zookeeper_checks->has_settled(); }, quiet_limit);
+    const bool is_replicated = std::ranges::any_of(scenario.topics, [](const TopicSpec& topic) {
+        return topic.replicas > 1;
+    });
+    const bool has_internal_replicas =
+        (group_checks || transaction_checks || !conditions.share_history().is_empty() ||
+         has_store(scenario)) &&
+        scenario.brokers.size() > 1;
+    if (!is_replicated && !has_internal_replicas) return;
+    run_until([this] { return cluster.are_replicas_in_sync() && are_records_committed(); },
+              in_sync_limit);
+    if (!is_aborted && !cluster.are_replicas_in_sync()) {
+        expectations.problem(
+            fmt::format("some replicas are not in sync {} after the end", in_sync_limit));
+    }
+}
+
+// The auditor reads up to the high watermark. A record with acks=1 can be above it for as long as a
+// follower that receives nothing stays in the ISR, and is not lost.
+bool Run::Parts::are_records_committed() const {
+    for (const TopicSpec& topic : scenario.topics) {
+        for (std::int32_t i = 0; topic.replicas > 1 && i < topic.partitions; ++i) {
+            const PartitionValues values =
+                conditions.partition(fmt::format("{}-{}", topic.name, i));
+            if (values.high_watermark < values.log_end && values.log_end > 0) return false;
+        }
+    }
+    return true;
+}
+
+// A transaction of a stopped producer ends by its timeout.
+void Run::Parts::wait_for_transactions() {
+    if (!transaction_checks) return;
+    Duration timeout_max;
+    for (const LoadSpec& load : scenario.loads) {
+        if (const TransactionOptions* const own = transactions_of(load))
+            timeout_max = std::max(timeout_max, own->timeout);
+    }
+    const Instant deadline = cluster.world().now() + timeout_max + catch_up_limit;
+    while (!is_aborted && cluster.world().now() < deadline && transaction_checks->unfinished())
+        run_until([] { return false; }, converge_step);
+    if (!is_aborted) transaction_checks->check_hanging();
+}
+
+void Run::Parts::wait_for_consumers() {
+    run_until(
+        [this] {
+            return std::ranges::all_of(scenario.loads, [this](const LoadSpec& load) {
+                return conditions.behind(load.client) == 0 ||
+                       (access_checks && !access_checks->may_read(load));
+            });
+        },
+        catch_up_limit);
+}
+
+void Run::Parts::wait_for_groups() {
+    const Instant deadline = cluster.world().now() + converge_limit;
+    while (!is_aborted && cluster.world().now() < deadline) {
+        if (group_checks->have_converged() && cluster.are_loads_idle()) break;
+        run_until([] { return false; }, converge_step);
+    }
+    if (!is_aborted) group_checks->conclude();
+}
+
+// Automatic commits continue after the end, so replicas are compared between two of them.
+bool Run::Parts::are_commits_replicated() const {
+    if (!conditions.are_transaction_states_replicated()) return false;
+    const PartitionValues copies = conditions.partition("__remote_log_metadata-0");
+    if (copies.high_watermark < copies.log_end && copies.log_end > 0) return false;
+    for (const char* name : {"__share_group_state-0", "__consumer_offsets-0"}) {
+        if (conditions.share_history().is_empty()) break;
+        if (const PartitionValues values = conditions.partition(name);
+            values.high_watermark < values.log_end)
+            return false;
+    }
+    return std::ranges::all_of(conditions.group_history().groups(), [this](const auto& entry) {
+        const PartitionValues values = conditions.partition(entry.second.offsets_partition);
+        return values.high_watermark >= values.log_end;
+    });
+}
+
+std::optional<std::string> Run::Parts::audit() {
+    World& world = cluster.world();
+    bool is_done = false;
+    std::optional<std::string> problem;
+    cluster.audit([&](std::optional<std::string> found) {
+        is_done = true;
+        problem = std::move(found);
+    });
+    run_until([&] { return is_done; }, audit_limit);
+    if (is_done) return problem;
+    const std::string progress = cluster.audit_progress();
+    world.crash(*world.find_node("auditor"));  // its callback refers to this call
+    return fmt::format("the log could not be read within {}: {}", audit_limit, progress);
+}
+
+// What only holds, or can only be read, after the end of the scenario.
+void Run::Parts::check_final_state() {
+    has_ended = true;
+    steps.end();
+    for (Testbed& testbed : testbeds)
+        testbed.end();
+    wait_for_quiet();
+    const bool was_in_sync = cluster.are_replicas_in_sync();
+    if (marks) run_until([this] { return marks->time_left() == Duration(); }, marks->time_left());
+    wait_for_transactions();
+    wait_for_consumers();
+    if (group_checks) wait_for_groups();
+    wait_for_queues();
+    if (group_checks && transaction_checks) {  // members may have written more
+        wait_for_transactions();
+        wait_for_consumers();
+    }
+    const std::optional<std::string> unread =
+        is_aborted || scenario.brokers.empty() ? std::nullopt : audit();
+    // A leader may still remove a follower from the ISR for a fault that has just been healed.
+    run_until(
+        [&] {
+            return are_commits_replicated() && (!was_in_sync || cluster.are_replicas_in_sync());
+        },
+        catch_up_limit);
+    if (is_aborted) return;
+    if (quorum_checks) quorum_checks->conclude();
+    if (zookeeper_checks) zookeeper_checks->conclude();
+    if (replica_checks) replica_checks->conclude();
+    if (transaction_checks && !unread) transaction_checks->conclude();
+    if (storage_checks) storage_checks->conclude();
+    if (history.journal().has_begun()) {
+        const bool has_records =
+            check_history(scenario, history, expectations, options.on_operation);
+        is_history_empty = !has_records && wants_history_check(expectations);
+    }
+    for (Testbed& testbed : testbeds)
+        testbed.conclude();
+    for (const std::string& problem : cluster.problems())
+        expectations.problem(problem);
+    expectations.conclude(unread, steps.bound(), conditions);
+    cluster.world().run_for(Duration());  // emits the violations before the verdict
+}
+
+RunReport Run::finish() {
+    Parts& parts = *parts_;
+    run_until(Instant() + parts.scenario.end);
+    RunReport report;
+    report.simulated = world().now() - Instant();
+    if (!parts.is_aborted) parts.check_final_state();
+    parts.end_of_run(report);
+    return report;
+}
+
+void Run::Parts::end_of_run(RunReport& report) {
+    World& world = cluster.world();
+    report.title = scenario.title;
+    report.seed = seed;
+    for (const Expectations::Checked& expectation : expectations.checked())
+        world.emit(no_node, trace::kinds::Expectation{expectation.text, expectation.is_met});
+    report.problems = expectations.problems();
+    report.violations = expectations.violations();
+    if (marks) report.marks = marks->marks();
+    report.faults = world.faults();
+    std::vector<std::string> names;
+    for (std::int32_t i = 1; i <= world.node_count(); ++i)
+        names.push_back(world.name_of(NodeId(i)));
+    for (const FaultReport& fault : report.faults) {
+        report.fault_texts.push_back(text(fault.fault, names));
+        const bool is_asked_for = !steps.is_by_chance(fault.id);
+        report.are_random.push_back(!is_asked_for);
+        if (fault.bites > 0 || !is_asked_for || !report.problems.empty()) continue;
+        if (next_branch > 0) continue;  // a branch is an experiment, not a test
+        report.code = RunCode::false_green;
+        report.verdict =
+            "the fault '" + report.fault_texts.back() + "' had no effect, so it was not tested";
+    }
+    if (is_history_empty) {
+        report.code = RunCode::false_green;
+        report.verdict = "the history has no record, so it was not tested; see docs/histories.md";
+    }
+    if (!report.problems.empty()) {
+        report.code = RunCode::violated;
+        report.verdict = report.problems.front();
+    } else if (report.code == RunCode::holds) {
+        report.verdict = expectations.summary();
+    }
+    world.emit(no_node,
+               trace::kinds::Verdict{report.code == RunCode::holds, without_line(report.verdict)});
+    report.hash = world.hash();
+    report.event_count = world.event_count();
+    count_records(report);
+    if (!writer) return;
+    writer->finish();
+    if (writer->error()) report.unread_trace.push_back(writer->error()->text());
+}
+
+void Run::Parts::count_records(RunReport& report) {
+    for (const auto& [name, producer] : history.producers()) {
+        report.produced += std::ssize(producer.records);
+        report.acked += producer.acked;
+    }
+    report.znode_changes = conditions.ensemble_history().change_count();
+    for (const auto& [name, creator] : history.creators())
+        report.topics_acked += creator.acked;
+    for (const auto& [name, consumer] : history.consumers())
+        report.consumed += consumer.consumed;
+    for (const LoadSpec& load : scenario.loads) {
+        if (std::holds_alternative<MemberLoad>(load.work))
+            report.consumed += conditions.group_history().application(load.client).processed;
+    }
+    report.consumed += conditions.share_history().processed_count();
+}
+
+RunReport run_scenario(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+    return Run(scenario, seed, std::move(options)).finish();
+}
+
+RunReport check_determinism(const Scenario& scenario, std::uint64_t seed) {
+    std::vector<trace::Event> first;
+    std::vector<trace::Event> second;
+    RunReport report;
+    for (std::vector<trace::Event>* events : {&first, &second}) {
+        RunOptions options;
+        options.observe = [events](const trace::Event& event) { events->push_back(event); };
+        report = run_scenario(scenario, seed, std::move(options));
+    }
+    if (!trace::first_divergence(first, second)) return report;
+    report.code = RunCode::diverged;
+    report.verdict = "two runs with the same seed differ";
+    report.problems = {trace::diff_text(first, second)};
+    return report;
+}
+
+}  // namespace glasslog::sim

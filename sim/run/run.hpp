@@ -1,0 +1,133 @@
+#pragma once
+
+// Runs a scenario: run_scenario() from the beginning to the verdict, or a Run that is driven step
+// by step (serve.hpp).
+
+#include "core/trace/file/sink.hpp"
+#include "sim/history/operation.hpp"
+#include "sim/language/scenario.hpp"
+#include "sim/properties/violation.hpp"
+#include "sim/world/world.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+// How a run ended; the numbers are the exit codes of `glasslog sim run`.
+enum class RunCode : std::uint8_t {
+    holds = 0,
+    violated = 1,
+    diverged = 3,     // the same seed gave another run
+    false_green = 4,  // it holds, but a fault of the scenario had no effect
+};
+
+// A `sometimes` line.
+struct Mark {
+    std::string text;
+    bool is_reached = false;
+};
+
+// The result of a run.
+struct RunReport {
+    std::string title;
+    std::uint64_t seed = 0;
+    RunCode code = RunCode::holds;
+    std::string verdict;                // one sentence
+    std::vector<std::string> problems;  // why it is not `holds`
+    std::vector<Violation> violations;  // expected ones too
+    std::vector<Mark> marks;
+    std::vector<FaultReport> faults;
+    std::vector<std::string> fault_texts;  // of `faults`, in the scenario language
+    std::vector<bool> are_random;          // of `faults`: injected by a chaos line
+    std::uint64_t hash = 0;
+    std::uint64_t event_count = 0;
+    Duration simulated;
+    std::int64_t produced = 0;
+    std::int64_t acked = 0;
+    std::int64_t consumed = 0;
+    std::int64_t topics_acked = 0;
+    std::int64_t znode_changes = 0;
+    std::vector<std::string> unread_trace;  // why the trace could not be written
+};
+
+struct RunOptions {
+    // Receives the trace while it grows. nullptr: the events are only hashed.
+    trace::Sink* sink = nullptr;
+
+    // Called with each line of narration when its step runs: sentences, questions, choices,
+    // answers.
+    UniqueFunction<void(Instant at, const std::string& en, const std::string& pt)> say;
+
+    // The same for logins, denials and what attackers do; repetitions are omitted.
+    UniqueFunction<void(Instant at, const std::string& en, const std::string& pt)> note;
+
+    // Called with each event; for comparing two runs.
+    Observer observe;
+
+    // Called before each fault that a chaos line injects.
+    UniqueFunction<void(const TimedFault&)> on_random_fault;
+
+    // Gets the history of the loads, at the end (docs/histories.md).
+    std::function<void(const jepsen::Operation&)> on_operation;
+
+    // Records or replaces the random choices.
+    Chooser choose;
+
+    // The run ends early, when the event with this id is emitted. Its verdict then has no meaning.
+    std::optional<trace::EventId> last_event;
+};
+
+class Run {
+public:
+    Run(const Scenario& scenario, std::uint64_t seed, RunOptions options);
+    ~Run();
+    Run(const Run&) = delete;
+    Run& operator=(const Run&) = delete;
+
+    // Runs up to `when`, at most to the end of the scenario. Returns early after a broken rule of a
+    // state machine (machine_checks.hpp), which ends the run.
+    void run_until(Instant when);
+
+    // Plans commands for the time `when`, or for now if that is in the past. A command that is not
+    // possible then (an unknown label, the crash of a stopped process) is reported in a log line,
+    // and the run continues.
+    void plan(std::optional<Instant> when, std::vector<Step> steps);
+
+    // Continues as if the scenario had had these branches from the start. Those up to now must be
+    // the same as before.
+    void set_branches(std::vector<Branch> branches);
+
+    // The reason why a command is not possible now; empty if it is possible.
+    std::optional<std::string> refusal_of(const Step& step);
+
+    // Runs to the end, heals all faults, starts stopped servers, reads the logs, and evaluates all
+    // `always` and `expect` lines. Called once.
+    RunReport finish();
+
+    // Writes all events so far to the sink, for readers that follow the trace.
+    void flush();
+
+    World& world();
+
+private:
+    struct Parts;
+    std::unique_ptr<Parts> parts_;
+};
+
+RunReport run_scenario(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
+
+// Runs the seed twice and compares every event. When they differ, the code is RunCode::diverged,
+// and the problem names the first event that differs.
+RunReport check_determinism(const Scenario& scenario, std::uint64_t seed);
+
+// As text: title, verdict, problems, faults with their effects, numbers.
+std::string report_text(const RunReport& report);
+
+// One JSON object, one line.
+std::string report_json(const RunReport& report);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,117 @@
+#pragma once
+
+// StepRunner: executes the blocks of a scenario, each at its time or when its condition is true.
+
+#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/expectations.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+#include "sim/language/scenario.hpp"
+#include "sim/run/chaos.hpp"
+#include "sim/run/narrator.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace glasslog::sim {
+
+class StepRunner {
+public:
+    StepRunner(const Scenario& scenario,
+               ScenarioCluster& cluster,
+               ConditionEvaluator& conditions,
+               Expectations& expectations);
+
+    // Waits for the first block, and plans the random faults.
+    void begin();
+
+    // True for a random fault. It does not need to have an effect in every run.
+    bool is_by_chance(FaultId id) const { return by_chance_.contains(id); }
+
+    // Called when a value has changed that a `when` may wait for. Cheap; may be called from
+    // observers.
+    void poke();
+
+    // Runs a step of a branch or of `sim serve` now; called within an event of the world. If the
+    // step is not possible, a log line reports that. Once a command has run, the steps of the
+    // scenario are skipped in the same way.
+    void command(const Step& step);
+
+    // Emits the warning that a step is skipped.
+    void skip(const Step& step, const std::string& reason);
+
+    // The reason why a command is not possible now: the fault or node is unknown, or the process is
+    // already in this state. Without commands, a step of the scenario itself is executed anyway,
+    // and reported as a problem.
+    std::optional<std::string> refusal_of(const Step& step);
+
+    // Reports blocks that never ran as problems.
+    void end();
+
+    void on_say(Narrator::Listener listener) { narrator_.on_line(std::move(listener)); }
+
+    void on_random_fault(UniqueFunction<void(const TimedFault&)> listener) {
+        on_random_fault_ = std::move(listener);
+    }
+
+    // Called with every event of the trace.
+    void see(const trace::Event& event) { chaos_.see(event); }
+
+    // The node that a name in a step refers to now; no_node for "others".
+    std::optional<NodeId> node_of(const std::string& name);
+
+    // Values of lets ("L", "{L}") and of nodes ("b1"; "controller", while there is an active one),
+    // "running b1", and "metadata-version 1" with the number of a node.
+    const std::map<std::string, std::int64_t>& bound();
+
+private:
+    // A fault that can be ended. Faults of the cluster have the id 0, or one of ScenarioSecurity.
+    struct Injected {
+        FaultId id{0};
+        std::string verb;
+        NodeId node;
+        std::optional<AclStep> acl = {};  // that `change-acl` has chosen
+    };
+
+    void arm(std::size_t block);
+    void fire(std::size_t block);
+    void evaluate();
+    void give_up(std::size_t block);
+    void perform(const Step& step);
+    void define(const LetStep& step);
+    void reassign(const ReassignStep& step);
+    void request(const ZnodeStep& step);
+    void inject(const FaultStep& step);
+    bool inject_for_each(const FaultStep& step);
+    Injected inject_security(const FaultStep& step, NodeId node);
+    void lasts(const Injected& injected, const FaultStep& step);
+    void end_fault(const Injected& fault);
+    void start_again(FaultId after, NodeId node);
+    void change_cluster(const FaultStep& step, NodeId node);
+    void happen(FaultStep step);
+    bool spend_budget(const std::string& verb);
+    bool is_replicated_broker(const std::string& name) const;
+    void resume(NodeId node);
+    std::optional<std::string> refusal_of(const FaultStep& step);
+    std::vector<NodeId> nodes_of(const std::string& name);
+    std::optional<Fault> fault_of(const FaultStep& step);
+
+    const Scenario& scenario_;
+    ScenarioCluster& cluster_;
+    ConditionEvaluator& conditions_;
+    Expectations& expectations_;
+    std::size_t next_ = 0;  // the block that runs next
+    bool is_waiting_ = false;
+    bool has_lost_data_ = false;  // a broker, by a random fault, since all were in sync
+    bool is_poke_planned_ = false;
+    bool has_commands_ = false;
+    std::map<std::string, std::int64_t> bound_;
+    std::map<std::string, std::vector<Injected>> labels_;
+    std::set<FaultId> by_chance_;
+    UniqueFunction<void(const TimedFault&)> on_random_fault_;
+    ChaosPlay chaos_;
+    Narrator narrator_;
+};
+
+}  // namespace glasslog::sim

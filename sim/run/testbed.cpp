@@ -1,0 +1,56 @@
+#include "sim/run/testbed.hpp"
+
+#include "sim/checkers/expectations.hpp"
+#include "sim/cluster/scenario_cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace glasslog::sim {
+
+World& Testbed::world() {
+    return context_.cluster.world();
+}
+
+void Testbed::violate(const std::string& text) {
+    context_.expectations.see_extension(use_.name, text);
+}
+
+void Testbed::reject(const std::string& expected) {
+    context_.expectations.problem(
+        fmt::format("the line '{}' is invalid; expected {}", print(use_), expected));
+}
+
+NodeId Testbed::add_client(const std::string& name, ClientFactory factory) {
+    if (world().find_node(name) || name == "operator") {
+        reject(fmt::format("a new name, but there is a node {}", name));
+        return no_node;
+    }
+    const NodeId node = world().add_node(
+        {.name = name, .role = "client"},
+        [this, factory = std::move(factory)](std::vector<runtime::Runtime> reactors) {
+            return factory(reactors.front(), context_.cluster.client_config());
+        });
+    world().at(world().now(), [this, node] { world().restart(node); });
+    return node;
+}
+
+void Testbed::attach() {
+    const Extensions& all = context_.scenario.extensions;
+    const auto extension = std::ranges::find(all, use_.name, &Extension::name);
+    if (extension == all.end()) return reject("an extension of this program");
+    extension->attach(*this);
+}
+
+void Testbed::end() {
+    for (const auto& stop : std::exchange(stops_, {}))
+        stop();
+}
+
+void Testbed::conclude() {
+    for (const auto& check : std::exchange(checks_, {}))
+        check();
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,231 @@
+#include "sim/search/draft.hpp"
+
+#include "sim/language/parser/token_reader.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+// A simulated cluster needs this long for its first election, and for its topics.
+constexpr Duration draft_head_start = Duration::seconds(3);
+
+// Beyond these, a draft would run for too long to be edited.
+constexpr std::int64_t drafted_rate_max = 1'000;
+constexpr std::int64_t drafted_size_max = 10'000;
+constexpr std::size_t drafted_partitions_max = 100;
+
+class Draft {
+public:
+    void see(const trace::Event& event) {
+        namespace kinds = trace::kinds;
+        end_ = event.time;
+        trace::decode(event).match(
+            [&](const kinds::NodeStarted& e) { see_start(event, e.role); },
+            [&](const kinds::NodeCrashed&) { see_end(event.node, "crash", event.time); },
+            [&](const kinds::NodeStopped&) { see_end(event.node, "stop", event.time); },
+            [&](const kinds::NodePaused&) {
+                steps_.push_back({event.time, "pause", event.node});
+            },
+            [&](const kinds::NodeResumed&) {
+                steps_.push_back({event.time, "resume", event.node});
+            },
+            [&](const kinds::LinkChanged& e) { see_link(e, event.time); },
+            [&](const kinds::LogOpened& e) {
+                topics_[e.topic].replicas[e.partition].insert(event.node);
+            },
+            [&](const kinds::BatchAppended& e) { see_batch(e, event.time); });
+        if (const auto server = servers_.find(event.node); server != servers_.end())
+            server->second.seen_at = event.time;
+    }
+
+    std::optional<std::string> text() {
+        number_servers();
+        if (names_of('b').empty()) return std::nullopt;
+        std::erase_if(topics_, [](const auto& one) { return one.first.starts_with("__"); });
+        return "# Drafted from a trace, which has no settings and no consumers, and not the "
+               "delay of a slow link.\n"
+               "# Add those that matter. The times are 3 s later than in the trace.\n\n"
+               "scenario \"What a real cluster went through\"\n" +
+               cluster_line() + topic_lines() + "\n" + step_lines() +
+               fmt::format("\nalways   acked-records-kept\nend      at {}\n",
+                           time_text(end_ + Duration::seconds(1)));
+    }
+
+private:
+    struct Server {
+        std::string name;
+        bool is_running = false;
+        Instant seen_at;
+    };
+
+    struct Topic {
+        std::map<PartitionIndex, std::set<NodeId>> replicas;
+        std::map<PartitionIndex, Offset> ends;  // so that a batch counts on one replica only
+        std::int64_t record_count = 0;
+        std::int64_t bytes = 0;
+        Instant first_batch_at;
+    };
+
+    struct Happened {
+        Instant time;
+        std::string_view verb;
+        NodeId node;
+        NodeId peer = no_node;  // of a link
+        std::optional<Instant> until;
+        bool has_both_directions = false;
+    };
+
+    // The two directions of a link are one step if they fail together.
+    void see_link(const trace::kinds::LinkChanged& link, Instant time) {
+        const auto earlier = broken_links_.extract({link.from, link.to});
+        if (!earlier.empty()) steps_[earlier.mapped()].until = time;
+        if (link.state == "up") return;
+        const char* const verb = link.state == "slow" ? "slow-link" : "cut";
+        const auto back = broken_links_.find({link.to, link.from});
+        Happened* const twin = back == broken_links_.end() ? nullptr : &steps_[back->second];
+        if (twin != nullptr && twin->verb == verb &&
+            time - twin->time < Duration::milliseconds(10)) {
+            twin->has_both_directions = true;
+            return;
+        }
+        broken_links_[{link.from, link.to}] = steps_.size();
+        steps_.push_back({time, verb, link.from, link.to});
+    }
+
+    void see_start(const trace::Event& event, const std::string& role) {
+        const bool is_broker = role == "broker";
+        if (!is_broker && role != "controller" && role != "zookeeper") return;
+        const char letter = is_broker ? 'b' : role.front();
+        const auto [at, is_new] = servers_.try_emplace(event.node, Server{.name = {letter}});
+        Server& server = at->second;
+        // A process that is killed cannot report it.
+        see_end(event.node, "crash", server.seen_at);
+        if (!is_new) steps_.push_back({event.time, "restart", event.node});
+        server.is_running = true;
+    }
+
+    void see_end(NodeId node, const char* verb, Instant time) {
+        const auto server = servers_.find(node);
+        if (server != servers_.end() && std::exchange(server->second.is_running, false))
+            steps_.push_back({time, verb, node});
+    }
+
+    void see_batch(const trace::kinds::BatchAppended& batch, Instant time) {
+        Topic& topic = topics_[batch.topic];
+        Offset& end = topic.ends.try_emplace(batch.partition, 0).first->second;
+        if (batch.is_control || batch.last < end) return;
+        end = batch.last + 1;
+        if (topic.record_count == 0) topic.first_batch_at = time;
+        topic.record_count += batch.records;
+        topic.bytes += batch.bytes;
+    }
+
+    // In the order of their ids, whichever has started first.
+    void number_servers() {
+        std::map<char, int> counts;
+        for (auto& [node, server] : servers_)
+            server.name += std::to_string(++counts[server.name.front()]);
+    }
+
+    std::vector<std::string> names_of(char letter) const {
+        std::vector<std::string> names;
+        for (const auto& [node, server] : servers_) {
+            if (server.name.front() == letter) names.push_back(server.name);
+        }
+        return names;
+    }
+
+    static std::string time_text(Instant time) {
+        return duration_text(Duration::milliseconds((time - Instant()).milliseconds()) +
+                             draft_head_start);
+    }
+
+    std::string cluster_line() const {
+        std::string rest;
+        if (!names_of('z').empty()) {
+            rest = fmt::format("   ensemble {}   coordination zookeeper",
+                               fmt::join(names_of('z'), " "));
+        } else if (!names_of('c').empty()) {
+            rest = fmt::format("   controllers {}", fmt::join(names_of('c'), " "));
+        } else if (names_of('b').size() > 1) {
+            rest = "   controllers combined";
+        }
+        return fmt::format("cluster  brokers {}{}\n", fmt::join(names_of('b'), " "), rest);
+    }
+
+    std::string topic_lines() const {
+        std::string topics;
+        std::string loads;
+        int load_count = 0;
+        for (const auto& [name, topic] : topics_) {
+            if (topic.replicas.empty()) continue;
+            topics += fmt::format("topic    {} partitions {} replicas {}\n",
+                                  name,
+                                  std::min(topic.replicas.size(), drafted_partitions_max),
+                                  topic.replicas.begin()->second.size());
+            if (topic.record_count <= 0) continue;
+            const std::int64_t ms =
+                std::max<std::int64_t>((end_ - topic.first_batch_at).milliseconds(), 1);
+            loads += fmt::format(
+                "load     p{} produce {} rate {}/s size {} acks=all idempotent\n",
+                ++load_count,
+                name,
+                std::clamp<std::int64_t>(topic.record_count * 1'000 / ms, 1, drafted_rate_max),
+                std::clamp<std::int64_t>(topic.bytes / topic.record_count, 10, drafted_size_max));
+        }
+        return topics + loads;
+    }
+
+    std::string link_text(const Happened& step, const std::string& peer) const {
+        const std::int64_t ms = (step.until.value_or(end_) - step.time).milliseconds();
+        const bool is_cut = step.verb == "cut";
+        return (is_cut && !step.has_both_directions ? " -> " : " | ") + peer +
+               (is_cut ? " for " : " by 100ms for ") +
+               duration_text(Duration::milliseconds(std::max<std::int64_t>(ms, 1)));
+    }
+
+    // The last stop of each server is the end of the trace, not a fault.
+    std::string step_lines() {
+        std::ranges::stable_sort(steps_, {}, &Happened::time);
+        while (!steps_.empty() && steps_.back().verb == "stop")
+            steps_.pop_back();
+        std::string lines;
+        for (const Happened& step : steps_) {
+            const auto server = servers_.find(step.node);
+            if (server == servers_.end()) continue;
+            const auto peer = servers_.find(step.peer);
+            if (step.peer != no_node && peer == servers_.end()) continue;
+            // A link may be idle in the simulator, and a step without an effect is inconclusive.
+            lines += step.peer == no_node ? "" : "chaos ";
+            lines +=
+                fmt::format("at {} {} {}", time_text(step.time), step.verb, server->second.name);
+            if (step.peer != no_node) lines += link_text(step, peer->second.name);
+            lines += "\n";
+        }
+        return lines;
+    }
+
+    std::map<NodeId, Server> servers_;
+    std::map<std::string, Topic> topics_;
+    std::vector<Happened> steps_;
+    std::map<std::pair<NodeId, NodeId>, std::size_t> broken_links_;  // the index of their step
+    Instant end_;
+};
+
+}  // namespace
+
+std::optional<std::string> draft_scenario(std::span<const trace::Event> events) {
+    Draft draft;
+    for (const trace::Event& event : events)
+        draft.see(event);
+    return draft.text();
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,190 @@
+#include "sim/search/story.hpp"
+
+#include "core/protocol/api.hpp"
+#include "core/timeline/query/explanation.hpp"
+#include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/markers.hpp"
+#include "core/zookeeper/wire/types.hpp"
+#include "sim/search/happens_before.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace glasslog::sim {
+namespace {
+
+using trace::Incident;
+using Sort = Incident::Sort;
+
+constexpr std::size_t story_changes_max = 12;
+constexpr std::size_t story_faults_max = 50;
+
+// An older message has only started a timer.
+constexpr Duration reaction_time_max = Duration::milliseconds(20);
+
+const trace::Event& event_of(const trace::Timeline& timeline, trace::EventId id) {
+    return timeline.events()[timeline.find(id).value()];
+}
+
+// The first violation, or else the verdict.
+const trace::Event* symptom_of(const trace::Timeline& timeline) {
+    for (const trace::Event& event : timeline.events()) {
+        const std::uint16_t kind = event.kind.value();
+        if (kind == trace::kinds::InvariantViolated::kind.number) return &event;
+        const auto expectation = trace::decode<trace::kinds::Expectation>(event);
+        if (expectation && !expectation->is_met) return &event;
+        if (kind == trace::kinds::Verdict::kind.number) return &event;
+    }
+    return nullptr;
+}
+
+// " (Fetch response from c1)", if the node was handling that message.
+std::string occasion_of(const trace::Timeline& timeline, const trace::Event& event) {
+    const trace::Event* cause = &event;
+    while (const auto position = timeline.find(cause->cause)) {
+        const bool is_recent = event.time - cause->time <= reaction_time_max;
+        cause = &timeline.events()[*position];
+        if (!is_recent) break;
+        const auto sent = trace::decode<trace::kinds::MessageSent>(*cause);
+        if (!sent) continue;
+        if (sent->to != event.node || sent->api_key < 0) break;
+        const std::string api = sent->api_key < zookeeper::api_key_base
+                                    ? protocol::api_name(protocol::ApiKey(sent->api_key))
+                                    : "ZooKeeper";
+        return fmt::format(" ({} {} from {})",
+                           api,
+                           sent->is_response ? "response" : "request",
+                           timeline.after(*position).node_name(cause->node));
+    }
+    return {};
+}
+
+// Removes the oldest incidents of one sort, until `count` are left.
+void keep_last(std::vector<Incident>& incidents, Sort sort, std::size_t count) {
+    auto left = static_cast<std::size_t>(std::ranges::count(incidents, sort, &Incident::sort));
+    std::erase_if(incidents,
+                  [&](const Incident& one) { return one.sort == sort && left-- > count; });
+}
+
+// What applications have done with the records of the symptom: who has processed its offset, and
+// which transactions were aborted while others read.
+std::vector<Incident> client_incidents(const trace::Timeline& timeline, const Incident& symptom) {
+    namespace kinds = trace::kinds;
+    const auto mentions = [&](const std::string& words) {
+        return symptom.sentence.find(words) != std::string::npos;
+    };
+    const bool is_of_aborts = mentions("aborted");
+    const trace::Snapshot names = timeline.after(timeline.find(symptom.id).value());
+    std::vector<Incident> found;
+    std::set<std::string> seen;
+    for (const trace::Event& event : timeline.events()) {
+        if (event.id == symptom.id) break;
+        const auto add = [&](const std::string& what, Sort sort) {
+            found.push_back({event.time, event.id, names.node_name(event.node) + " " + what, sort});
+        };
+        const auto processed = trace::decode<kinds::RecordProcessed>(event);
+        if (processed && mentions(fmt::format("{}-{} offset {} ",
+                                              processed->topic,
+                                              processed->partition,
+                                              processed->offset)))
+            add(fmt::format("processed offset {}", processed->offset), Sort::acknowledgement);
+        const auto marker =
+            is_of_aborts ? trace::decode<kinds::MarkerAppended>(event) : std::nullopt;
+        if (marker && marker->result == "abort" && !marker->topic.starts_with("__")) {
+            const std::string what = fmt::format("stored an abort marker at offset {} of {}-{}",
+                                                 marker->offset,
+                                                 marker->topic,
+                                                 marker->partition);
+            if (seen.insert(what).second) add(what, Sort::change);
+        }
+        const auto read = is_of_aborts ? trace::decode<kinds::RecordConsumed>(event) : std::nullopt;
+        if (read && mentions(names.node_name(event.node)))
+            add(fmt::format("received {}-{} up to offset {}",
+                            read->topic,
+                            read->partition,
+                            read->from + read->count - 1),
+                Sort::change);
+    }
+    return found;
+}
+
+std::string line_of(const Incident& incident, const std::string& text) {
+    const std::int64_t ms = incident.time.nanoseconds() / 1'000'000;
+    return fmt::format("{:3}.{:03} s  {}.", ms / 1'000, ms % 1'000, text);
+}
+
+std::string continued(const char* word, std::string sentence) {
+    if (sentence.starts_with("The ")) sentence.front() = 't';
+    return fmt::format("{} {}", word, sentence);
+}
+
+}  // namespace
+
+std::vector<std::string> story_of(const trace::Timeline& timeline) {
+    const trace::Event* const symptom = symptom_of(timeline);
+    if (symptom == nullptr) return {};
+    std::vector<Incident> incidents = trace::incidents_up_to(timeline, symptom->id);
+    const Incident last = incidents.back();
+    incidents.pop_back();
+    keep_last(incidents, Sort::fault, story_faults_max);
+
+    const HappensBefore order(timeline);
+    const auto position = [&](const Incident& one) { return timeline.find(one.id).value(); };
+    std::vector<std::vector<bool>> after_faults;
+    for (const Incident& one : incidents) {
+        if (one.sort == Sort::fault) after_faults.push_back(order.later_than(position(one)));
+    }
+    std::erase_if(incidents, [&](const Incident& one) {
+        return one.sort == Sort::change && !after_faults.empty() &&
+               std::ranges::none_of(after_faults,
+                                    [&](const auto& is_later) { return is_later[position(one)]; });
+    });
+    keep_last(incidents, Sort::change, story_changes_max);
+    std::vector<Incident> of_clients = client_incidents(timeline, last);
+    keep_last(of_clients, Sort::change, story_changes_max / 2);
+    keep_last(of_clients, Sort::acknowledgement, story_changes_max / 2);
+    for (const Incident& one : of_clients) {
+        if (std::ranges::count(incidents, one.id, &Incident::id) == 0) incidents.push_back(one);
+    }
+    std::ranges::stable_sort(incidents, {}, position);
+
+    std::vector<std::string> lines;
+    for (std::size_t at = 0; at < incidents.size(); ++at) {
+        const Incident& one = incidents[at];
+        std::string text = one.sentence;
+        if (one.sort != Sort::fault && at > 0) {
+            const bool follows = order.later_than(position(incidents[at - 1]))[position(one)];
+            text = continued(follows ? "Then" : "Meanwhile", std::move(text));
+        }
+        if (one.sort != Sort::fault) text += occasion_of(timeline, event_of(timeline, one.id));
+        lines.push_back(line_of(one, text));
+    }
+    lines.push_back(line_of(last, last.sentence));
+    return lines;
+}
+
+std::string causal_shape(const trace::Timeline& timeline) {
+    const trace::Event* const symptom = symptom_of(timeline);
+    if (symptom == nullptr) return {};
+    std::vector<Incident> incidents = trace::incidents_up_to(timeline, symptom->id);
+    incidents.pop_back();
+    std::string fault = "no fault";
+    std::string change;
+    for (const Incident& one : incidents) {
+        const trace::Event& event = event_of(timeline, one.id);
+        const auto injected = trace::decode<trace::kinds::FaultInjected>(event);
+        const auto crash = trace::decode<trace::kinds::NodeCrashed>(event);
+        if (one.sort != Sort::fault) {
+            if (!injected) change = fmt::format(", then {}", trace::kind_name(event.kind.value()));
+            continue;
+        }
+        change.clear();
+        fault = injected ? injected->text.substr(0, injected->text.find(' ')) : "stop";
+        if (crash) fault = crash->how == "power" ? "power-loss" : "crash";
+    }
+    return fault + change;
+}
+
+}  // namespace glasslog::sim

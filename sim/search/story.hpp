@@ -1,0 +1,22 @@
+#pragma once
+
+// From the faults of a run to its first broken promise, in plain words.
+
+#include "core/timeline/snapshot/timeline.hpp"
+
+#include <string>
+#include <vector>
+
+namespace glasslog::sim {
+
+// One line for each fault, and for each change of the partition or group that the violation is
+// about, if a fault happens before it. A change begins with "then" if the previous line happens
+// before it, and with "meanwhile" if not. The last line is the violation. Meant for shrunk runs, in
+// which every fault is necessary. Empty if the run has no violation and no verdict.
+std::vector<std::string> story_of(const trace::Timeline& timeline);
+
+// The last fault and the last change before the violation: "crash, then log_truncated". Runs in
+// which it differs may have different bugs.
+std::string causal_shape(const trace::Timeline& timeline);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,31 @@
+#include "sim/workloads/ecosystem/job_program.hpp"
+
+#include <utility>
+
+namespace glasslog::sim {
+
+void JobProgram::start() {
+    state_ = history_.stored(load_.client);
+    read(load_.topic, Offset(state_.position));
+}
+
+void JobProgram::see(const TextRecord& record, Offset offset) {
+    if (is_finished_) return;
+    const std::string key = record.key.empty() ? "all" : record.key;
+    const std::int64_t count = ++state_.counts[key];
+    state_.position = offset.value() + 1;
+    // A checkpoint before the acknowledgement could cover a result that is never written.
+    write(work().output, {key, std::to_string(count)}, [this] {
+        if (++unstored_count_ == work().store_every) take_checkpoint();
+        read_next();
+    });
+}
+
+void JobProgram::take_checkpoint() {
+    Checkpoint checkpoint = state_;
+    if (work().is_offset_only) checkpoint.counts.clear();
+    history_.store(load_.client, std::move(checkpoint));
+    unstored_count_ = 0;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,53 @@
+#pragma once
+
+// ModelProgram: what the models of a connector, a job and a registry share. They use the real
+// client, one record at a time, and only the first partition of a topic.
+
+#include "sim/workloads/workload.hpp"
+
+#include <string>
+
+namespace glasslog::sim {
+
+// A record whose key and value are texts.
+struct TextRecord {
+    std::string key;
+    std::string value;
+};
+
+class ModelProgram : public LoadProgram {
+public:
+    ModelProgram(const runtime::Runtime& runtime,
+                 const client::ClusterConfig& cluster,
+                 const LoadSpec& load,
+                 History& history);
+
+    bool is_idle() const override { return !is_writing_; }
+
+protected:
+    // `done` is called when the record is acknowledged. If that fails, the process ends.
+    void write(const std::string& topic, const TextRecord& text, UniqueFunction<void()> done);
+
+    // Calls see() for the records of the topic from `start` on, and caught_up() at its end.
+    void read(const std::string& topic, client::StartAt start);
+
+    // Continues after see() or caught_up().
+    void read_next();
+
+    virtual void see(const TextRecord& record, Offset offset) = 0;
+    virtual void caught_up() = 0;
+
+    runtime::Runtime runtime_;
+    LoadSpec load_;
+    History& history_;
+    client::Consumer consumer_;
+
+private:
+    client::Producer producer_;
+    TopicPartition input_;
+    bool is_writing_ = false;
+    runtime::Timer retry_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,169 @@
+#include "sim/workloads/member_program.hpp"
+
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/group.hpp"
+
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr Duration member_poll_timeout = Duration::milliseconds(500);
+constexpr Duration member_backoff = Duration::milliseconds(100);
+constexpr Duration member_auto_commit_interval = Duration::seconds(1);
+
+client::Assignor classic_assignor(const std::string& name) {
+    if (name == "roundrobin") return client::Assignor::round_robin;
+    if (name == "sticky") return client::Assignor::sticky;
+    if (name == "cooperative-sticky") return client::Assignor::cooperative_sticky;
+    return client::Assignor::range;
+}
+
+}  // namespace
+
+client::GroupConfig member_config(const std::string& name, const MemberLoad& load) {
+    client::GroupConfig config;
+    config.group_id = load.group;
+    if (load.is_static) config.instance_id = name;
+    if (load.protocol == "classic") {
+        config.assignors = {classic_assignor(load.assignor)};
+    } else {
+        config.protocol = client::GroupProtocol::consumer;
+        if (!load.assignor.empty()) config.server_assignor = load.assignor;
+    }
+    config.session_timeout = load.session_timeout;
+    config.heartbeat_interval = load.heartbeat_interval;
+    config.poll_interval_max = load.poll_interval_max;
+    config.fetching.fetch_wait_max = load.fetch_wait_max;
+    if (load.is_read_committed) config.fetching.isolation = client::Isolation::read_committed;
+    config.auto_commit_interval.reset();
+    if (load.commit == "auto") config.auto_commit_interval = member_auto_commit_interval;
+    if (load.from == "latest") config.fetching.out_of_range = client::OutOfRange::latest;
+    return config;
+}
+
+std::int16_t commit_error(const Expected<void, client::ClientError>& result) {
+    if (result) return 0;
+    if (result.error().cause != client::Cause::refused) return -1;
+    return static_cast<std::int16_t>(result.error().code);
+}
+
+std::string partitions_text(const client::PartitionSet& partitions) {
+    std::string names;
+    for (const TopicPartition& partition : partitions)
+        names += (names.empty() ? "" : ",") + partition.text();
+    return names;
+}
+
+MemberProgram::MemberProgram(const runtime::Runtime& runtime,
+                             const client::ClusterConfig& cluster,
+                             const LoadSpec& load,
+                             History& history)
+    : runtime_(runtime),
+      history_(history),
+      name_(load.client),
+      topic_(load.topic),
+      load_(std::get<MemberLoad>(load.work)),
+      consumer_(runtime, cluster, member_config(load.client, load_), listener()) {}
+
+client::RebalanceListener MemberProgram::listener() {
+    client::RebalanceListener out;
+    out.assigned = [this](const client::PartitionSet& partitions) {
+        unread_.insert(partitions.begin(), partitions.end());
+        report_change("assigned", partitions);
+    };
+    out.revoked = [this](const client::PartitionSet& partitions) {
+        release("revoked", partitions);
+    };
+    out.lost = [this](const client::PartitionSet& partitions) { release("lost", partitions); };
+    return out;
+}
+
+void MemberProgram::report_change(const char* change, const client::PartitionSet& partitions) {
+    const std::string names = partitions_text(partitions);
+    trace::emit(runtime_.trace,
+                trace::kinds::PartitionsChanged{load_.group, consumer_.member_id(), change, names});
+}
+
+void MemberProgram::release(const char* change, const client::PartitionSet& partitions) {
+    for (const TopicPartition& partition : partitions)
+        uncommitted_.erase(partition);
+    report_change(change, partitions);
+}
+
+void MemberProgram::start() {
+    history_.journal().add({JournalEntry::What::started, name_});
+    consumer_.subscribe({.topics = {topic_}, .pattern = {}});
+    poll();
+}
+
+bool MemberProgram::leave(UniqueFunction<void()> done) {
+    stopped_ = std::move(done);
+    return true;
+}
+
+void MemberProgram::poll() {
+    if (stopped_) return consumer_.close(gate_.wrap([this](const auto& /*left*/) { stopped_(); }));
+    consumer_.poll(
+        static_cast<std::size_t>(load_.poll_records_max),
+        member_poll_timeout,
+        gate_.wrap([this](Expected<std::vector<client::ConsumedRecord>, client::ClientError> got) {
+            if (got) return receive(*got);
+            timer_ =
+                runtime_.executor.at(runtime_.clock.now() + member_backoff, [this] { poll(); });
+        }));
+}
+
+void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) {
+    for (const client::ConsumedRecord& record : records) {
+        const auto& [topic, index] = record.partition;
+        if (unread_.erase(record.partition) > 0)
+            trace::emit(runtime_.trace,
+                        trace::kinds::ReadingResumed{load_.group, topic, index, record.offset});
+        history_.polled(name_, record);
+        if (load_.is_read_committed) history_.received_committed(name_, record);
+        uncommitted_[record.partition] = record.offset + 1;
+        unprocessed_.push_back(record);
+    }
+    if (load_.commit != "before") return process_next();
+    commit([this](bool is_committed) {
+        if (!is_committed) unprocessed_.clear();  // another member may receive them again
+        process_next();
+    });
+}
+
+void MemberProgram::process_next() {
+    if (unprocessed_.empty()) {
+        if (load_.commit != "after") return poll();
+        return commit([this](bool /*is_committed*/) { poll(); });
+    }
+    timer_ = runtime_.executor.at(runtime_.clock.now() + load_.work, [this] {
+        const client::ConsumedRecord& record = unprocessed_.front();
+        const auto& [topic, index] = record.partition;
+        trace::emit(runtime_.trace,
+                    trace::kinds::RecordProcessed{load_.group, topic, index, record.offset});
+        unprocessed_.pop_front();
+        process_next();
+    });
+}
+
+// After a failure, the offsets are committed again after the next poll, unless it revokes them.
+void MemberProgram::commit(UniqueFunction<void(bool is_committed)> then) {
+    if (uncommitted_.empty()) return then(true);
+    auto answered =
+        [this, then = std::move(then)](const Expected<void, client::ClientError>& result) mutable {
+            for (const auto& [partition, offset] : uncommitted_) {
+                const trace::kinds::CommitAnswered event{load_.group,
+                                                         partition.topic,
+                                                         partition.partition,
+                                                         offset,
+                                                         commit_error(result)};
+                trace::emit(runtime_.trace, event);
+            }
+            if (result) uncommitted_.clear();
+            then(result.has_value());
+        };
+    consumer_.commit(uncommitted_, gate_.wrap(std::move(answered)));
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,58 @@
+#pragma once
+
+// OperatorProgram: the admin client that executes the steps `finalize`, `grow`, `recreate`,
+// `reassign`, `set` for a topic, and the changes of ACLs.
+
+#include "core/client/admin/admin.hpp"
+#include "core/client/admin/replicas.hpp"
+#include "core/runtime/gate.hpp"
+#include "sim/language/scenario.hpp"
+#include "sim/world/world.hpp"
+
+#include <deque>
+#include <string>
+
+namespace glasslog::sim {
+
+// The result of each step is a log line in the trace.
+class OperatorProgram final : public Program {
+public:
+    OperatorProgram(const runtime::Runtime& runtime, const client::ClusterConfig& cluster)
+        : runtime_(runtime), admin_(runtime, cluster), replicas_(runtime, cluster) {}
+
+    void start() override {}
+
+    // Requests the feature levels of the newest release, like `kafka-features upgrade`.
+    void finalize();
+
+    // Deletes the topic, and creates it again with the same replicas, also on fenced brokers.
+    void recreate(const TopicSpec& topic);
+
+    // Adds partitions to a topic. `done` is called if this succeeds.
+    void grow(const GrowStep& step, UniqueFunction<void()> done);
+
+    void configure(const SetTopicStep& step);
+
+    // Begins to move a partition, "orders-0", to these brokers.
+    void reassign(const std::string& partition, std::vector<NodeId> brokers);
+
+    // Changes are made in the order of the calls. Each is repeated until it succeeds.
+    void change_acl(const AclStep& step);
+
+private:
+    void send_acl_change();
+    void end_acl_change(bool is_done);
+    void replace(const client::NewTopic& topic);
+
+    template <typename T>
+    void report(const std::string& step, const Expected<T, client::ClientError>& result);
+
+    runtime::Runtime runtime_;
+    client::Admin admin_;
+    client::ReplicaAdmin replicas_;
+    std::deque<AclStep> acl_changes_;
+    runtime::Timer retry_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,253 @@
+#include "sim/workloads/streams_program.hpp"
+
+#include "core/protocol/messages/streams/streams_group_heartbeat.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/group.hpp"
+#include "sim/history/group_record.hpp"
+#include "sim/workloads/member_program.hpp"
+
+namespace glasslog::sim {
+namespace {
+
+using StreamsHeartbeat = protocol::StreamsGroupHeartbeatRequest;
+using TaskList = std::vector<protocol::StreamsTaskIds>;
+
+constexpr Duration streams_poll_timeout = Duration::milliseconds(200);
+constexpr Duration streams_backoff = Duration::milliseconds(100);
+
+StreamsHeartbeat::Topology topology_of(const std::string& group, const TopicSpec& source) {
+    const auto replicas = static_cast<std::int16_t>(source.replicas);
+    StreamsHeartbeat::Topology topology;
+    topology.subtopologies.resize(2);
+    StreamsHeartbeat::Subtopology& first = topology.subtopologies[0];
+    first.subtopology_id = std::to_string(0);
+    first.source_topics.push_back(source.name);
+    first.repartition_sink_topics.push_back(repartition_topic(group));
+    StreamsHeartbeat::Subtopology& second = topology.subtopologies[1];
+    second.subtopology_id = std::to_string(1);
+    second.repartition_source_topics.push_back({repartition_topic(group), 0, replicas, {}});
+    second.state_changelog_topics.push_back({changelog_topic(group), 0, replicas, {}});
+    return topology;
+}
+
+TaskList task_list(client::PartitionSet tasks,
+                   const client::PartitionSet& more,
+                   const std::string& source) {
+    tasks.insert(more.begin(), more.end());
+    TaskList list{{"0", {}}, {"1", {}}};
+    for (const auto& [topic, index] : tasks)
+        list[topic == source ? 0 : 1].partitions.push_back(index);
+    std::erase_if(list, [](const auto& entry) { return entry.partitions.empty(); });
+    return list;
+}
+
+client::PartitionSet task_inputs(const TaskList& list,
+                                 const std::string& group,
+                                 const TopicSpec& source) {
+    client::PartitionSet inputs;
+    for (const auto& [subtopology, indexes] : list) {
+        for (const PartitionIndex index : indexes)
+            inputs.insert({subtopology == "0" ? source.name : repartition_topic(group), index});
+    }
+    return inputs;
+}
+
+client::PartitionSet tasks_without(client::PartitionSet some, const client::PartitionSet& others) {
+    for (const client::TopicPartition& task : others)
+        some.erase(task);
+    return some;
+}
+
+}  // namespace
+
+StreamsProgram::StreamsProgram(const runtime::Runtime& runtime,
+                               const client::ClusterConfig& cluster,
+                               const LoadSpec& load,
+                               const TopicSpec& source)
+    : runtime_(runtime),
+      load_(std::get<MemberLoad>(load.work)),
+      source_(source),
+      consumer_(runtime, cluster, {.fetch_wait_max = load_.fetch_wait_max}),
+      producer_(runtime, cluster, {}),
+      link_(consumer_.cluster(), load_.group) {
+    if (load_.process.empty()) load_.process = load.client;
+}
+
+void StreamsProgram::start() {
+    const std::uint64_t high = runtime_.random.draw("member id", load_.group);
+    const std::uint64_t low = runtime_.random.draw("member id", load_.group);
+    member_id_ = Uuid::version_4(high, low).text();
+    heartbeat();
+    advance();
+}
+
+bool StreamsProgram::leave(UniqueFunction<void()> done) {
+    stopped_ = std::move(done);
+    return true;
+}
+
+// A member joins and leaves without tasks. It also reports those that it is about to start, or the
+// coordinator could give them to another member.
+void StreamsProgram::heartbeat() {
+    const bool has_tasks = !held_.active.empty() || !held_.standby.empty();
+    if (is_beating_ || (epoch_ == 0 && has_tasks)) return;
+    heartbeat_timer_.cancel();
+    StreamsHeartbeat request{.group_id = load_.group, .member_id = member_id_};
+    request.member_epoch = stopped_ && !has_tasks && is_idle() ? -1 : epoch_;
+    request.active_tasks = task_list(held_.active, target_.active, source_.name);
+    request.standby_tasks = task_list(held_.standby, target_.standby, source_.name);
+    request.warmup_tasks = TaskList();
+    if (request.member_epoch == 0) {
+        request.rebalance_timeout_ms = static_cast<std::int32_t>(
+            std::min<std::int64_t>(load_.poll_interval_max.milliseconds(), INT32_MAX));
+        request.topology = topology_of(load_.group, source_);
+        request.process_id = load_.process;
+    }
+    is_beating_ = true;
+    const bool leaves = request.member_epoch < 0;
+    link_.send(std::move(request),
+               {.timeout = load_.request_timeout, .version_max = protocol::Version(0)},
+               gate_.wrap([this, leaves](const Answer& answer) {
+                   leaves ? runtime_.executor.post(gate_.wrap([this] { stopped_(); }))
+                          : answered(answer);
+               }));
+}
+
+void StreamsProgram::answered(const Answer& answer) {
+    using protocol::WireError;
+    is_beating_ = false;
+    Duration pause = streams_backoff;
+    if (link_.check(answer)) {
+        link_.confirm();
+        epoch_ = answer->member_epoch;
+        pause = Duration::milliseconds(answer->heartbeat_interval_ms);
+        if (answer->active_tasks && answer->standby_tasks)
+            target_ = {task_inputs(*answer->active_tasks, load_.group, source_),
+                       task_inputs(*answer->standby_tasks, load_.group, source_)};
+    } else if (answer && (answer->error_code == WireError::fenced_member_epoch ||
+                          answer->error_code == WireError::unknown_member_id ||
+                          answer->error_code == WireError::group_id_not_found)) {
+        epoch_ = 0;
+        target_ = {};
+    }
+    heartbeat_timer_ = runtime_.executor.at(runtime_.clock.now() + pause, [this] { heartbeat(); });
+}
+
+void StreamsProgram::advance() {
+    adopt_target();
+    if (held_.active.empty()) return advance_later();
+    // A former coordinator that is cut off could return outdated offsets.
+    !unpositioned_.empty() && link_.is_confirmed() ? resume() : poll();
+}
+
+void StreamsProgram::advance_later() {
+    timer_ = runtime_.executor.at(runtime_.clock.now() + streams_backoff, [this] { advance(); });
+}
+
+void StreamsProgram::adopt_target() {
+    if (stopped_) target_ = {};
+    const client::PartitionSet revoked = tasks_without(held_.active, target_.active);
+    const client::PartitionSet assigned = tasks_without(target_.active, held_.active);
+    const bool has_other_standby = held_.standby != target_.standby;
+    held_ = target_;
+    for (const client::TopicPartition& task : revoked) {
+        if (unpositioned_.erase(task) == 0) consumer_.remove(task);
+        uncommitted_.erase(task);
+    }
+    unpositioned_.insert(assigned.begin(), assigned.end());
+    if (!revoked.empty()) report(epoch_ == 0 ? "lost" : "revoked", revoked);
+    if (has_other_standby) report("standby", held_.standby);
+    if (!assigned.empty()) report("assigned", assigned);
+    if (!revoked.empty() || has_other_standby || stopped_) heartbeat();
+}
+
+void StreamsProgram::resume() {
+    using Fetched = Expected<client::CommittedOffsets, client::ClientError>;
+    auto fetched = [this](const Fetched& offsets) {
+        if (!offsets) return advance_later();
+        for (const client::TopicPartition& task : std::exchange(unpositioned_, {})) {
+            client::Assignment assignment{task, client::Earliest()};
+            if (const auto found = offsets->find(task); found != offsets->end())
+                assignment = {task, found->second.offset, found->second.leader_epoch};
+            consumer_.add(assignment);
+            unread_.insert(task);
+        }
+        advance();
+    };
+    client::fetch_offsets(link_, unpositioned_, load_.request_timeout, gate_.wrap(fetched));
+}
+
+void StreamsProgram::poll() {
+    using Polled = Expected<std::vector<client::ConsumedRecord>, client::ClientError>;
+    consumer_.poll(static_cast<std::size_t>(load_.poll_records_max),
+                   streams_poll_timeout,
+                   gate_.wrap([this](const Polled& records) {
+                       if (!records) return advance_later();
+                       unprocessed_.assign(records->begin(), records->end());
+                       process_next();
+                   }));
+}
+
+void StreamsProgram::process_next() {
+    if (unprocessed_.empty()) return commit();
+    timer_ = runtime_.executor.at(runtime_.clock.now() + load_.work, [this] {
+        const client::ConsumedRecord record = std::move(unprocessed_.front());
+        unprocessed_.pop_front();
+        const auto& [topic, index] = record.partition;
+        if (unread_.erase(record.partition) > 0)
+            trace::emit(runtime_.trace,
+                        trace::kinds::ReadingResumed{load_.group, topic, index, record.offset});
+        trace::emit(runtime_.trace,
+                    trace::kinds::RecordProcessed{load_.group, topic, index, record.offset});
+        uncommitted_[record.partition] = {record.offset + 1, record.leader_epoch};
+        client::NewRecord result{repartition_topic(load_.group), {}, record.key, record.value};
+        if (topic != source_.name) {
+            result.topic = changelog_topic(load_.group);
+            result.partition = index;
+        }
+        write(result);
+        process_next();
+    });
+}
+
+// Like Kafka Streams, the application ends if it cannot write a result.
+void StreamsProgram::write(const client::NewRecord& record) {
+    ++unwritten_count_;
+    auto written = [this](const Expected<client::RecordPlace, client::ClientError>& place) {
+        if (!place) return fail(place.error().text());
+        if (--unwritten_count_ == 0 && unprocessed_.empty()) commit();
+    };
+    const auto accepted = producer_.produce(record, gate_.wrap(written));
+    if (!accepted) fail(accepted.error().text());
+}
+
+// After a failure, the offsets are committed again after the next poll, unless they are revoked.
+void StreamsProgram::commit() {
+    if (unwritten_count_ > 0) return;
+    if (uncommitted_.empty() || epoch_ == 0) return advance();
+    auto committed = [this](const Expected<void, client::ClientError>& result) {
+        for (const auto& [task, next] : uncommitted_) {
+            trace::emit(runtime_.trace,
+                        trace::kinds::CommitAnswered{load_.group,
+                                                     task.topic,
+                                                     task.partition,
+                                                     next.offset,
+                                                     commit_error(result)});
+        }
+        if (result) uncommitted_.clear();
+        advance();
+    };
+    client::commit_offsets(link_,
+                           {member_id_, std::nullopt, epoch_},
+                           uncommitted_,
+                           load_.request_timeout,
+                           gate_.wrap(committed));
+}
+
+void StreamsProgram::report(const char* change, const client::PartitionSet& partitions) const {
+    const std::string names = partitions_text(partitions);
+    trace::emit(runtime_.trace,
+                trace::kinds::PartitionsChanged{load_.group, member_id_, change, names});
+}
+
+}  // namespace glasslog::sim

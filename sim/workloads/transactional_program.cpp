@@ -1,0 +1,249 @@
+#include "sim/workloads/transactional_program.hpp"
+
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/group.hpp"
+#include "sim/history/numbered_record.hpp"
+#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/workloads/member_program.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+using client::TransactionState;
+
+constexpr Duration transaction_backoff = Duration::milliseconds(100);
+constexpr Duration processor_poll_timeout = Duration::milliseconds(500);
+
+}  // namespace
+
+TransactionalProgram::TransactionalProgram(const runtime::Runtime& runtime,
+                                           const client::ClusterConfig& cluster,
+                                           const LoadSpec& load,
+                                           const Scenario& scenario,
+                                           History& history)
+    : runtime_(runtime),
+      cluster_(cluster),
+      load_(load),
+      options_(*transactions_of(load)),
+      history_(history),
+      partitions_(std::ranges::find(scenario.topics, load.topic, &TopicSpec::name)->partitions),
+      has_rival_(std::ranges::any_of(scenario.loads, [&load](const LoadSpec& other) {
+          return other.client != load.client && transactions_of(other) != nullptr &&
+                 transactional_id_of(other) == transactional_id_of(load);
+      })) {}
+
+void TransactionalProgram::start() {
+    history_.journal().add({JournalEntry::What::started, load_.client});
+    history_.transactions().initializing(load_.client);
+    ProducerHistory& mine = history_.producer(load_.client);
+    mine.starts.push_back(std::ssize(mine.records));
+    mine.is_idempotent = true;
+    open();
+}
+
+// Records are given up when their transaction has timed out anyway.
+client::ProducerConfig TransactionalProgram::producer_config() const {
+    client::ProducerConfig config;
+    config.transactional_id = transactional_id_of(load_);
+    config.transaction_timeout = config.delivery_timeout = options_.timeout;
+    if (options_.keeps_epoch) config.epoch_renewal = client::EpochRenewal::never;
+    return config;
+}
+
+std::int64_t TransactionalProgram::next_number() {
+    const auto number = std::ssize(history_.producer(load_.client).records);
+    history_.transactions().produced(load_.client, number);
+    return history_.produced(load_.client);
+}
+
+client::ClientDone<client::RecordPlace> TransactionalProgram::acknowledgement(std::int64_t number) {
+    return [this, number](const Place& place) {
+        place ? history_.acked(load_.client, number, *place)
+              : history_.failed(load_.client, number);
+    };
+}
+
+bool TransactionalProgram::is_abort_due() const {
+    const auto count = std::ssize(history_.transactions().client(load_.client).transactions);
+    return options_.abort_every > 0 && count % options_.abort_every == 0;
+}
+
+void TransactionalProgram::set_outcome(TransactionOutcome outcome) {
+    history_.transactions().set_outcome(load_.client, outcome);
+    if (outcome != TransactionOutcome::in_doubt)
+        history_.journal().add({JournalEntry::What::transaction_ended, load_.client});
+}
+
+void TransactionalProgram::note_commit(const Result& result, const client::Producer& producer) {
+    if (result) return set_outcome(TransactionOutcome::committed);
+    if (producer.transaction_state() != TransactionState::in_doubt)
+        set_outcome(TransactionOutcome::aborted);
+}
+
+void TransactionalProgram::handle_fencing() {
+    history_.transactions().fenced(load_.client);
+    if (!has_rival_) after(transaction_backoff, [this] { start(); });
+}
+
+void TransactionalProgram::after(Duration delay, UniqueFunction<void()> action) {
+    timer_ = runtime_.executor.at(runtime_.clock.now() + delay, std::move(action));
+}
+
+// --- producer -----------------------------------------------------------------------------------
+
+void TransactionProgram::open() {
+    client::ProducerConfig config = producer_config();
+    config.linger = std::get<ProduceLoad>(load_.work).linger;
+    producer_.emplace(runtime_, cluster_, config);
+    recover();
+}
+
+// Ends whatever is open, and continues when the producer is ready.
+void TransactionProgram::recover() {
+    auto next = [this](const Result& result) {
+        const bool is_fenced = producer_->transaction_state() == TransactionState::fenced;
+        if (!result && !is_fenced) return after(transaction_backoff, [this] { recover(); });
+        record_count_ = 0;
+        if (is_fenced) return handle_fencing();
+        history_.transactions().initialized(load_.client);
+        produce_next();
+    };
+    const TransactionState state = producer_->transaction_state();
+    if (state == TransactionState::uninitialized || state == TransactionState::in_doubt)
+        return producer_->init_transactions(std::move(next));
+    producer_->abort_transaction(std::move(next));
+}
+
+bool TransactionProgram::is_done() const {
+    const std::optional<std::int64_t> count = std::get<ProduceLoad>(load_.work).count;
+    return is_finished_ || (count && std::ssize(history_.producer(load_.client).records) >= *count);
+}
+
+void TransactionProgram::produce_next() {
+    const auto& work = std::get<ProduceLoad>(load_.work);
+    after(work.gap(), [this, &work] {
+        if (is_done() && record_count_ == 0) return;
+        const std::int64_t number = next_number();
+        client::NewRecord record = numbered_record(load_, work, number);
+        history_.set_key(load_.client, number, record);
+        if (!record.key) record.partition = PartitionIndex(std::int32_t(number % partitions_));
+        ++record_count_;
+        const Result accepted = producer_->produce(std::move(record), acknowledgement(number));
+        if (!accepted) history_.failed(load_.client, number);
+        if (accepted && record_count_ < work.transaction_records && !is_done())
+            return produce_next();
+        after(options_.hold, [this, is_whole = accepted.has_value()] {
+            const bool commits = is_whole && !is_abort_due();
+            set_outcome(commits ? TransactionOutcome::in_doubt : TransactionOutcome::aborted);
+            commits ? commit() : recover();
+        });
+    });
+}
+
+void TransactionProgram::commit() {
+    producer_->commit_transaction([this](const Result& result) {
+        note_commit(result, *producer_);
+        const bool is_in_doubt = producer_->transaction_state() == TransactionState::in_doubt;
+        is_in_doubt&& is_retriable(result.error()) ? commit() : recover();
+    });
+}
+
+// --- processor ----------------------------------------------------------------------------------
+
+void ProcessorProgram::open() {
+    client::RebalanceListener listener;
+    listener.assigned = [this](const client::PartitionSet& all) { report_change("assigned", all); };
+    listener.revoked = [this](const client::PartitionSet& all) { report_change("revoked", all); };
+    listener.lost = [this](const client::PartitionSet& all) { report_change("lost", all); };
+    const client::ProcessorConfig config{{.topics = {load_.topic}, .pattern = {}},
+                                         member_config(load_.client, member()),
+                                         producer_config()};
+    processor_.emplace(runtime_, cluster_, config, std::move(listener));
+    is_closed_ = false;
+    poll();
+}
+
+void ProcessorProgram::report_change(const char* change, const client::PartitionSet& partitions) {
+    trace::emit(runtime_.trace,
+                trace::kinds::PartitionsChanged{member().group,
+                                                processor_->consumer().member_id(),
+                                                change,
+                                                partitions_text(partitions)});
+}
+
+bool ProcessorProgram::leave(UniqueFunction<void()> done) {
+    left_ = std::move(done);
+    if (is_closed_) left_();
+    return true;
+}
+
+void ProcessorProgram::poll() {
+    using Records = std::vector<client::ConsumedRecord>;
+    has_transaction_ = false;
+    // A static member that has its id from a former coordinator is fenced by the next, as in Kafka.
+    const auto& failure = processor_->consumer().last_failure();
+    const bool is_replaced = failure && failure->code == protocol::WireError::fenced_instance_id;
+    if (left_ || is_replaced || processor_->is_fenced()) {
+        return processor_->close([this](const Result& /*aborted*/) {
+            is_closed_ = true;
+            left_ ? left_() : handle_fencing();
+        });
+    }
+    processor_->poll(static_cast<std::size_t>(member().poll_records_max),
+                     processor_poll_timeout,
+                     [this](const Expected<Records, client::ClientError>& records) {
+                         if (!records) return after(transaction_backoff, [this] { poll(); });
+                         history_.transactions().initialized(load_.client);
+                         unprocessed_.assign(records->begin(), records->end());
+                         has_transaction_ = !records->empty();
+                         process_next();
+                     });
+}
+
+void ProcessorProgram::process_next() {
+    if (!has_transaction_) return commit();
+    if (unprocessed_.empty()) {
+        return after(options_.hold, [this] {
+            const bool commits = !is_abort_due();
+            set_outcome(commits ? TransactionOutcome::in_doubt : TransactionOutcome::aborted);
+            commits ? commit() : poll();
+        });
+    }
+    after(member().work, [this] {
+        const client::ConsumedRecord input = std::move(unprocessed_.front());
+        unprocessed_.pop_front();
+        const auto& [topic, index] = input.partition;
+        trace::emit(runtime_.trace,
+                    trace::kinds::RecordProcessed{member().group, topic, index, input.offset});
+        const std::int64_t number = next_number();
+        client::NewRecord output{.topic = member().output, .key = input.key};
+        output.value = record_value(load_.client, number, input.value ? input.value->size() : 0);
+        history_.set_key(load_.client, number, output);
+        history_.processed(load_.client, input);
+        if (!processor_->produce(std::move(output), acknowledgement(number)))
+            history_.failed(load_.client, number);
+        process_next();
+    });
+}
+
+void ProcessorProgram::commit() {
+    const client::GroupOffsets positions = processor_->consumer().positions();
+    processor_->commit([this, positions](const Result& result) {
+        if (!has_transaction_) return poll();
+        note_commit(result, processor_->producer());
+        for (const auto& [partition, offset] : positions) {
+            trace::emit(runtime_.trace,
+                        trace::kinds::CommitAnswered{member().group,
+                                                     partition.topic,
+                                                     partition.partition,
+                                                     offset,
+                                                     commit_error(result)});
+        }
+        poll();
+    });
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,131 @@
+#include "sim/workloads/worker_program.hpp"
+
+#include "core/trace/kinds/worker.hpp"
+#include "core/trace/log.hpp"
+#include "sim/language/server_properties.hpp"
+
+namespace glasslog::sim {
+namespace {
+
+constexpr Duration worker_backoff = Duration::milliseconds(200);
+constexpr Duration worker_poll_wait = Duration::milliseconds(500);
+
+}  // namespace
+
+void watch_workers(const Scenario& scenario, ShareHistory& shares, ShareHistory::Broken broken) {
+    for (const LoadSpec& load : scenario.loads) {
+        const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+        if (worker == nullptr) continue;
+        const auto topic = std::ranges::find(scenario.topics, load.topic, &TopicSpec::name);
+        for (std::int32_t i = 0; i < topic->partitions; ++i)
+            shares.add_queue(worker->group, {load.topic, PartitionIndex(i)});
+    }
+    if (shares.is_empty()) return;
+    const std::string& name = scenario.brokers.front();
+    const auto config = broker::config_from(server_properties(scenario, name), name);
+    shares.watch(config->groups.share.delivery_count_max, std::move(broken));
+}
+
+WorkerProgram::WorkerProgram(const runtime::Runtime& runtime,
+                             const client::ClusterConfig& cluster,
+                             const LoadSpec& load)
+    : runtime_(runtime),
+      load_(std::get<WorkerLoad>(load.work)),
+      admin_(runtime, cluster),
+      consumer_(runtime, cluster, {load_.group, {load.topic}}) {}
+
+// The start and the dead letters of a share group are settings of the group, not of its members.
+void WorkerProgram::start() {
+    std::map<std::string, std::optional<std::string>> settings;
+    if (load_.from != "latest") settings["share.auto.offset.reset"] = load_.from;
+    if (!load_.dead_letters.empty()) {
+        settings["errors.deadletterqueue.topic.name"] = load_.dead_letters;
+        settings["errors.deadletterqueue.copy.record.enable"] = "true";
+    }
+    if (settings.empty()) return poll();
+    admin_.alter_configs({load_.group, protocol::ConfigResourceType::group},
+                         settings,
+                         gate_.wrap([this](const auto& set) {
+                             if (set) return poll();
+                             timer_ = runtime_.executor.at(runtime_.clock.now() + worker_backoff,
+                                                           [this] { start(); });
+                         }));
+}
+
+bool WorkerProgram::leave(UniqueFunction<void()> done) {
+    leaving_ = std::move(done);
+    return true;
+}
+
+void WorkerProgram::poll() {
+    if (leaving_) return consumer_.close([this] { runtime_.executor.post(std::move(leaving_)); });
+    consumer_.poll(static_cast<std::size_t>(load_.poll_records_max),
+                   worker_poll_wait,
+                   [this](const auto& polled) {
+                       if (!polled) {
+                           trace::log(runtime_.trace,
+                                      trace::LogLevel::warning,
+                                      "worker",
+                                      polled.error().text());
+                           timer_ = runtime_.executor.at(runtime_.clock.now() + worker_backoff,
+                                                         [this] { poll(); });
+                           return;
+                       }
+                       unfinished_.assign(polled->begin(), polled->end());
+                       for (const client::SharedRecord& shared : unfinished_)
+                           report(shared, "received");
+                       renew();
+                       work_on_next();
+                   });
+}
+
+void WorkerProgram::work_on_next() {
+    if (unfinished_.empty()) {
+        renew_timer_.cancel();
+        return poll();
+    }
+    timer_ = runtime_.executor.at(runtime_.clock.now() + load_.work, [this] {
+        acknowledge(unfinished_.front());
+        unfinished_.pop_front();
+        work_on_next();
+    });
+}
+
+void WorkerProgram::renew() {
+    if (!load_.renew_every) return;
+    renew_timer_ = runtime_.executor.at(runtime_.clock.now() + *load_.renew_every, [this] {
+        for (const client::SharedRecord& shared : unfinished_)
+            consumer_.acknowledge(shared, client::AcknowledgeType::renew, {});
+        renew();
+    });
+}
+
+void WorkerProgram::acknowledge(const client::SharedRecord& shared) {
+    using client::AcknowledgeType;
+    const auto is_turn = [count = ++finished_count_](std::int64_t every) {
+        return every > 0 && count % every == 0;
+    };
+    std::pair outcome{AcknowledgeType::accept, "accepted"};
+    if (is_turn(load_.reject_every)) outcome = {AcknowledgeType::reject, "rejected"};
+    if (is_turn(load_.fail_every) || load_.poison == shared.record.offset.value())
+        outcome = {AcknowledgeType::release, "released"};
+    if (outcome.first == AcknowledgeType::accept) report(shared, "processed");
+    consumer_.acknowledge(shared,
+                          outcome.first,
+                          [this, shared, what = outcome.second](const auto& result) {
+                              report(shared, result ? what : "unconfirmed");
+                          });
+}
+
+void WorkerProgram::report(const client::SharedRecord& shared, const char* what) const {
+    const auto& [topic, index] = shared.record.partition;
+    trace::emit(runtime_.trace,
+                trace::kinds::WorkReported{load_.group,
+                                           topic,
+                                           index,
+                                           shared.record.offset,
+                                           what,
+                                           shared.delivery_count});
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,44 @@
+#pragma once
+
+// WorkerProgram: the simulated application of a WorkerLoad.
+
+#include "core/client/admin/admin.hpp"
+#include "core/client/share/share_consumer.hpp"
+#include "sim/history/share_history.hpp"
+#include "sim/workloads/load_program.hpp"
+
+namespace glasslog::sim {
+
+// Declares the share groups of the scenario.
+void watch_workers(const Scenario& scenario, ShareHistory& shares, ShareHistory::Broken broken);
+
+class WorkerProgram final : public LoadProgram {
+public:
+    // load: has a WorkerLoad.
+    WorkerProgram(const runtime::Runtime& runtime,
+                  const client::ClusterConfig& cluster,
+                  const LoadSpec& load);
+
+    void start() override;
+    bool leave(UniqueFunction<void()> done) override;
+
+private:
+    void poll();
+    void work_on_next();
+    void renew();
+    void acknowledge(const client::SharedRecord& shared);
+    void report(const client::SharedRecord& shared, const char* what) const;
+
+    runtime::Runtime runtime_;
+    WorkerLoad load_;
+    client::Admin admin_;
+    client::ShareConsumer consumer_;
+    std::deque<client::SharedRecord> unfinished_;
+    std::int64_t finished_count_ = 0;
+    UniqueFunction<void()> leaving_;
+    runtime::Timer timer_;
+    runtime::Timer renew_timer_;
+    runtime::Gate gate_;
+};
+
+}  // namespace glasslog::sim

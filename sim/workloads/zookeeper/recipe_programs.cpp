@@ -1,0 +1,127 @@
+#include "sim/workloads/zookeeper/recipe_programs.hpp"
+
+#include "core/base/random.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
+#include "sim/history/ensemble_history.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <array>
+
+namespace glasslog::sim {
+
+void WatchProgram::proceed() {
+    if (!must_read_) return;
+    const bool sets_watch =
+        work_.watching == Watching::always || (work_.watching == Watching::once && !has_read_);
+    const auto watch = sets_watch ? zookeeper::Watch::yes : zookeeper::Watch::no;
+    const std::string& path = setup_.load.path;
+    send(work_.is_of_children ? zookeeper::get_children(path, watch)
+                              : zookeeper::get_data(path, watch),
+         [this, watch](const zookeeper::Reply& reply) {
+             if (reply.error == zookeeper::Error::ok) {
+                 has_read_ = true;
+                 trace_value(reply);
+                 return keep(work_.is_of_children ? std::ssize(reply.names)
+                                                  : number_in(reply.data.value_or("")));
+             }
+             // Only exists sets a watch on an absent znode. Every reader waits for the first value.
+             const auto until_created = has_read_ ? watch : zookeeper::Watch::yes;
+             send(zookeeper::exists(setup_.load.path, until_created),
+                  [this](const zookeeper::Reply& found) {
+                      if (found.error == zookeeper::Error::ok) return proceed();
+                      keep(-1);
+                  });
+         });
+}
+
+void WatchProgram::trace_value(const zookeeper::Reply& reply) const {
+    constexpr std::size_t bytes_max = 256;
+    const std::string value = work_.is_of_children
+                                  ? fmt::format("[{}]", fmt::join(reply.names, ", "))
+                                  : reply.data.value_or("");
+    trace::emit(setup_.runtime.trace,
+                trace::kinds::ZnodeRead{setup_.load.path, value.substr(0, bytes_max)});
+}
+
+void WatchProgram::keep(std::int64_t value) {
+    must_read_ = false;
+    keep_copy(setup_.load.path, value);
+}
+
+void WatchProgram::see(const zookeeper::WatchEvent& /*event*/) {
+    must_read_ = true;
+    proceed();
+}
+
+void WatchProgram::lose_session() {
+    if (work_.watching == Watching::always || !has_read_) must_read_ = true;
+}
+
+// The znode can still belong to an earlier session of this worker, and vanish with it.
+void PresenceProgram::proceed() {
+    if (is_present_) return;
+    const std::string path = setup_.load.path + "/" + setup_.name;
+    const auto mode =
+        work_.is_persistent ? zookeeper::CreateMode::persistent : zookeeper::CreateMode::ephemeral;
+    const auto created = [this, path](const zookeeper::Reply& reply) {
+        is_present_ = reply.error == zookeeper::Error::ok;
+        if (reply.error != zookeeper::Error::node_exists) return;
+        send(zookeeper::get_data(path, zookeeper::Watch::yes), [this](const auto& read) {
+            if (read.error == zookeeper::Error::no_node) proceed();
+        });
+    };
+    ensure(setup_.load.path,
+           [this, path, mode, created] { send(zookeeper::create(path, "", mode), created); });
+}
+
+void RandomProgram::proceed() {
+    ensure(setup_.load.path, [this] { tick(); });
+}
+
+void RandomProgram::tick() {
+    constexpr std::int64_t in_flight_count_max = 8;
+    if (is_finished_ || !is_connected()) return;
+    timer_ = after(work_.every, [this] { tick(); });
+    if (draw(400) == 0) return replace_session();
+    for (std::int32_t count = 1 + draw(2); count > 0; --count) {
+        if (outstanding_ < in_flight_count_max) send_one();
+    }
+}
+
+void RandomProgram::send_one() {
+    static constexpr std::array
+        verbs{"create", "create", "set", "set", "delete", "get", "get", "exists", "ls", "sync"};
+    ZnodeStep step;
+    step.operations.push_back(draw_operation(verbs.at(std::size_t(draw(int{verbs.size()})))));
+    const ZnodeOperation first = step.operations.front();
+    if (first.verb == "create" && draw(3) == 0) step.operations.push_back(draw_operation("check"));
+    send(request_of(step), [this, first](const zookeeper::Reply& reply) {
+        if (!first.is_sequential || reply.first_error() != zookeeper::Error::ok) return;
+        const std::string& path = reply.parts.empty() ? reply.path : reply.parts.front().path;
+        send(zookeeper::remove(path), [](const zookeeper::Reply&) {});
+    });
+}
+
+ZnodeOperation RandomProgram::draw_operation(const char* verb) {
+    ZnodeOperation operation;
+    operation.verb = verb;
+    operation.path = setup_.load.path;
+    if (operation.verb != "ls") operation.path += fmt::format("/{}", char('a' + draw(3)));
+    operation.data = std::to_string(draw(1'000));
+    operation.version = draw(3) == 0 ? draw(2) : zookeeper::any_version;
+    operation.is_sequential = operation.verb == "create" && draw(3) == 0;
+    operation.is_ephemeral = operation.is_sequential || draw(2) == 0;
+    operation.has_bad_ttl = draw(100) == 0;
+    operation.sets_watch = draw(3) != 0;
+    return operation;
+}
+
+std::int32_t RandomProgram::draw(std::int32_t bound) {
+    const std::uint64_t number = setup_.runtime.random.draw("load", "request");
+    return static_cast<std::int32_t>(below(number, static_cast<std::uint64_t>(bound)));
+}
+
+}  // namespace glasslog::sim

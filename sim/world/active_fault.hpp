@@ -1,0 +1,21 @@
+#pragma once
+
+// An injected fault. The world owns it; the network, disk or clock that it affects counts its
+// bites.
+
+#include "sim/world/fault.hpp"
+
+#include <cstdint>
+
+namespace glasslog::sim {
+
+struct ActiveFault {
+    FaultId id;
+    Fault fault;
+    Instant injected_at;
+    bool is_healed = false;
+    std::uint64_t bites = 0;
+    std::uint64_t held_before = 0;  // Pause: Engine::held_count of its node when it began
+};
+
+}  // namespace glasslog::sim

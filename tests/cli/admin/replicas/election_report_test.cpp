@@ -1,0 +1,82 @@
+// What `glasslog elect` prints for each partition.
+
+#include "cli/admin/replicas/election_report.hpp"
+
+#include <gmock/gmock.h>
+
+namespace glasslog::cli {
+namespace {
+
+using client::PartitionView;
+using client::TopicPartition;
+using protocol::ElectionType;
+using protocol::WireError;
+using testing::ElementsAre;
+
+constexpr NodeId one{1};
+constexpr NodeId two{2};
+constexpr NodeId three{3};
+
+// Partitions 0 and 1 are led by node 2, partition 2 by its preferred leader, partition 3 by none.
+// Node 3 is down.
+ElectionScene scene(ElectionType type) {
+    const auto partition = [](NodeId leader, std::vector<NodeId> replicas) {
+        PartitionView view;
+        view.leader = leader;
+        view.replicas = std::move(replicas);
+        view.isr = {two};
+        return view;
+    };
+    client::TopicView topic{.name = "orders", .id = {}, .partitions = {}};
+    topic.partitions = {{PartitionIndex(0), partition(two, {one, two})},
+                        {PartitionIndex(1), partition(two, {three, two})},
+                        {PartitionIndex(2), partition(two, {two, one})},
+                        {PartitionIndex(3), partition(no_node, {three})}};
+    return {.type = type, .topics = {topic}, .alive = {one, two}};
+}
+
+TopicPartition orders(std::int32_t index) {
+    return {"orders", PartitionIndex(index)};
+}
+
+TEST(ElectionReportTest, NamesOldAndNewLeaders) {
+    const auto report =
+        report_election(scene(ElectionType::preferred), {orders(0), orders(2)}, {{orders(0), {}}});
+
+    EXPECT_THAT(election_text(ElectionType::preferred, report),
+                ElementsAre("orders-0: leader 1, before 2",
+                            "new leader: 1, already had the preferred leader: 1"));
+}
+
+TEST(ElectionReportTest, ExplainsWhyThePreferredLeaderCannotLead) {
+    const client::PartitionResult refusal{WireError::preferred_leader_not_available, ""};
+
+    const auto report = report_election(scene(ElectionType::preferred),
+                                        {orders(0), orders(1)},
+                                        {{orders(0), refusal}, {orders(1), refusal}});
+
+    EXPECT_THAT(
+        election_text(ElectionType::preferred, report),
+        ElementsAre("orders-0: no election: its preferred leader, node 1, is not in the ISR (2); "
+                    "try again when it has caught up",
+                    "orders-1: no election: its preferred leader, node 3, is not running; restart "
+                    "it",
+                    "new leader: 0, already had the preferred leader: 0, no election: 2"));
+}
+
+TEST(ElectionReportTest, ExplainsFailedUncleanElections) {
+    const auto report =
+        report_election(scene(ElectionType::unclean),
+                        {orders(0), orders(3)},
+                        {{orders(0), {WireError::election_not_needed, ""}},
+                         {orders(3), {WireError::eligible_leaders_not_available, ""}}});
+
+    EXPECT_THAT(
+        election_text(ElectionType::unclean, report),
+        ElementsAre("orders-3: no election: none of its replicas is running; restart node 3",
+                    "new leader: 0, already had a leader: 1, no election: 1"));
+    EXPECT_EQ(json_of(ElectionType::unclean, report)["partitions"][1]["result"], "failed");
+}
+
+}  // namespace
+}  // namespace glasslog::cli

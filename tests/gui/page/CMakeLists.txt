@@ -1,0 +1,15 @@
+glasslog_test(player_test LABEL gui SOURCES player_test.cpp DEPENDS gui_page gui_window nlohmann_json::nlohmann_json)
+target_compile_options(player_test PRIVATE -O0)
+target_compile_definitions(player_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glasslog>")
+add_dependencies(player_test glasslog)
+
+# page_test(NAME SCRIPT LABEL BROWSER). These need what `./run page --test` builds and installs.
+function(page_test name script label browser)
+    add_test(NAME ${name} COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/${script})
+    set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 1800
+        ENVIRONMENT "NODE_PATH=${PROJECT_SOURCE_DIR}/build/page-tests/node_modules;GLASSLOG_BROWSER=${browser}")
+endfunction()
+page_test(page_hashes hashes_test.js page none)
+page_test(page_chromium page_test.js page chromium)
+page_test(page_firefox page_test.js page-long firefox)
+page_test(page_class class_test.js page-long chromium)

@@ -1,0 +1,239 @@
+// Each theorem about groups is violated by a short history, and holds in a similar legal one.
+
+#include "sim/checkers/group_checks.hpp"
+
+#include "core/trace/kinds/group.hpp"
+#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/run/run.hpp"
+
+#include <gmock/gmock.h>
+
+namespace glasslog::sim {
+namespace {
+
+namespace kinds = trace::kinds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// The members a and b are in generation 2. a owns t-0, and its commit of offset 5 is acknowledged.
+class GroupChecksTest : public testing::Test {
+protected:
+    GroupChecksTest() {
+        for (const NodeId node : {a_, b_}) {
+            const LoadSpec load{node == a_ ? "a" : "b", "t", MemberLoad{.group = "g"}, {}};
+            conditions_.group_history().add_application(node, load, zero_);
+            see(node, kinds::NodeStarted{});
+        }
+        see(old_, kinds::LogOpened{.topic = "t", .partition = zero_});
+        load_at(old_, LeaderEpoch(0));
+        see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-0"});
+        for (Offset offset(0); offset < Offset(5); ++offset)
+            see(a_, kinds::RecordProcessed{"g", "t", zero_, offset});
+        commit(old_, "a", Offset(5));
+        see(a_, kinds::CommitAnswered{"g", "t", zero_, Offset(5), 0});
+    }
+
+    void see(NodeId node, const trace::AnyKind& kind) {
+        checks_.see(node, kind);
+        conditions_.see(node, kind);
+    }
+
+    void load_at(NodeId node, LeaderEpoch epoch) {
+        see(node, kinds::LeaderChanged{"__consumer_offsets", zero_, node, epoch});
+        see(node, kinds::GroupLoaded{"g"});
+        see(node, kinds::GroupChanged{"g", "classic", "Stable", 2, 2, ""});
+        see(node, kinds::MemberAssigned{"g", "a", 2, "t-0"});
+        see(node, kinds::MemberAssigned{"g", "b", 2, ""});
+    }
+
+    void commit(NodeId node, const std::string& member, Offset offset) {
+        see(node, kinds::OffsetCommitted{"g", member, 2, "t", zero_, offset});
+    }
+
+    const NodeId old_{1};
+    const NodeId new_{2};
+    const NodeId a_{3};
+    const NodeId b_{4};
+    const PartitionIndex zero_{0};
+    std::vector<std::string> broken_;
+    History history_;
+    ConditionEvaluator conditions_{history_};
+    GroupChecks checks_{conditions_, [this](const std::string& promise, const std::string&) {
+                            broken_.push_back(promise);
+                        }};
+};
+
+TEST_F(GroupChecksTest, FindsTwoOwners) {
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    EXPECT_THAT(broken_, ElementsAre("single-owner"));
+}
+
+TEST_F(GroupChecksTest, AnExpelledMemberMayStillActAsOwner) {
+    see(old_, kinds::MemberRemoved{"g", "a", ""});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(5)});
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, FindsAMemberThatIgnoresTheCommittedOffset) {
+    see(old_, kinds::MemberRemoved{"g", "a", ""});
+    see(b_, kinds::PartitionsChanged{"g", "b", "assigned", "t-0"});
+
+    see(b_, kinds::ReadingResumed{"g", "t", zero_, Offset(0)});
+
+    EXPECT_THAT(broken_, ElementsAre("resume-rule"));
+}
+
+TEST_F(GroupChecksTest, FindsACommitOfAnOldGeneration) {
+    see(old_, kinds::GroupChanged{"g", "classic", "Stable", 3, 2, ""});
+
+    commit(old_, "a", Offset(6));
+
+    EXPECT_THAT(broken_, ElementsAre("commit-fenced"));
+}
+
+TEST_F(GroupChecksTest, FindsALowerCommitOfAnotherMember) {
+    commit(old_, "b", Offset(4));
+
+    EXPECT_THAT(broken_, ElementsAre("committed-no-regress"));
+}
+
+TEST_F(GroupChecksTest, FindsAGenerationThatGoesBack) {
+    see(old_, kinds::GroupChanged{"g", "classic", "Stable", 1, 2, ""});
+
+    EXPECT_THAT(broken_, ElementsAre("generation-monotonic"));
+}
+
+TEST_F(GroupChecksTest, FindsAnAcknowledgedCommitThatAFailOverLost) {
+    load_at(new_, LeaderEpoch(1));
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
+}
+
+TEST_F(GroupChecksTest, WhatAFormerCoordinatorAppendsMayBeLost) {
+    load_at(new_, LeaderEpoch(1));
+    commit(new_, "", Offset(5));
+    commit(old_, "a", Offset(9));
+    see(old_, kinds::MemberRemoved{"g", "a", ""});
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
+TEST_F(GroupChecksTest, FindsACommitBeyondTheProcessedRecords) {
+    commit(old_, "a", Offset(6));
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, ElementsAre("at-least-once"));
+}
+
+TEST_F(GroupChecksTest, FindsAPartitionWithoutOwnerAtTheEnd) {
+    see(a_, kinds::PartitionsChanged{"g", "a", "lost", "t-0"});
+
+    checks_.conclude();
+
+    EXPECT_THAT(broken_, ElementsAre("groups-converge"));
+}
+
+TEST(MemberParserTest, RejectsOptionsThatCannotApply) {
+    const auto error_of = [](const std::string& options) {
+        const auto parsed =
+            parse_scenario("cluster brokers b1\ntopic t\nload c consume t group g " + options,
+                           "test");
+        return parsed ? "" : parsed.error().text();
+    };
+
+    EXPECT_EQ(error_of("assignor sticky session 6s"), "");
+    EXPECT_THAT(error_of("protocol consumer assignor sticky"), HasSubstr("uniform"));
+    EXPECT_THAT(error_of("static protocol consumer"), HasSubstr("directly after"));
+    EXPECT_THAT(error_of("heartbeat 0ms"), HasSubstr("from 10ms"));
+    EXPECT_EQ(error_of("protocol streams process p batch 2"), "");
+    EXPECT_THAT(error_of("protocol streams static"), HasSubstr("process"));
+}
+
+// The states that the leader gives to records, if a worker starts after this fault of the disk.
+std::set<std::string> share_states_after(const std::string& fault) {
+    const auto scenario = parse_scenario(
+        "cluster brokers b1\ntopic t\nload p produce t rate 20/s count 10\n"
+        "load w consume t share g batch 10 later\nat 1s stop b1\nat 1500ms restart b1\n"
+        "at 2s restart w\nat 2s " +
+            fault + "\nat 5s crash w\nend at 6s\n",
+        "test");
+    std::set<std::string> states;
+    RunOptions options;
+    options.observe = [&states](const trace::Event& event) {
+        if (trace::decode<kinds::ShareLoaded>(event)) states.insert("loaded");
+        if (const auto change = trace::decode<kinds::ShareChanged>(event))
+            states.insert(change->state);
+    };
+    const RunReport report = run_scenario(scenario.value(), 1, std::move(options));
+    for (const FaultReport& one : report.faults)
+        EXPECT_GT(one.bites, 0) << fault;
+    return states;
+}
+
+TEST(ShareGroupTest, DeliversTheRecordsAfterReadsHaveFailed) {
+    EXPECT_THAT(share_states_after("fail-read b1 data/t-0 for 1s"),
+                ElementsAre("acknowledged", "acquired", "loaded"));
+}
+
+TEST(ShareGroupTest, ArchivesNoRecordBecauseOfADamagedBaseOffset) {
+    EXPECT_THAT(share_states_after("bit-rot b1 data/t-0/00000000000000000000.log byte 4 bit 3"),
+                ElementsAre("loaded"));
+}
+
+// Runs a streams group with these lines, which holds, and returns its verdict with the mistake.
+std::string streams_verdict(const std::string& mistake, const std::string& lines) {
+    auto scenario = parse_scenario(
+        "cluster brokers b1 group.streams.session.timeout.ms=1000 "
+        "group.streams.heartbeat.interval.ms=200 group.streams.initial.rebalance.delay.ms=0 "
+        "group.streams.num.standby.replicas=1\n"
+        "topic t partitions 2\n"
+        "load p produce t rate 20/s keyed count 30\n" +
+            lines + "always tasks-sound\nalways groups-sound\nalways at-least-once\nend at 3s\n",
+        "test");
+    if (!scenario) return scenario.error().text();
+    const RunReport correct = run_scenario(*scenario, 1);
+    EXPECT_EQ(correct.code, RunCode::holds) << correct.verdict;
+    EXPECT_GE(correct.consumed, 60);  // each record in both subtopologies
+    scenario->mistake = mistake;
+    std::string problems;
+    for (const std::string& problem : run_scenario(*scenario, 1).problems)
+        problems += problem + "\n";
+    return problems;
+}
+
+TEST(StreamsGroupTest, FindsATaskThatIsAssignedBeforeItIsRevoked) {
+    EXPECT_THAT(streams_verdict("streams-task-unrevoked",
+                                "load a consume t group g protocol streams work 300ms\n"
+                                "load b consume t group g protocol streams later\n"
+                                "at 1500ms restart b\n"),
+                HasSubstr("one-active-task: g: "));
+}
+
+TEST(StreamsGroupTest, FindsAStandbyTaskInTheProcessOfTheActiveOne) {
+    EXPECT_THAT(streams_verdict("streams-process-ignored",
+                                "load a consume t group g protocol streams process one\n"
+                                "load b consume t group g protocol streams process one\n"),
+                HasSubstr("one-copy-per-process: g: "));
+}
+
+TEST(StreamsGroupTest, FindsTheTasksOfAMemberThatHasCrashedWithItsCoordinator) {
+    EXPECT_THAT(streams_verdict("streams-sessions-not-resumed",
+                                "load a consume t group g protocol streams\n"
+                                "load b consume t group g protocol streams\n"
+                                "at 2s crash b\n"
+                                "at 2100ms bounce b1\n"),
+                HasSubstr("tasks-assigned: g: "));
+}
+
+}  // namespace
+}  // namespace glasslog::sim

@@ -1,0 +1,292 @@
+// Each promise is broken once here: a checker that never reports anything proves nothing.
+
+#include "sim/properties/clients/acked_records_kept.hpp"
+#include "sim/properties/clients/consumed_in_order.hpp"
+#include "sim/properties/metadata/acked_topics_kept.hpp"
+#include "sim/properties/metadata/broker_epochs.hpp"
+#include "sim/properties/metadata/controller_exclusion.hpp"
+#include "sim/properties/metadata/metadata_log_matching.hpp"
+#include "sim/properties/replication/committed_records.hpp"
+#include "sim/properties/replication/high_watermark_sound.hpp"
+#include "sim/properties/replication/log_contiguous.hpp"
+#include "sim/properties/replication/partition_available.hpp"
+#include "sim/properties/storage/committed_records_recovered.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace glasslog::sim {
+namespace {
+
+namespace kinds = trace::kinds;
+using testing::HasSubstr;
+using testing::Optional;
+
+constexpr NodeId b1{1};
+constexpr PartitionIndex zero{0};
+
+kinds::BatchAppended batch(std::int64_t base, std::int64_t last) {
+    return {.topic = "orders", .partition = zero, .base = Offset(base), .last = Offset(last)};
+}
+
+kinds::HighWatermarkMoved watermark(std::int64_t to) {
+    return {"orders", zero, Offset(to)};
+}
+
+kinds::LogOpened opened(std::int64_t end) {
+    return {"orders", zero, Offset(0), Offset(end)};
+}
+
+TEST(LogContiguousTest, ReportsAGap) {
+    LogContiguous promise;
+    EXPECT_EQ(promise.see(b1, opened(0)), std::nullopt);
+    EXPECT_EQ(promise.see(b1, batch(0, 4)), std::nullopt);
+    EXPECT_EQ(promise.see(NodeId(2), batch(9, 9)), std::nullopt) << "another replica";
+
+    EXPECT_THAT(promise.see(b1, batch(6, 6)),
+                Optional(HasSubstr("batch at 6, but the log ends at 5")));
+}
+
+TEST(LogContiguousTest, FollowsATruncation) {
+    LogContiguous promise;
+    ignore(promise.see(b1, batch(0, 9)), "the beginning");
+    ignore(promise.see(b1, kinds::LogTruncated{"orders", zero, Offset(5), 0}), "cut");
+
+    EXPECT_EQ(promise.see(b1, batch(5, 5)), std::nullopt);
+}
+
+TEST(HighWatermarkSoundTest, ReportsAHighWatermarkThatFallsOrPassesTheLogEnd) {
+    HighWatermarkSound promise;
+    ignore(promise.see(b1, opened(0)), "the beginning");
+    ignore(promise.see(b1, batch(0, 9)), "ten records");
+    EXPECT_EQ(promise.see(b1, watermark(10)), std::nullopt);
+
+    EXPECT_THAT(promise.see(b1, watermark(9)), Optional(HasSubstr("decreased from 10 to 9")));
+    EXPECT_THAT(promise.see(b1, watermark(11)), Optional(HasSubstr("above the log end 10")));
+}
+
+TEST(HighWatermarkSoundTest, StartsAgainAfterARestart) {
+    HighWatermarkSound promise;
+    ignore(promise.see(b1, batch(0, 9)), "ten records");
+    ignore(promise.see(b1, watermark(10)), "all of them");
+    ignore(promise.see(b1, kinds::NodeCrashed{"power"}), "gone");
+    ignore(promise.see(b1, opened(4)), "back");
+
+    EXPECT_EQ(promise.see(b1, watermark(4)), std::nullopt);
+}
+
+TEST(CommittedRecordsTest, ReportsChangedAndUncommittedRecords) {
+    CommittedRecords promise;
+    ReplicaLog leader;
+    leader.append(batch(0, 4));
+    leader.high_watermark = Offset(5);
+    EXPECT_EQ(promise.see(leader, Offset(0), true), std::nullopt);
+    EXPECT_EQ(promise.see_consumed(Offset(5)), std::nullopt);
+    EXPECT_THAT(promise.see_consumed(Offset(6)),
+                Optional(HasSubstr("received offset 5, but only offsets below 5 are committed")));
+
+    ReplicaLog other;
+    kinds::BatchAppended changed = batch(0, 4);
+    changed.crc = 7;
+    other.append(changed);
+    other.high_watermark = Offset(5);
+    EXPECT_THAT(promise.see(other, Offset(0), false), Optional(HasSubstr("CRC 7")));
+}
+
+TEST(MetadataLogMatchingTest, ReportsTwoImagesAtOneOffset) {
+    MetadataLogMatching promise;
+    EXPECT_EQ(promise.see_image(b1, Offset(7), 1), std::nullopt);
+    EXPECT_EQ(promise.see_image(NodeId(2), Offset(8), 2), std::nullopt);
+    EXPECT_EQ(promise.see_image(NodeId(2), Offset(7), 1), std::nullopt);
+
+    EXPECT_THAT(promise.see_image(NodeId(3), Offset(8), 3),
+                Optional(HasSubstr("at offset 8 nodes 2 and 3 have different metadata")));
+}
+
+TEST(BrokerEpochsTest, ReportsAReusedEpochAndOneThatFalls) {
+    BrokerEpochs promise;
+    const Uuid first = Uuid::version_4(1, 1);
+    const Uuid second = Uuid::version_4(2, 2);
+    EXPECT_EQ(promise.see(Offset(10), b1, BrokerEpoch(5), first), std::nullopt);
+    EXPECT_EQ(promise.see(Offset(20), b1, BrokerEpoch(15), second), std::nullopt);
+    EXPECT_EQ(promise.see(Offset(12), b1, BrokerEpoch(5), first), std::nullopt) << "a slow node";
+
+    EXPECT_THAT(promise.see(Offset(21), b1, BrokerEpoch(15), first),
+                Optional(HasSubstr("two incarnations of one")));
+    EXPECT_THAT(promise.see(Offset(30), b1, BrokerEpoch(5), first),
+                Optional(HasSubstr("has epoch 15 at 20 and 5 at 30")));
+}
+
+TEST(ControllerExclusionTest, ReportsADecisionBeforeTheFirstCommitOfTheEpoch) {
+    ControllerExclusion promise;
+    const LeaderEpoch three(3);
+    EXPECT_THAT(promise.see_batch(b1, three, Offset(4), true),
+                Optional(HasSubstr("which has had no leader")));
+    promise.see_leader(b1, three);
+    EXPECT_EQ(promise.see_batch(b1, three, Offset(4), true), std::nullopt);
+
+    EXPECT_THAT(promise.see_batch(b1, three, Offset(5), false),
+                Optional(HasSubstr("node 1 writes metadata at 5 before")));
+    promise.see_committed(b1, three, Offset(5));
+    EXPECT_EQ(promise.see_batch(b1, three, Offset(6), false), std::nullopt);
+}
+
+TEST(AckedTopicsKeptTest, ReportsAMissingTopicAndOneWithAnotherId) {
+    History history;
+    const Uuid id = Uuid::version_4(1, 1);
+    history.created_topic("a1", history.asked_topic("a1"), id);
+    metadata::Image image;
+    EXPECT_THAT(acked_topics_kept(history, "c1", image),
+                Optional(HasSubstr("topic a1-0 was acknowledged, but is missing on c1")));
+
+    const auto topic = [&image](const Uuid& one) {
+        image.topics = image.topics.with(
+            "a1-0",
+            std::make_shared<const metadata::Topic>(metadata::Topic{"a1-0", one, {}}));
+    };
+    topic(Uuid::version_4(2, 2));
+    EXPECT_THAT(acked_topics_kept(history, "c1", image),
+                Optional(HasSubstr("but on c1 it has id")));
+    topic(id);
+    EXPECT_EQ(acked_topics_kept(history, "c1", image), std::nullopt);
+}
+
+class HistoryTest : public testing::Test {
+protected:
+    // Hands a record over and acknowledges it at `offset`.
+    void ack(std::int64_t offset) {
+        const std::int64_t number = history_.produced("p1");
+        history_.acked("p1", number, {orders_, Offset(offset), WallTime()});
+    }
+
+    client::ConsumedRecord record(std::int64_t offset, std::int64_t number) {
+        client::ConsumedRecord out;
+        out.partition = orders_;
+        out.offset = Offset(offset);
+        out.value = record_value("p1", number, 20);
+        return out;
+    }
+
+    client::TopicPartition orders_{"orders", zero};
+    History history_;
+};
+
+TEST_F(HistoryTest, AMissingAckedRecordIsLost) {
+    ack(0);
+    ack(1);
+    history_.audited(record(0, 0));
+
+    EXPECT_THAT(acked_records_kept(history_),
+                Optional(HasSubstr("1 of 2 acked records of p1 are lost; the first: record 1")));
+}
+
+TEST_F(HistoryTest, AnAckedRecordAtAnotherOffsetIsLost) {
+    ack(0);
+    history_.audited(record(1, 0));
+
+    EXPECT_THAT(acked_records_kept(history_), Optional(HasSubstr("are lost")));
+}
+
+TEST_F(HistoryTest, OnlyAnIdempotentProducerMustNotBeStoredTwice) {
+    ack(0);
+    history_.audited(record(0, 0));
+    history_.audited(record(1, 0));
+    EXPECT_EQ(acked_records_kept(history_), std::nullopt);
+
+    history_.producer("p1").is_idempotent = true;
+
+    EXPECT_THAT(acked_records_kept(history_), Optional(HasSubstr("stored twice")));
+}
+
+TEST_F(HistoryTest, ReportsReorderedRecords) {
+    ack(1);
+    ack(0);
+    history_.audited(record(0, 1));
+    history_.audited(record(1, 0));
+
+    EXPECT_THAT(acked_records_kept(history_), Optional(HasSubstr("are out of order")));
+}
+
+TEST_F(HistoryTest, ReportsGapsAndRepeatsOfAConsumer) {
+    history_.consumed("c1", record(5, 0));
+    history_.consumed("c1", record(6, 1));
+    EXPECT_EQ(consumed_in_order(history_), std::nullopt)
+        << "only the audit shows where the log starts";
+
+    history_.consumed("c1", record(8, 2));
+    history_.consumed("c1", record(8, 2));
+
+    EXPECT_THAT(consumed_in_order(history_), Optional(HasSubstr("1 gaps and 1 repetitions")));
+    EXPECT_THAT(consumed_in_order(history_), Optional(HasSubstr("received offset 8, expected 7")));
+}
+
+TEST_F(HistoryTest, EachRecordReceivedAgainIsARepeat) {
+    for (const std::int64_t offset : {0, 1, 2, 3, 0, 1, 2, 3, 4})
+        history_.consumed("c1", record(offset, offset));
+
+    EXPECT_EQ(history_.consumer("c1").repeats, 4);
+    EXPECT_EQ(history_.consumer("c1").gaps, 0);
+}
+
+TEST_F(HistoryTest, ReportsAConsumerThatMissedTheFirstRecords) {
+    history_.consumed("c1", record(5, 5));
+    history_.audited(record(4, 4));
+    history_.audited(record(5, 5));
+    EXPECT_EQ(consumed_in_order(history_), std::nullopt);
+
+    EXPECT_THAT(consumed_is_in_log(history_),
+                Optional(HasSubstr("started at orders-0 offset 5, but the log starts at 4")));
+}
+
+TEST_F(HistoryTest, AConsumerMayStartAtTheLogStart) {
+    history_.consumed("c1", record(5, 5));
+    history_.audited(record(5, 5));
+
+    EXPECT_EQ(consumed_is_in_log(history_), std::nullopt);
+}
+
+TEST_F(HistoryTest, ReportsAConsumedRecordThatTheLogDoesNotHold) {
+    history_.consumed("c1", record(0, 0));
+    history_.audited(record(0, 7));
+
+    EXPECT_THAT(consumed_is_in_log(history_), Optional(HasSubstr("which is not in the log")));
+}
+
+TEST(CommittedRecordsRecoveredTest, ReportsALogThatEndsBelowItsHighWatermark) {
+    const ReplicaLog before{.end = Offset(9), .high_watermark = Offset(5)};
+
+    EXPECT_EQ(committed_records_recovered(before, opened(5)), std::nullopt);
+    EXPECT_THAT(committed_records_recovered(before, opened(4)), Optional(HasSubstr("ends at 4")));
+}
+
+TEST(PartitionAvailableTest, DemandsOnlyWhatTheLinksAllow) {
+    const NodeId b2(2);
+    const NodeId controller(3);
+    const auto under = [&](const Fault& fault, std::vector<NodeId> isr) {
+        const std::vector<FaultReport> faults{{.fault = fault}};
+        return partition_available(Topology({b1, b2, controller}, faults),
+                                   controller,
+                                   {.replicas = {b1, b2}, .isr = std::move(isr), .leader = b1},
+                                   {.high_watermark = 4, .log_end = 5, .min_isr = 2});
+    };
+
+    EXPECT_THAT(under(Cut{b1, controller}, {b1, b2}), Optional(HasSubstr("does not elect")));
+    EXPECT_EQ(under(Cut{b1, controller}, {b1}), std::nullopt);
+    EXPECT_THAT(under(Reset{b1, b2}, {b1}), Optional(HasSubstr("not in sync")));
+    EXPECT_THAT(under(Reset{b1, b2}, {b1, b2}), Optional(HasSubstr("stays at 4")));
+    EXPECT_EQ(under(Cut{b1, b2}, {b1}), std::nullopt);
+}
+
+TEST(AckedRecordsKeptTest, PromisesNothingToAProducerWithoutAcknowledgements) {
+    History history;
+    history.acked("p1", history.produced("p1"), {.partition = {"orders", zero}});
+    history.audit_is_complete();
+    ASSERT_NE(acked_records_kept(history), std::nullopt);
+
+    history.producer("p1").is_acked_by_offset = false;
+
+    EXPECT_EQ(acked_records_kept(history), std::nullopt);
+}
+
+}  // namespace
+}  // namespace glasslog::sim

@@ -1,0 +1,151 @@
+// Each promise about storage and idempotence is violated by a small scenario, and holds after one
+// correction. The exhibits of docs/testing-exactly-once.md are such scenarios.
+
+#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/run/run.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <fstream>
+#include <iterator>
+#include <string>
+
+namespace glasslog::sim {
+namespace {
+
+struct Correction {
+    std::string wrong;
+    std::string right = {};
+};
+
+// The first promise of the scenario is the one that must be violated.
+void expect_violation_until(std::string text, const Correction& correction) {
+    const auto wrong = parse_scenario(text, "wrong");
+    ASSERT_TRUE(wrong.has_value()) << wrong.error().text();
+    text.replace(text.rfind(correction.wrong), correction.wrong.size(), correction.right);
+    const auto right = parse_scenario(text, "right");
+    ASSERT_TRUE(right.has_value()) << right.error().text();
+
+    const RunReport broken = run_scenario(*wrong, wrong->seed);
+    const RunReport corrected = run_scenario(*right, right->seed);
+
+    EXPECT_EQ(std::ranges::count(broken.violations, wrong->always.at(0).name, &Violation::promise),
+              1)
+        << report_text(broken);
+    EXPECT_EQ(corrected.code, RunCode::holds) << report_text(corrected);
+}
+
+std::string exhibit(const std::string& name) {
+    std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/exhibits/full/storage/" + name +
+                       ".scenario");
+    return {std::istreambuf_iterator<char>(file), {}};
+}
+
+TEST(StorageChecksTest, EachExhibitOfAMistakeHoldsWithoutIt) {
+    for (const char* const name : {"ack-before-fsync",
+                                   "fsync-gate",
+                                   "torn-write-no-crc",
+                                   "corrupt-middle-truncate",
+                                   "tombstone-dropped-early",
+                                   "txn-marker-dropped-early"})
+        expect_violation_until(exhibit(name), {"\nmistake", "\n#"});
+}
+
+TEST(StorageChecksTest, EachExhibitOfASettingOrAFaultHoldsWithItsCorrection) {
+    expect_violation_until(exhibit("corrupt-last-leader"), {"bit-rot", "#"});
+    expect_violation_until(exhibit("retry-duplicates"), {"acks=all", "idempotent"});
+    expect_violation_until(exhibit("retry-reorders"), {"in-flight 5", "in-flight 1"});
+    expect_violation_until(exhibit("retry-reorders"), {"in-flight 5", "in-flight 5 idempotent"});
+    expect_violation_until(exhibit("follower-misses-marker"), {"ms=300", "ms=60000"});
+    expect_violation_until(exhibit("pid-expiry-duplicate"), {"ms=1000", "ms=200000"});
+}
+
+TEST(StorageChecksTest, FindsASequenceNumberThatIsUsedTwice) {
+    expect_violation_until("always sequence-contiguous\n" + exhibit("pid-expiry-duplicate"),
+                           {"ms=1000", "ms=200000"});
+}
+
+const std::string compacting =
+    "cluster brokers b1 log.cleaner.backoff.ms=100 log.cleaner.min.cleanable.ratio=0.01\n"
+    "topic table cleanup.policy=compact segment.ms=200 delete.retention.ms=300 "
+    "index.interval.bytes=100\n"
+    "end at 2s\n";
+
+TEST(StorageChecksTest, AForgetfulConsumerRebuildsItsTableFromTheCompactedLog) {
+    const auto scenario =
+        parse_scenario(compacting +
+                           "load p1 produce table rate 20/s keys 4 delete-every 12 count 12\n"
+                           "load p2 produce table rate 10/s key other\n"
+                           "load c1 consume table forgetful\n"
+                           "when acked(p1) == 11 and keys(c1) == 5 crash c1\n"
+                           "at 1800ms restart c1\n"
+                           "after 1us check keys(c1) == 0\n"
+                           "expect keys(c1) == 4 and in-log(p1) == 3 and lost(p1) == 0\n"
+                           "expect compactions(table-0) > 0 and compacted(table-0) > 9\n"
+                           "always table-matches-log\nalways storage-sound\n",
+                       "small");
+    ASSERT_TRUE(scenario.has_value()) << scenario.error().text();
+
+    const RunReport report = run_scenario(*scenario, 1);
+
+    EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
+}
+
+TEST(StorageChecksTest, FindsMistakesOfCompactionBeforeAClientDoes) {
+    const std::string loads =
+        "load p1 produce table rate 10/s key a idempotent count 3\n"
+        "load p2 produce table rate 10/s key a\n";
+
+    expect_violation_until(
+        compacting + loads + "always synced-is-durable\nmistake swap-without-sync",
+        {"mistake", "#"});
+    expect_violation_until(
+        compacting + loads + "always producer-state-kept\nmistake producer-batch-dropped",
+        {"mistake", "#"});
+}
+
+TEST(StorageChecksTest, FindsAnIndexOrACheckpointWithAChangedBit) {
+    const std::string text =
+        compacting +
+        "load p1 produce table rate 50/s keyed\nat 1s stop b1 for 200ms\nafter 100ms\n";
+
+    expect_violation_until(text +
+                               " bit-rot b1 data/table-0/00000000000000000000.timeindex byte 7 bit "
+                               "0\nalways indexes-agree",
+                           {"bit-rot", "#"});
+    expect_violation_until(text +
+                               " bit-rot b1 data/recovery-point-offset-checkpoint byte 0 bit "
+                               "6\nalways checkpoints-complete",
+                           {"bit-rot", "#"});
+}
+
+// Retention ignores only jumps of more than a minute.
+TEST(StorageChecksTest, FindsRecordsThatAJumpOfTheClockDeletes) {
+    expect_violation_until(
+        "cluster brokers b1 log.retention.check.interval.ms=100\n"
+        "topic orders segment.ms=200 retention.ms=1000\n"
+        "load p1 produce orders rate 20/s\n"
+        "at 2s clock-jump b1 by 0s wall 30s\n"
+        "always retention-legal\nexpect log-start(orders-0) > 0\nend at 3s\n",
+        {"at 2s", "#"});
+}
+
+// A restored disk is older than the last block of producer ids.
+TEST(StorageChecksTest, FindsTwoProducersWithOneId) {
+    expect_violation_until(
+        "cluster brokers b1 controllers 1\n"
+        "topic a\ntopic b\n"
+        "load p0 produce a rate 10/s\n"
+        "load p1 produce a rate 10/s idempotent count 2 later\n"
+        "load p2 produce b rate 10/s idempotent count 2 later\n"
+        "when acked(p0) >= 1 backup c1\n restart p1\n"
+        "when acked(p1) == 2 stop b1 for 500ms\n"
+        "after 300ms restore c1 for 1ms\n"
+        "after 3s restart p2\n"
+        "always producer-id-unique\nend at 6s\n",
+        {"restore", "crash"});
+}
+
+}  // namespace
+}  // namespace glasslog::sim

@@ -1,0 +1,106 @@
+// The words of lessons and branches: how they are printed, and their errors.
+
+#include "sim/language/parser/scenario_parser.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace glasslog::sim {
+namespace {
+
+using testing::HasSubstr;
+
+// Five lines; the last one begins a block.
+const std::string story =
+    "cluster brokers 3 later b3 controllers 1\ntopic orders replicas 2\n"
+    "load p1 produce orders every 2s key ana later\n"
+    "load reader consume orders group billing fetch-wait 5s\nat 1s let L = leader(orders-0)\n";
+
+// The printed scenario, or the error.
+std::string reprinted(const std::string& text) {
+    const auto parsed = parse_scenario(text, "x");
+    return parsed ? print(*parsed) : parsed.error().text();
+}
+
+TEST(LessonParserTest, PrintsStepsAsTheyWereWritten) {
+    for (const std::string step :
+         {R"(ask "Who?" "b1" "* {L}" "b3")",
+          "ask \"Who?\" \"* a\" \"b\"\n         ask.pt \"Quem?\" \"x\" \"y\"\n         reveal",
+          "highlight b1 {L} followers(orders-0) orders-0 high-watermark(orders-0) billing",
+          "highlight last-stable(orders-0)",
+          "show map logs groups transactions quorum metrics values",
+          "try \"this\"\n         try.pt \"isto\"",
+          "set orders retention.ms=5 min.insync.replicas=2",
+          "set p1 acks=0 rate=50/s",
+          "reassign orders-0 to b3 {L}"}) {
+        EXPECT_THAT(reprinted(story + " say \"now\"\n " + step), HasSubstr("  " + step + "\n"));
+    }
+}
+
+TEST(LessonParserTest, PrintsTheHeadAndTheOptionsOfLoads) {
+    const std::string printed =
+        reprinted("scenario.pt \"Aula\"\nabout.pt \"Sobre\" course 2.13\n" + story);
+
+    for (const char* part : {"scenario.pt \"Aula\"",
+                             "about.pt \"Sobre\"",
+                             "course   2.13",
+                             "later b3",
+                             "every 2s key ana later",
+                             "fetch-wait 5s"})
+        EXPECT_THAT(printed, HasSubstr(part));
+    EXPECT_EQ(reprinted(printed), printed);
+}
+
+TEST(LessonParserTest, SortsBranchesFromAnywhereByTime) {
+    const std::string printed = reprinted(
+        "branch at 3s heal b1-b2\n" + story +
+        "branch at 2000000001ns cut b1 | b2 as b1-b2\n say \"now\"\nbranch at 3s crash {L}\n");
+
+    EXPECT_THAT(printed,
+                HasSubstr("say \"now\"\nbranch   at 2000000001ns cut b1 | b2 as b1-b2\nbranch   at "
+                          "3s heal b1-b2\nbranch   at 3s crash {L}\n"));
+}
+
+TEST(LessonParserTest, ReportsThePlaceOfAnErrorAndAHint) {
+    struct Case {
+        std::string line;
+        std::string error;
+        std::string hint;
+    };
+
+    const std::string ask = " ask \"q\" \"* a\" \"b\"\n";
+    const std::vector<Case> cases{
+        {R"( ask "q" "a" "b")", "x:7:10: 0 choices have a star", "begin the right choice"},
+        {R"( ask "q" "* a" "* b")", "x:7:10: 2 choices have a star", "exactly one"},
+        {R"( ask "q" "* a")", "x:7:10: the number of choices is 1", "2 to 4"},
+        {ask + R"( ask.pt "p" "a" "b" "c")", "x:8:13: the number of choices is 3", "same order"},
+        {ask + R"( ask.pt "p" "a" "* b")", "x:8:13: another choice", "same order"},
+        {R"( ask.pt "p" "a" "b")", "x:7:2: ask.pt without an ask step", "directly before"},
+        {R"( ask "q" "* a" "")", "x:7:16: an empty choice", "remove it"},
+        {ask + " reveal\n" + ask, "x:9:2: ask after reveal in one block", "a new block"},
+        {" reveal", "x:7:2: reveal without an open question", "the last ask"},
+        {ask + " reveal\n reveal", "x:9:2: reveal without an open question", "the last ask"},
+        {ask + "at 2s reveal", "x:8:7: reveal without a say step", "same block"},
+        {"at 2s highlight b1", "x:7:7: highlight without a say step", "same block"},
+        {" highlight b1 biling", "x:7:15: unexpected word 'biling'", "did you mean 'billing'?"},
+        {" show map log", "x:7:11: unexpected word 'log'", "did you mean 'logs'?"},
+        {" set orders retention.m=1", "x:7:13: ", "did you mean 'retention.ms'?"},
+        {" set p1 rate=0/s", "x:7:9: unexpected word", "rate=200/s"},
+        {" set reader acks=1", "x:7:6: unexpected word", "a topic or producer"},
+        {"course 2", "x:7:8: unexpected word '2'", "1.1"},
+        {"branch at 1s crsh b1", "x:7:14: unexpected word", "did you mean 'crash'?"},
+        {"branch at 1s say.pt \"x\"", "x:7:14: say.pt without a say step", "directly before"}};
+
+    for (const Case& one : cases) {
+        const std::string error = reprinted(story + " say \"now\"\n" + one.line);
+        EXPECT_THAT(error, testing::StartsWith(one.error));
+        EXPECT_THAT(error, HasSubstr(one.hint));
+    }
+}
+
+}  // namespace
+}  // namespace glasslog::sim

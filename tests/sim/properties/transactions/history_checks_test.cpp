@@ -1,0 +1,143 @@
+// Each anomaly of transactions in a short history, written as for `glasslog sim history`.
+
+#include "sim/properties/transactions/history_checks.hpp"
+
+#include "sim/checkers/history_reader.hpp"
+#include "sim/properties/clients/consumed_in_order.hpp"
+
+#include <gmock/gmock.h>
+
+namespace glasslog::sim {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// p has written its records 0 and 1 to the partitions 0 and 1 of `in`.
+class HistoryChecksTest : public testing::Test {
+protected:
+    HistoryChecksTest() {
+        read({"producer p 2 idempotent", "log in 0 0 p/0 ", "log in 1 0 p/1 ", "read-committed c"});
+    }
+
+    void read(std::initializer_list<const char*> lines) {
+        for (const char* const line : lines)
+            EXPECT_TRUE(reader_.line(line)) << line;
+    }
+
+    void commit_inputs() {
+        read({"transaction p 0 2 committed", "visible in 0 0 p/0 ", "visible in 1 0 p/1 "});
+    }
+
+    std::vector<std::string> broken(const GroupPositions& committed = {}) const {
+        std::vector<std::string> names;
+        for (const BrokenPromise& one : check_transactions(history_, committed))
+            names.push_back(one.promise);
+        return names;
+    }
+
+    History history_;
+    HistoryReader reader_{history_, "a.history"};
+};
+
+TEST_F(HistoryChecksTest, AnUnknownOutcomeMayBeAnAbort) {
+    read({"transaction p 0 2 unknown"});
+
+    EXPECT_THAT(broken(), IsEmpty());
+}
+
+TEST_F(HistoryChecksTest, FindsATornTransaction) {
+    read({"transaction p 0 2 unknown", "visible in 1 0 p/1 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, FindsALostTransaction) {
+    read({"transaction p 0 2 committed"});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, FindsAVisibleRecordThatIsNotInTheLog) {
+    commit_inputs();
+    read({"visible in 0 5 p/0 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, FindsAHiddenRecordWithoutATransaction) {
+    commit_inputs();
+    read({"log in 0 2 q/0 ", "log in 0 3 q/1 ", "visible in 0 3 q/1 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, AReadProvesACommit) {
+    read({"transaction p 0 2 unknown", "consumed c in 0 0 p/0 "});
+
+    EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
+}
+
+TEST_F(HistoryChecksTest, OnlyReadUncommittedMayReceiveAnAbortedRecord) {
+    read({"transaction p 0 2 aborted", "consumed dirty in 0 0 p/0 "});
+    EXPECT_THAT(broken(), IsEmpty());
+
+    read({"consumed c in 0 0 p/0 "});
+
+    EXPECT_THAT(broken(), testing::Contains("no-aborted-read"));
+}
+
+TEST_F(HistoryChecksTest, FindsAnInputWithTwoResults) {
+    commit_inputs();
+    read({"producer t 3 idempotent",
+          "transaction t 0 1 aborted",
+          "input t g in 0 0",
+          "transaction t 1 2 committed",
+          "input t g in 0 0",
+          "visible out 0 2 t/1 "});
+    EXPECT_THAT(broken(), IsEmpty());
+
+    read({"transaction t 2 3 unknown", "input t g in 0 0", "visible out 0 4 t/2 "});
+
+    EXPECT_THAT(broken(), ElementsAre("exactly-once"));
+}
+
+TEST_F(HistoryChecksTest, FindsAnOffsetThatIsCommittedWithoutItsResult) {
+    commit_inputs();
+    read({"producer t 1 idempotent", "transaction t 0 1 aborted", "input t g in 0 0"});
+
+    EXPECT_THAT(broken(), IsEmpty());
+    EXPECT_THAT(broken({{{"g", {"in", PartitionIndex(0)}}, Offset(1)}}),
+                ElementsAre("exactly-once"));
+}
+
+TEST_F(HistoryChecksTest, FindsTransactionsThatReadEachOther) {
+    read({"transaction p 0 1 unknown", "input p g in 1 0", "transaction p 1 2 unknown"});
+    EXPECT_THAT(broken(), IsEmpty());
+
+    read({"input p g in 0 0"});
+
+    EXPECT_THAT(broken(), ElementsAre("no-circular-read"));
+}
+
+TEST_F(HistoryChecksTest, AGapMayOnlyHaveMarkersAndAbortedRecords) {
+    commit_inputs();
+    read({"visible in 0 4 q/0 ", "visible in 0 6 q/1 ", "visible in 0 8 q/2 "});
+    read({"consumed c in 0 0 p/0 ", "consumed c in 0 4 q/0 "});
+    EXPECT_EQ(consumed_in_order(history_), std::nullopt);
+    EXPECT_EQ(consumed_is_in_log(history_), std::nullopt);
+
+    read({"consumed c in 0 8 q/2 "});
+
+    EXPECT_THAT(consumed_is_in_log(history_),
+                testing::Optional(HasSubstr("skipped in-0 offset 6")));
+}
+
+TEST_F(HistoryChecksTest, RejectsATransactionWithUnknownRecords) {
+    EXPECT_THAT(reader_.line("transaction p 1 3 committed").error().text(), HasSubstr("[1, 3)"));
+    EXPECT_THAT(reader_.line("input p g in 0 0").error().text(), HasSubstr("no transaction"));
+}
+
+}  // namespace
+}  // namespace glasslog::sim
