@@ -3,7 +3,7 @@ glasslog_row(cli)
 target_link_libraries(cli_common PUBLIC CLI11::CLI11 nlohmann_json::nlohmann_json ${RE2})
 target_compile_definitions(cli_common PUBLIC GLASSLOG_VERSION="${PROJECT_VERSION}")
 # These only parse options and print, and compile in half the time like this.
-glasslog_cold(cli_admin cli_sim cli_up)
+glasslog_cold(cli_admin cli_sim cli_up cli_reference)
 set_source_files_properties(common/options.cpp PROPERTIES COMPILE_OPTIONS
     "${GLASSLOG_COLD_FLAGS};$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
 
@@ -19,7 +19,7 @@ add_custom_command(OUTPUT embedded_files.cpp VERBATIM COMMENT "Embedding lessons
 target_sources(cli_common PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cpp)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-glasslog_program(glasslog main.cpp cli_node cli_client cli_up)
+glasslog_program(glasslog main.cpp cli_client cli_up cli_reference)
 if(GLASSLOG_SERDE)
     add_dependencies(glasslog glasslog-serde)
 endif()

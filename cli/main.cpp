@@ -3,7 +3,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/optimization.hpp"
 #include "cli/node/zookeeper/habits.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "core/base/text/nearest_word.hpp"
 
 #include <fmt/format.h>
 
@@ -39,7 +39,7 @@ void explain_unknown_command(const App& app, const std::string& path, const std:
     std::vector<std::string> commands;
     for (const App* command : app.commands())
         commands.push_back(command->get_name());
-    const std::string nearest = glasslog::sim::nearest_word(word, commands);
+    const std::string nearest = glasslog::nearest_word(word, commands);
     fmt::print(stderr,
                "{}: unknown command '{}'; expected one of {}{}\n",
                path,

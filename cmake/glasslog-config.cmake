@@ -1,4 +1,4 @@
-# find_package(glasslog): the simulator as the library glasslog::simulator. See docs/extending.md.
+# find_package(glasslog): the simulator as the library glasslog::simulator. See docs/how-to/extend-the-simulator.md.
 include(CMakeFindDependencyMacro)
 foreach(package fmt Threads nlohmann_json CLI11 ZLIB Snappy PkgConfig)
     find_dependency(${package})

@@ -1,4 +1,4 @@
-# What `cmake --install` and the Debian packages (./run deb) contain: docs/install.md. The package glasslog has
+# What `cmake --install` and the Debian packages (./run deb) contain: docs/how-to/install.md. The package glasslog has
 # the components Server and Settings, and glasslog-gui has Window. Neither has library.cmake.
 include(GNUInstallDirs)
 set(package_files ${PROJECT_SOURCE_DIR}/cmake/package)

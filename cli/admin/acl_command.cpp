@@ -210,7 +210,7 @@ void add_acl_verb(CLI::App& app, Action& action) {
     CLI::App* acl = app.add_subcommand("acl", "Grant, list and revoke the rights of users");
     acl->require_subcommand(1);
     acl->footer(
-        "The brokers need authorizer.class.name; see docs/security.md.\n"
+        "The brokers need authorizer.class.name; see docs/how-to/secure.md.\n"
         "Examples:\n"
         "  glasslog acl add --user alice --producer --topic orders\n"
         "  glasslog acl add --user bob --consumer --topic orders --group billing\n"

@@ -1,6 +1,6 @@
 #include "cli/common/options.hpp"
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "core/base/text/nearest_word.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -156,7 +156,7 @@ std::string similar_option(const ::CLI::App* command, const std::string& word) {
     }
     const auto longer =
         std::ranges::find_if(known, [&](const auto& name) { return name.starts_with(word + '-'); });
-    return longer != known.end() ? *longer : sim::nearest_word(word, known);
+    return longer != known.end() ? *longer : nearest_word(word, known);
 }
 
 // "unknown option --kye; did you mean --key?" or "unexpected argument x". Empty if the error is not

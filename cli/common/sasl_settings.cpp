@@ -39,7 +39,7 @@ Expected<void, InputError> read_plain_users(broker::Properties& settings,
         where,
         "PLAIN has no users",
         "list them as user_NAME=\"PASSWORD\" in listener.name.LISTENER.plain.sasl.jaas.config, "
-        "with the listener in lower case; see docs/security.md");
+        "with the listener in lower case; see docs/how-to/secure.md");
 }
 
 // unit_ms: of the setting.
@@ -193,7 +193,7 @@ Expected<CredentialSource, InputError> read_credentials(broker::Properties setti
     if (credentials.user.empty() || credentials.password.empty())
         return sasl_error(where,
                           "sasl.jaas.config has no username and password",
-                          "see docs/security.md");
+                          "see docs/how-to/secure.md");
     return CredentialSource([credentials] { return credentials; });
 }
 

@@ -59,17 +59,17 @@ std::string connection_advice(const client::ClientError& error, const ClientFlag
     const auto config = cluster_config(flags);
     if (config && !config->dialing.tls && error.detail.find("TLS") != std::string::npos)
         return "use --command-config FILE, with security.protocol=SSL or SASL_SSL; see "
-               "docs/security.md";
+               "docs/how-to/secure.md";
     if (error.detail.find("TLS") != std::string::npos)
         return "compare the settings of --command-config with those of the listener; see "
-               "docs/security.md";
+               "docs/how-to/secure.md";
     const auto has_failed = [&error](const runtime::Endpoint& endpoint) {
         return error.detail.find(endpoint.text()) != std::string::npos;
     };
     const bool is_secure = config && config->dialing.tls && config->dialing.credentials;
     if (!is_secure && error.detail.ends_with("closed the connection"))
         return "the broker may have stopped; or its listener needs TLS or SASL: see "
-               "docs/security.md";
+               "docs/how-to/secure.md";
     if (!config || std::ranges::none_of(config->bootstrap, has_failed))
         return "restart that node if it is down, or correct its advertised.listeners";
     if (config->bootstrap.size() > 1)
@@ -139,7 +139,7 @@ void add_client_flags(CLI::App& verb, ClientFlags& flags) {
     verb.add_option("--client-id ID", flags.client_id, "Name of this client, for quotas and logs");
     verb.add_option("--command-config FILE",
                     flags.properties_file,
-                    "Kafka's client settings for TLS and SASL; see docs/security.md");
+                    "Kafka's client settings for TLS and SASL; see docs/how-to/secure.md");
 }
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {

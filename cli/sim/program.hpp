@@ -1,6 +1,7 @@
 #pragma once
 
-// The main() of a program that adds extensions to the simulator (docs/extending.md).
+// The main() of a program that adds extensions to the simulator
+// (docs/how-to/extend-the-simulator.md).
 
 #include "sim/language/extension.hpp"
 

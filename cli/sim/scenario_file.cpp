@@ -2,6 +2,7 @@
 
 #include "cli/common/embedded_scenarios.hpp"
 #include "core/base/encoding/form_encoding.hpp"
+#include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/os/trace/trace_files.hpp"
 #include "sim/language/parser/token_reader.hpp"
@@ -120,7 +121,7 @@ Expected<std::string, InputError> installed_path(const std::string& name) {
         return fmt::format("{}/{}.scenario", lessons_directory(), name);
     const std::string exercise = "exercises/" + name;
     const std::string meant =
-        std::ranges::binary_search(names, exercise) ? exercise : sim::nearest_word(name, names);
+        std::ranges::binary_search(names, exercise) ? exercise : nearest_word(name, names);
     return Unexpected{InputError{{},
                                  fmt::format("there is no installed scenario '{}'", name),
                                  "a name such as acks, twins/acks or exercises/one-copy",

@@ -3,7 +3,7 @@
 // Verifier: before the first batch of a transaction is appended to a partition, asks the
 // transaction coordinator whether the partition belongs to the transaction, or has it added.
 // Otherwise a late batch could begin a transaction that no marker ends. One for each reactor, for
-// its partitions. Source: KIP-890; docs/transactions.md.
+// its partitions. Source: KIP-890; docs/explanation/transactions.md.
 
 #include "core/metadata/driver/broker_channel.hpp"
 #include "core/replication/requests.hpp"

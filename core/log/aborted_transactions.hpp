@@ -1,7 +1,8 @@
 #pragma once
 
 // The aborted transactions of a segment, and the bytes of its `.txnindex`. A transaction belongs to
-// the segment that has its marker. Source: KIP-98; docs/storage.md, "Aborted transactions".
+// the segment that has its marker. Source: KIP-98; docs/explanation/storage.md, "Aborted
+// transactions".
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"

@@ -7,7 +7,7 @@
 //   |0 ......... 11|12 ..... 19|20 ... log end        entries (0,0) (3,12) (4,20)
 //
 // Entries are strictly increasing in epoch and in start offset. An epoch without records (1, 2
-// above) has no entry. docs/storage.md, "Leader epochs".
+// above) has no entry. docs/explanation/storage.md, "Leader epochs".
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"

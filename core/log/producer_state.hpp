@@ -3,7 +3,7 @@
 // ProducerState: detects duplicates and gaps in the batches of idempotent producers, per partition.
 // For each producer id: its epoch, its last five batches, and the start of its open transaction. It
 // depends only on the batches, so replicas agree, also after recovery (snapshot, then replay).
-// Source: KIP-98, KIP-360; docs/storage.md, "Producer state".
+// Source: KIP-98, KIP-360; docs/explanation/storage.md, "Producer state".
 
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"

@@ -1,7 +1,8 @@
 #pragma once
 
 // The name, versions, listeners and header versions of each API, by API key. They are declared with
-// the request in messages/; api_list.hpp lists the requests. To add an API: docs/architecture.md.
+// the request in messages/; api_list.hpp lists the requests. To add an API:
+// docs/explanation/architecture.md.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

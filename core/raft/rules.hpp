@@ -1,7 +1,8 @@
 #pragma once
 
 // Known mistakes of Raft implementations, which a simulation can plant. The first enumerator is
-// always the correct protocol. docs/simulator.md lists the theorem that each mistake breaks.
+// always the correct protocol. docs/explanation/simulation.md lists the theorem that each mistake
+// breaks.
 
 #include <cstdint>
 

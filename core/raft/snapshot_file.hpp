@@ -10,7 +10,7 @@
 //   last     last    SNAPSHOT_FOOTER  (4)    control
 //
 // Offsets in the file start at 0 and are independent of log offsets. All batches have the leader
-// epoch in the snapshot's name. Sources: KIP-630, KIP-853; docs/metadata.md.
+// epoch in the snapshot's name. Sources: KIP-630, KIP-853; docs/explanation/controller.md.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 // Values of the metadata quorum (__cluster_metadata-0). An epoch is Raft's term, an offset is
-// Raft's index; ends are exclusive. Sources: KIP-595, KIP-630, KIP-853; docs/raft.md.
+// Raft's index; ends are exclusive. Sources: KIP-595, KIP-630, KIP-853; docs/explanation/raft.md.
 
 #include "core/base/ids.hpp"
 #include "core/base/strong.hpp"

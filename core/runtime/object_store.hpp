@@ -1,7 +1,8 @@
 #pragma once
 
-// ObjectStore: the store of tiered storage (docs/tiered-storage.md), which all brokers of a cluster
-// share. A key has the form "folder/name"; both parts consist of letters, digits and "._-".
+// ObjectStore: the store of tiered storage (docs/explanation/tiered-storage.md), which all brokers
+// of a cluster share. A key has the form "folder/name"; both parts consist of letters, digits and
+// "._-".
 //
 // Guarantees:
 // - an object exists completely or not at all. After a put has succeeded, it is durable;

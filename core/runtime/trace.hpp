@@ -38,7 +38,7 @@ public:
 
     // Sets the event that is handled from now on. Called by the dispatcher (the simulator, or the
     // reactor's executor), and by the server for each request. Tasks, timers and completions have
-    // the cause of the code that started them: docs/trace.md.
+    // the cause of the code that started them: docs/reference/trace-format.md.
     virtual void set_current_cause(EventId /*cause*/) {}
 };
 

@@ -2,7 +2,7 @@
 
 // Converts keys and values to and from JSON, with the schemas of a registry that has Confluent's
 // REST API. The work is done by a child process, glasslog-serde, so that no record and no schema
-// can crash or stall this one: docs/decisions/0020-schemas-in-a-child-process.md.
+// can crash or stall this one: docs/contributing/decisions/0020-schemas-in-a-child-process.md.
 
 #include "core/base/time.hpp"
 #include "core/os/process.hpp"

@@ -7,7 +7,7 @@
 //
 //   leadership gained ──> begin_load ──> finish_load(machine) ──> ask … ──> unload <── lost
 //
-// Like Kafka's CoordinatorRuntime (KIP-848). Details: docs/metadata.md, "Shards".
+// Like Kafka's CoordinatorRuntime (KIP-848). Details: docs/explanation/controller.md, "Shards".
 
 #include "core/shard/append.hpp"
 #include "core/shard/waiting_requests.hpp"

@@ -2,7 +2,7 @@
 
 // Coordination: a broker's part in a cluster in ZooKeeper mode, on reactor 0. It publishes metadata
 // images, as metadata::Service does in KRaft, and runs the controller while this broker has that
-// role. docs/zookeeper-mode.md.
+// role. docs/explanation/zookeeper.md.
 //
 //   connect -> load -> (the broker opens its logs) -> join -> … -> close
 

@@ -2,7 +2,8 @@
 
 // Plan: one decision of the controller, as writes to ZooKeeper. No I/O. It translates the records
 // of metadata::Controller, and adds what differs in this mode: the leader epoch grows with every
-// write that the leader has not asked for. docs/zookeeper-mode.md, "What the controller writes".
+// write that the leader has not asked for. docs/explanation/zookeeper.md, "What the controller
+// writes".
 
 #include "core/zookeeper_mode/config_watch.hpp"
 #include "core/zookeeper_mode/options.hpp"

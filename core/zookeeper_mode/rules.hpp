@@ -1,7 +1,7 @@
 #pragma once
 
 // Mistakes of ZooKeeper mode that a simulation can plant. The first enumerator is always correct.
-// Source: KAFKA-6082; docs/zookeeper-mode.md, "Fencing".
+// Source: KAFKA-6082; docs/explanation/zookeeper.md, "Fencing".
 
 #include <cstdint>
 

@@ -1,4 +1,4 @@
-# An image with the package glasslog: docs/install.md. Build it in the root of the sources:
+# An image with the package glasslog: docs/how-to/install.md. Build it in the root of the sources:
 #   docker build -f docs/deploy/Dockerfile -t glasslog .
 
 FROM debian:12 AS build

@@ -1,4 +1,4 @@
-# Three nodes, each with a volume. Format the volumes before the first start: docs/deploy/README.md
+# Three nodes, each with a volume. Format the volumes before the first start: docs/how-to/deploy.md
 
 x-node: &node
   image: glasslog

@@ -1,7 +1,8 @@
 #pragma once
 
 // The state of a class: students, their votes, what they have handed in, and what their phones
-// show. It uses no Qt, does no I/O and reads no clock. docs/classroom.md has the protocol.
+// show. It uses no Qt, does no I/O and reads no clock. docs/how-to/hold-a-class.md has the
+// protocol.
 
 #include "core/os/http/web_server.hpp"
 #include "gui/classroom/hand_in.hpp"

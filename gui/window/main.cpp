@@ -228,7 +228,8 @@ Outcome go_to_start(MainWindow& window, const QCommandLineParser& parser, const 
         window.refresh();
         auto* const action = window.findChild<QAction*>(name);
         if (action == nullptr)
-            return Unexpected{"--press: there is no command " + name + "; see docs/gui.md"};
+            return Unexpected{"--press: there is no command " + name +
+                              "; see docs/how-to/use-the-window.md"};
         action->trigger();
         if (!session.branch().is_live()) session.wait_for(Instant::never());
     }

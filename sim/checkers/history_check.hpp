@@ -1,7 +1,7 @@
 #pragma once
 
 // The line `history kafka`: translates the Journal of a run into a Jepsen history, and checks it.
-// docs/histories.md, "Simulated runs", has the translation.
+// docs/reference/histories.md, "Simulated runs", has the translation.
 
 #include "sim/checkers/expectations.hpp"
 #include "sim/language/anomaly.hpp"

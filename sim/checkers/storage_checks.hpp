@@ -2,7 +2,7 @@
 
 // StorageChecks: the theorems about files, compaction and idempotence (sim/properties/storage). The
 // files of a replica are compared with the uncompacted log when it is opened, before each swap of a
-// compaction, and at the end. docs/testing-exactly-once.md.
+// compaction, and at the end. docs/explanation/trust.md.
 
 #include "core/trace/kinds.hpp"
 #include "core/trace/kinds/compaction.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 
 // One entry of a history of Jepsen's Kafka workload: a client invokes or completes an operation.
-// A key stands for a partition. A value is sent to a key at most once. docs/histories.md has the
-// rules.
+// A key stands for a partition. A value is sent to a key at most once. docs/reference/histories.md
+// has the rules.
 
 #include "core/base/time.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// The anomalies of a Kafka history, with Jepsen's names. docs/histories.md defines them.
+// The anomalies of a Kafka history, with Jepsen's names. docs/reference/histories.md defines them.
 
 #include "sim/history/operation.hpp"
 

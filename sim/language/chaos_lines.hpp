@@ -1,6 +1,7 @@
 #pragma once
 
-// The `chaos` lines of a parsed scenario. The grammar: docs/scenario.md, "Random faults".
+// The `chaos` lines of a parsed scenario. The grammar: docs/reference/scenario-language.md, "Random
+// faults".
 
 #include "sim/language/steps.hpp"
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// The lines of a parsed scenario that state what must hold. The grammar: docs/scenario.md.
+// The lines of a parsed scenario that state what must hold. The grammar:
+// docs/reference/scenario-language.md.
 
 #include "sim/language/steps.hpp"
 

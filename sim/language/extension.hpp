@@ -1,7 +1,8 @@
 #pragma once
 
 // Extensions: invariants, faults and workloads that a program outside this tree adds to scenarios.
-// The line `use NAME WORD…` attaches one to a run. docs/extending.md has an example.
+// The line `use NAME WORD…` attaches one to a run. docs/how-to/extend-the-simulator.md has an
+// example.
 
 #include <functional>
 #include <string>

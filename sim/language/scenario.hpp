@@ -1,7 +1,8 @@
 #pragma once
 
 // A parsed scenario: a cluster, its clients, the faults and other steps, and the expected results.
-// scenario_parser.hpp parses the text, print() writes it. The grammar: docs/scenario.md.
+// scenario_parser.hpp parses the text, print() writes it. The grammar:
+// docs/reference/scenario-language.md.
 
 #include "core/base/time.hpp"
 #include "sim/language/chaos_lines.hpp"

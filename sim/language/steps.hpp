@@ -1,6 +1,6 @@
 #pragma once
 
-// The conditions and steps of a parsed scenario. The grammar: docs/scenario.md.
+// The conditions and steps of a parsed scenario. The grammar: docs/reference/scenario-language.md.
 
 #include "core/base/time.hpp"
 #include "sim/language/security.hpp"

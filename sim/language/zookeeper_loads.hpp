@@ -1,6 +1,7 @@
 #pragma once
 
-// The loads and steps of a scenario that use a ZooKeeper ensemble: docs/zookeeper-simulator.md.
+// The loads and steps of a scenario that use a ZooKeeper ensemble:
+// docs/reference/scenario-language.md.
 
 #include "core/base/time.hpp"
 

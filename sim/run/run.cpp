@@ -540,7 +540,8 @@ void Run::Parts::end_of_run(RunReport& report) {
     }
     if (is_history_empty) {
         report.code = RunCode::false_green;
-        report.verdict = "the history has no record, so it was not tested; see docs/histories.md";
+        report.verdict =
+            "the history has no record, so it was not tested; see docs/reference/histories.md";
     }
     if (!report.problems.empty()) {
         report.code = RunCode::violated;

@@ -71,7 +71,7 @@ struct RunOptions {
     // Called before each fault that a chaos line injects.
     UniqueFunction<void(const TimedFault&)> on_random_fault;
 
-    // Gets the history of the loads, at the end (docs/histories.md).
+    // Gets the history of the loads, at the end (docs/reference/histories.md).
     std::function<void(const jepsen::Operation&)> on_operation;
 
     // Records or replaces the random choices.

@@ -2,7 +2,8 @@
 
 // Strategies of `glasslog sim explore`. A strategy rewrites the chaos lines and latencies of a
 // scenario for one seed, within its fault budgets. So every run is a scenario in the same language,
-// which can be printed, repeated and shrunk. docs/exploring.md describes the strategies.
+// which can be printed, repeated and shrunk. docs/how-to/search-for-failures.md describes the
+// strategies.
 
 #include "sim/language/scenario.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 
-// SimStore: the object store of a simulated cluster (docs/tiered-simulator.md). A call has two
-// phases. First it is sent, which ends without effect if the process ends. Then the store executes
-// it, whether or not the process still exists.
+// SimStore: the object store of a simulated cluster (docs/reference/scenario-language.md). A call
+// has two phases. First it is sent, which ends without effect if the process ends. Then the store
+// executes it, whether or not the process still exists.
 
 #include "core/runtime/object_store.hpp"
 #include "core/runtime/runtime.hpp"

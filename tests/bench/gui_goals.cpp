@@ -1,5 +1,5 @@
-// Measures the window against its goals, and prints the table of docs/gui.md: ./run bench --gui.
-// Uses the display if there is one.
+// Measures the window against its goals, and prints the table of docs/how-to/use-the-window.md:
+// ./run bench --gui. Uses the display if there is one.
 
 #include "core/os/process.hpp"
 #include "gui/window/appearance.hpp"

@@ -1,5 +1,5 @@
-// "Language" in docs/style.md, as far as a machine can check it: expressions that readers
-// misunderstood in these texts, with what to write instead.
+// "Language" in docs/contributing/style.md, as far as a machine can check it: expressions that
+// readers misunderstood in these texts, with what to write instead.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -66,8 +66,8 @@ TEST(LanguageTest, AvoidsExpressionsThatWereMisread) {
         }
         for (const fs::path& file : files) {
             const std::string path = fs::relative(file, root).string();
-            const bool is_exempt =
-                path == "docs/style.md" || path == "tests/tidy/language_test.cpp" || !is_text(file);
+            const bool is_exempt = path == "docs/contributing/style.md" ||
+                                   path == "tests/tidy/language_test.cpp" || !is_text(file);
             if (is_exempt) continue;
             std::ifstream stream(file);
             int number = 0;

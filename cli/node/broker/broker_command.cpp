@@ -362,7 +362,7 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
     return serve(*config, setup, **output, parent);
 }
 
-// A broker for the tests of an application: docs/testing-your-application.md.
+// A broker for the tests of an application: docs/how-to/test-your-application.md.
 ExitCode run_temporary(BrokerFlags flags) {
     const int parent = ::getppid();
     if (!flags.node.data.empty() || !flags.node.config_file.empty())

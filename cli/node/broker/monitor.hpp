@@ -1,7 +1,7 @@
 #pragma once
 
 // Monitor: serves /metrics, /health and /health/live of a node over HTTP. It has its own thread, so
-// that it can also report a reactor that does not respond. docs/operations.md.
+// that it can also report a reactor that does not respond. docs/how-to/monitor.md.
 
 #include "core/os/http/http_server.hpp"
 #include "core/os/reactor/reactor_caller.hpp"

@@ -3,12 +3,12 @@
 #include "cli/common/messages.hpp"
 #include "cli/node/broker/ignored_protections.hpp"
 #include "cli/node/doctor/settings_table.hpp"
+#include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/configs/protections.hpp"
 #include "core/os/machine.hpp"
 #include "core/os/process.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -38,7 +38,7 @@ std::string nearest_setting(const std::string& key) {
     for (const DescribedSetting& setting : tiered_settings()) {
         if (metadata::find_broker_config(setting.key) == nullptr) known.emplace_back(setting.key);
     }
-    const std::string nearest = sim::nearest_word(key, known);
+    const std::string nearest = nearest_word(key, known);
     return nearest == "log.dir" ? "log.dirs" : nearest;
 }
 

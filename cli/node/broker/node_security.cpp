@@ -151,10 +151,10 @@ Expected<void, InputError> check_requires_logins(const broker::Config& config,
                             name,
                             endpoint.text()),
                 {},
-                fmt::format(
-                    "use SASL_SSL, or SSL with ssl.client.auth=required (docs/security.md); if all "
-                    "who can reach it are trusted, set glasslog.anonymous.listeners={}",
-                    name)}};
+                fmt::format("use SASL_SSL, or SSL with ssl.client.auth=required "
+                            "(docs/how-to/secure.md); if all "
+                            "who can reach it are trusted, set glasslog.anonymous.listeners={}",
+                            name)}};
         }
     }
     return {};

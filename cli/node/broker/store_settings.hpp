@@ -1,6 +1,7 @@
 #pragma once
 
-// The store of tiered storage that the settings of a node choose: docs/tiered-stores.md.
+// The store of tiered storage that the settings of a node choose:
+// docs/how-to/use-tiered-storage.md.
 
 #include "core/broker/config/config.hpp"
 #include "core/os/store/s3_store.hpp"

@@ -154,10 +154,11 @@ void diagnose_unused_settings(const broker::Config& config, Diagnoses& out) {
         if (is_of_kafka && !has_effect(key)) unused.push_back(key);
     }
     if (unused.empty()) return;
-    out.push_back({Severity::warning,
-                   "settings",
-                   fmt::format("settings of Kafka without effect here: {}; see docs/config.md",
-                               fmt::join(unused, ", "))});
+    out.push_back(
+        {Severity::warning,
+         "settings",
+         fmt::format("settings of Kafka without effect here: {}; see docs/reference/settings.md",
+                     fmt::join(unused, ", "))});
 }
 
 }  // namespace glasslog::cli

@@ -543,10 +543,10 @@ std::optional<std::string> dynamic_setting_warning(protocol::ConfigResourceType 
     }
     if (applies_at_once(type, key)) return std::nullopt;
     const bool is_static = type == protocol::ConfigResourceType::broker && has_effect(key);
-    return fmt::format(
-        "{:.200} is stored, but has no effect in Glasslog; {}",
-        key,
-        is_static ? "set it in server.properties, and restart the node" : "see docs/config.md");
+    return fmt::format("{:.200} is stored, but has no effect in Glasslog; {}",
+                       key,
+                       is_static ? "set it in server.properties, and restart the node"
+                                 : "see docs/reference/settings.md");
 }
 
 }  // namespace glasslog::cli

@@ -1,7 +1,8 @@
 #pragma once
 
 // The settings that have an effect, with their meaning. A node warns of all others, and
-// docs/config.md is generated from this table and core/metadata/configs/config_table.cpp.
+// docs/reference/settings.md is generated from this table and
+// core/metadata/configs/config_table.cpp.
 
 #include "core/protocol/config_enums.hpp"
 

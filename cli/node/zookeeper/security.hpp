@@ -1,6 +1,6 @@
 #pragma once
 
-// TLS and SASL of `glasslog zookeeper`, from ZooKeeper's keys: docs/zookeeper-tools.md.
+// TLS and SASL of `glasslog zookeeper`, from ZooKeeper's keys: docs/how-to/run-zookeeper.md.
 
 #include "core/os/security/sasl_server.hpp"
 #include "core/os/security/tls_context.hpp"

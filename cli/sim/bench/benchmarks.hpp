@@ -1,6 +1,7 @@
 #pragma once
 
-// The benchmarks of `glasslog sim bench`, with the goals of docs/simulator.md, "Speed".
+// The benchmarks of `glasslog sim bench`, with the goals of docs/explanation/simulation.md,
+// "Speed".
 
 #include "core/base/time.hpp"
 

@@ -2,6 +2,7 @@
 
 #include "cli/common/json.hpp"
 #include "cli/sim/scenario_file.hpp"
+#include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 
 #include <fmt/format.h>
@@ -81,7 +82,7 @@ Expected<std::vector<Exhibit>, InputError> choose_exhibits(std::vector<Exhibit> 
         known.push_back(exhibit.name);
     for (const std::string& name : names) {
         if (std::ranges::count(known, name) > 0) continue;
-        const std::string meant = sim::nearest_word(name, known);
+        const std::string meant = nearest_word(name, known);
         return Unexpected{InputError{name,
                                      "there is no such exhibit",
                                      "a name from glasslog sim exhibits list",

@@ -1,7 +1,7 @@
 #pragma once
 
 // The exhibits: known bugs of distributed logs, each with a file that shows it. The list is
-// scenarios/exhibits/catalogue.json; docs/exhibits.md is generated from it.
+// scenarios/exhibits/catalogue.json; docs/reference/exhibits.md is generated from it.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

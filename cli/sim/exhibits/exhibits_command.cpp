@@ -257,7 +257,8 @@ void add_exhibits_verb(CLI::App& sim, Action& action) {
 
     CLI::App* verb = exhibits->add_subcommand("list", "Print the names of all exhibits");
     auto* json = verb->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
-    verb->add_flag("--markdown", flags->is_markdown, "Print docs/exhibits.md")->excludes(json);
+    verb->add_flag("--markdown", flags->is_markdown, "Print docs/reference/exhibits.md")
+        ->excludes(json);
     add_command(verb, flags, action, list_exhibits)
         ->footer("Example: glasslog sim exhibits list --json");
 

@@ -1,4 +1,4 @@
-// Writes docs/exhibits.md; see matrix.hpp.
+// Writes docs/reference/exhibits.md; see matrix.hpp.
 
 #include "cli/sim/exhibits/matrix.hpp"
 

@@ -33,7 +33,8 @@ Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
             where,
             fmt::format("this program has no extension '{}'", use.name),
             names.empty() ? "no use line" : fmt::format("one of {}", fmt::join(names, ", ")),
-            "run the scenario with the program that defines it; see docs/extending.md"}};
+            "run the scenario with the program that defines it; see "
+            "docs/how-to/extend-the-simulator.md"}};
     }
     scenario.extensions = extensions;
     return scenario;

@@ -52,7 +52,7 @@ Expected<std::vector<NamedScenario>, InputError> read_explored(const std::string
     return Unexpected{InputError{path,
                                  "no scenario in this directory has random faults",
                                  "files *.scenario with a chaos line",
-                                 "docs/simulator.md has an example"}};
+                                 "docs/explanation/simulation.md has an example"}};
 }
 
 Expected<Part, InputError> parse_part(std::string_view text) {

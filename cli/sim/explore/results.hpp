@@ -1,7 +1,8 @@
 #pragma once
 
-// The results of `glasslog sim explore`: one JSON line for each run (docs/exploring.md, "Results").
-// Files of such lines merge, because a run counts once, however often it is added.
+// The results of `glasslog sim explore`: one JSON line for each run
+// (docs/how-to/search-for-failures.md, "Results"). Files of such lines merge, because a run counts
+// once, however often it is added.
 
 #include "cli/common/exit_code.hpp"
 #include "cli/common/json.hpp"

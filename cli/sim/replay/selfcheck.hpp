@@ -1,7 +1,8 @@
 #pragma once
 
 // The detectors of `glasslog sim selfcheck`. Each runs a scenario in circumstances that must not
-// matter, and compares its events with those of a plain run. docs/determinism.md describes them.
+// matter, and compares its events with those of a plain run. docs/explanation/simulation.md
+// describes them.
 
 #include "core/base/errors.hpp"
 #include "sim/language/scenario.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 // The part of a scenario that `glasslog up --scenario` can play on real processes: its cluster, its
-// topics, and its steps in the order of time. See docs/testing-your-application.md.
+// topics, and its steps in the order of time. See docs/how-to/test-your-application.md.
 
 #include "cli/up/plan.hpp"
 #include "sim/language/scenario.hpp"

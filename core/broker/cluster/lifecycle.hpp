@@ -2,7 +2,8 @@
 
 // Lifecycle: the states of a broker in its cluster, as a machine of shape 1. The broker registers
 // with the active controller, sends heartbeats, is unfenced when its metadata and logs are ready,
-// and requests a controlled shutdown before it stops. Sources: KIP-631, KIP-841; docs/metadata.md.
+// and requests a controlled shutdown before it stops. Sources: KIP-631, KIP-841;
+// docs/explanation/controller.md.
 //
 //   starting -> recovery      the controller reports that the broker's metadata is up to date
 //   recovery -> running       the logs are open, and the controller has unfenced the broker

@@ -51,7 +51,7 @@ public:
             Unexpected{InputError{where_,
                                   fmt::format("{}={} is not valid", key, word(key, "(default)")),
                                   std::move(expected),
-                                  "docs/config.md lists the settings"}};
+                                  "docs/reference/settings.md lists the settings"}};
     }
 
     const Expected<void, InputError>& result() const { return result_; }

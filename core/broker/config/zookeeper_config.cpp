@@ -43,7 +43,7 @@ Expected<void, InputError> check_combination(const std::string& where, const Con
             where,
             fmt::format("zookeeper.connect chooses ZooKeeper mode, but {} is for KRaft", key),
             {},
-            "remove one of them; to move a cluster to KRaft, see docs/zookeeper-mode.md"}};
+            "remove one of them; to move a cluster to KRaft, see docs/explanation/zookeeper.md"}};
     }
     for (const char* key : {"zookeeper.set.acl", "zookeeper.ssl.client.enable"}) {
         if (normal_name(value_or(config, key)) != "TRUE") continue;

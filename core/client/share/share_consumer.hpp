@@ -2,7 +2,7 @@
 
 // ShareConsumer: a member of a share group. Each record that poll() returns is locked for it until
 // it acknowledges the record, the lock ends, or its connection closes. It sends heartbeats by
-// itself. Sources: KIP-932, KIP-1206; docs/share-groups.md.
+// itself. Sources: KIP-932, KIP-1206; docs/explanation/share-groups.md.
 
 #include "core/client/group/coordinator_link.hpp"
 #include "core/client/records.hpp"

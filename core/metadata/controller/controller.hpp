@@ -1,8 +1,9 @@
 #pragma once
 
 // Controller: decides all changes of the cluster's metadata. A machine of shape 2
-// (docs/architecture.md): handle() reads the image of all appended records, and returns new records
-// and replies. Only replay() changes the image. Sources: KIP-500, KIP-631; docs/metadata.md.
+// (docs/explanation/architecture.md): handle() reads the image of all appended records, and returns
+// new records and replies. Only replay() changes the image. Sources: KIP-500, KIP-631;
+// docs/explanation/controller.md.
 //
 // Each family of requests has its own file: topics, alter_configs, brokers, heartbeats, partitions,
 // elect_leaders, reassignment, update_features, client_quotas, and those in security/. They share

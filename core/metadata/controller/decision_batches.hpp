@@ -1,8 +1,8 @@
 #pragma once
 
 // Splits the records of one decision into batches, so that all of them take effect or none: one
-// batch, which is atomic, or a transaction of records. Source: KIP-868; docs/metadata.md, "Atomic
-// changes".
+// batch, which is atomic, or a transaction of records. Source: KIP-868;
+// docs/explanation/controller.md, "Atomic changes".
 
 #include "core/base/bytes.hpp"
 #include "core/metadata/image/records.hpp"

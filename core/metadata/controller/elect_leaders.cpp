@@ -1,5 +1,5 @@
 // Leader elections: after a broker has changed, on request, and periodically. Sources: KIP-460,
-// KIP-966; docs/metadata.md, "Elections".
+// KIP-966; docs/explanation/controller.md, "Elections".
 
 #include "core/base/check.hpp"
 #include "core/metadata/controller/controller.hpp"

@@ -3,7 +3,7 @@
 // Eligible leader replicas: can become leader if the ISR is empty, because they have all committed
 // records. Records are only committed while |ISR| >= min.insync.replicas. So if the
 // ISR has fewer members than this after a replica leaves, that replica has all committed records,
-// and stays eligible. Source: KIP-966; docs/metadata.md,
+// and stays eligible. Source: KIP-966; docs/explanation/controller.md,
 // "Eligible leader replicas".
 
 #include "core/base/ids.hpp"

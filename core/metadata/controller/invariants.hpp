@@ -1,8 +1,8 @@
 #pragma once
 
 // The invariants of an image, of a step from one image to the next, and of a decision. Names as in
-// docs/metadata.md, "Rules and invariants". The simulator and the tests check them after every
-// step.
+// docs/explanation/controller.md, "Rules and invariants". The simulator and the tests check them
+// after every step.
 
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/image.hpp"

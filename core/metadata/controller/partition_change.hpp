@@ -2,7 +2,7 @@
 
 // Computes the PartitionChange record for a change of one partition. This can complete a
 // reassignment, make replicas eligible, elect a leader, and raise the leader epoch. Pure. Sources:
-// KIP-455, KIP-631, KIP-858, KIP-966; docs/metadata.md.
+// KIP-455, KIP-631, KIP-858, KIP-966; docs/explanation/controller.md.
 
 #include "core/metadata/controller/choose_leader.hpp"
 #include "core/metadata/controller/rules.hpp"

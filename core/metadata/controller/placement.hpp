@@ -2,7 +2,7 @@
 
 // Chooses the brokers for new partitions. Pure. Leaders are distributed round-robin over the racks,
 // and over the brokers of each rack. The other replicas are placed on the next racks. Source:
-// Kafka's StripedReplicaPlacer (KIP-631); docs/metadata.md.
+// Kafka's StripedReplicaPlacer (KIP-631); docs/explanation/controller.md.
 
 #include "core/base/ids.hpp"
 

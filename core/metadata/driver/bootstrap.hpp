@@ -1,7 +1,8 @@
 #pragma once
 
 // The files of a data directory before its node first starts. `format` writes them, and the first
-// leader of the empty metadata log reads them. Sources: KIP-778, KIP-853, KIP-900; docs/storage.md.
+// leader of the empty metadata log reads them. Sources: KIP-778, KIP-853, KIP-900;
+// docs/explanation/storage.md.
 //
 //   meta.properties                    whose directory it is
 //   bootstrap.checkpoint               the first records of the metadata log, as a snapshot

@@ -2,7 +2,7 @@
 
 // Service: the driver of the metadata controller, on reactor 0. On every node it folds the
 // committed records of the quorum into images. On the active controller it also runs the
-// Controller, in a shard on the metadata log (core/shard). docs/metadata.md.
+// Controller, in a shard on the metadata log (core/shard). docs/explanation/controller.md.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

@@ -2,7 +2,7 @@
 
 // Image: the state of the cluster's metadata at one offset of the metadata log. Immutable once
 // published, and shared between reactors as ImagePtr. A new version shares every topic, broker and
-// configuration that did not change. Sources: KIP-500, KIP-631; docs/metadata.md.
+// configuration that did not change. Sources: KIP-500, KIP-631; docs/explanation/controller.md.
 
 #include "core/base/ids.hpp"
 #include "core/base/uuid.hpp"

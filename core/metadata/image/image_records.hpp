@@ -1,7 +1,7 @@
 #pragma once
 
 // Converts between images and the records of snapshots, and folds the records of a log into images.
-// Source: KIP-630; docs/metadata.md.
+// Source: KIP-630; docs/explanation/controller.md.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"

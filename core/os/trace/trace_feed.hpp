@@ -1,7 +1,7 @@
 #pragma once
 
 // TraceFeed: the trace events of a running node, for programs that watch it (`glasslog-gui
-// --attach`). docs/decisions/0013-watching-a-running-node.md has the reasons.
+// --attach`). docs/contributing/decisions/0013-watching-a-running-node.md has the reasons.
 
 #include "core/os/process.hpp"
 #include "core/trace/file/sink.hpp"

@@ -2,7 +2,7 @@
 
 // The driver connects the Raft machine (raft.hpp) with disk and network: it passes events to the
 // machine and executes the effects in the order of events.hpp. It makes no protocol decisions.
-// Private to ReplicatedLog. docs/raft-driver.md.
+// Private to ReplicatedLog. docs/explanation/raft.md.
 //
 // For each step:
 //   writes (truncate, append, save) are issued at once, in order;

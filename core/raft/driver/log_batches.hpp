@@ -1,7 +1,7 @@
 #pragma once
 
 // Builds the batches that the leader of the quorum writes, and describes batches for the machine.
-// Pure functions. Sources: KIP-595, KIP-853; docs/raft.md.
+// Pure functions. Sources: KIP-595, KIP-853; docs/explanation/raft.md.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"

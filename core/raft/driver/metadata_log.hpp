@@ -2,7 +2,7 @@
 
 // MetadataLog: the files of a quorum node: log segments, quorum-state and snapshots in the
 // directory __cluster_metadata-0. It recovers the state from which the machine starts (Opened), and
-// executes the machine's writes. docs/raft-driver.md.
+// executes the machine's writes. docs/explanation/raft.md.
 
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/driver/snapshot_store.hpp"

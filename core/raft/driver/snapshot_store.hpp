@@ -3,7 +3,7 @@
 // SnapshotStore: the .checkpoint files in the directory of the metadata log. Writes snapshots of
 // this node's state machine, stores snapshots fetched from the leader, and serves them to
 // followers. A file gets its final name when it is complete and durable. Source: KIP-630;
-// docs/raft-driver.md.
+// docs/explanation/raft.md.
 
 #include "core/protocol/errors.hpp"
 #include "core/raft/snapshot_file.hpp"

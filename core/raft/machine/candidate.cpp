@@ -1,5 +1,5 @@
 // When a voter starts a pre-vote and an election, and how it counts the votes: KIP-595 and KIP-996.
-// docs/raft.md, "Votes".
+// docs/explanation/raft.md, "Votes".
 
 #include "core/base/check.hpp"
 #include "core/base/random.hpp"

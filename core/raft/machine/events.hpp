@@ -54,7 +54,7 @@ struct Failed {
 };
 
 // The connection to `node` was reset, and a new connection was refused: its process has ended.
-// Only with fast detection (docs/raft.md).
+// Only with fast detection (docs/explanation/raft.md).
 struct Refused {
     NodeId node;
 };
@@ -227,7 +227,7 @@ enum class Fatal : std::uint8_t {
     cut_below_high_watermark,  // the leader's log lacks committed records
 };
 
-// The driver executes them in this order (docs/architecture.md).
+// The driver executes them in this order (docs/explanation/architecture.md).
 struct Effects {
     std::optional<Offset> truncate;  // keep only records below this offset
     std::vector<Append> append;

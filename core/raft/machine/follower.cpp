@@ -1,5 +1,5 @@
 // Replication on a follower: appends the batches of a fetch response, or truncates the log where it
-// diverges from the leader's log. KIP-595; docs/raft.md, "Fetch".
+// diverges from the leader's log. KIP-595; docs/explanation/raft.md, "Fetch".
 
 #include "core/base/check.hpp"
 #include "core/raft/machine/quorum.hpp"

@@ -1,6 +1,7 @@
 // Any peer can send a request in the name of a voter, but a response comes from the address to
 // which this node has connected. After a request that is probably forged, a node therefore takes
-// epochs and leaders only from responses for some time. docs/raft.md, "Forged requests".
+// epochs and leaders only from responses for some time. docs/explanation/raft.md, "Forged
+// requests".
 
 #include "core/raft/machine/stepper.hpp"
 

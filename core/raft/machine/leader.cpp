@@ -1,5 +1,5 @@
 // Replication on the leader: serves fetches, tracks the durable log end of each follower, and
-// advances the high watermark. KIP-595; docs/raft.md, "Commit".
+// advances the high watermark. KIP-595; docs/explanation/raft.md, "Commit".
 
 #include "core/base/check.hpp"
 #include "core/raft/machine/quorum.hpp"

@@ -4,8 +4,8 @@
 // of KRaft. It is a state machine without I/O: step() takes an event and returns the effects. It
 // handles offsets and epochs of batches, not their bytes. The driver (driver.hpp) executes the
 // effects on disk and network; the simulator (sim/direct) executes them in memory.
-// docs/raft.md describes roles and rules. Sources: KIP-595, KIP-630, KIP-853, KIP-996; Raft thesis,
-// chapters 3, 4 and 6.
+// docs/explanation/raft.md describes roles and rules. Sources: KIP-595, KIP-630, KIP-853, KIP-996;
+// Raft thesis, chapters 3, 4 and 6.
 //
 //   log_start <= high_watermark <= log_end,  synced_end <= log_end
 //   high_watermark: records below are committed; it never decreases until the node restarts

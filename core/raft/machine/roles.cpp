@@ -1,4 +1,4 @@
-// Role transitions, and the timeout that each role starts. docs/raft.md has the table.
+// Role transitions, and the timeout that each role starts. docs/explanation/raft.md has the table.
 
 #include "core/base/check.hpp"
 #include "core/base/random.hpp"

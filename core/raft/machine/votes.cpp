@@ -1,5 +1,5 @@
 // Responses to Vote, BeginQuorumEpoch and EndQuorumEpoch requests: KIP-595 and KIP-996.
-// docs/raft.md, "Votes".
+// docs/explanation/raft.md, "Votes".
 
 #include "core/base/check.hpp"
 #include "core/base/random.hpp"
@@ -64,8 +64,8 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
     if (request.epoch < state_.epoch) return WireError::fenced_leader_epoch;
     if (!is_addressed_to_self(request.voter)) return WireError::invalid_voter_key;
     // A node without a voter set may have a replaced disk. If the request does not name the disk,
-    // the former disk may have voted in this epoch already (docs/raft.md, "From static to dynamic
-    // voters").
+    // the former disk may have voted in this epoch already (docs/explanation/raft.md, "From static
+    // to dynamic voters").
     const bool names_disk = !request.voter.directory.is_zero();
     if (!names_disk && state_.voters().size() == 0) return WireError::invalid_voter_key;
     return WireError::none;

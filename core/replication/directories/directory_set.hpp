@@ -1,8 +1,8 @@
 #pragma once
 
 // DirectorySet: which replica is in which log directory, and which directories have failed
-// (docs/log-directories.md). It runs on reactor 0; each reactor sends it requests through its own
-// DirectoryClient. A directory is named by its position in log.dirs.
+// (docs/how-to/manage-disks.md). It runs on reactor 0; each reactor sends it requests through its
+// own DirectoryClient. A directory is named by its position in log.dirs.
 //
 // The first directory has the metadata log, so it cannot fail alone: its errors are returned. An
 // error of another one makes that directory fail, and only create() returns it.

@@ -3,7 +3,8 @@
 // The proof that a Fetch comes from the broker that it names. Such a Fetch commits records and
 // changes the ISR, and any client can put a replica id in its request. So a follower adds the id of
 // its incarnation, which is in the metadata log and in no response to a client. It is sent as
-// rack_id, which Kafka ignores in the Fetch of a follower. docs/replication.md, "Followers".
+// rack_id, which Kafka ignores in the Fetch of a follower. docs/explanation/replication.md,
+// "Followers".
 
 #include "core/base/ids.hpp"
 #include "core/base/uuid.hpp"

@@ -1,5 +1,6 @@
 // What a follower does: it appends what the leader returns, and removes records that the leader
-// does not have. Sources: KIP-101, KIP-279, KIP-320, KIP-595; docs/replication.md, "Followers".
+// does not have. Sources: KIP-101, KIP-279, KIP-320, KIP-595; docs/explanation/replication.md,
+// "Followers".
 
 #include "core/base/check.hpp"
 #include "core/replication/partition/next_request.hpp"

@@ -4,7 +4,7 @@
 // checks producer sequences, advances the high watermark, and decides which records a reader can
 // see. It has only the metadata of batches, not their bytes. The driver (replica.hpp) executes
 // effects on the partition's log, and reports completions as events. Sources: KIP-98, KIP-101,
-// KIP-320, KIP-497, KIP-966; docs/replication.md.
+// KIP-320, KIP-497, KIP-966; docs/explanation/replication.md.
 //
 //   log_start <= high_watermark <= local_end <= log_end
 //   log_end:        the next offset to assign; batches below it are written or being written

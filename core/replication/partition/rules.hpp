@@ -1,8 +1,8 @@
 #pragma once
 
 // Rules of the Partition machine. The default of each is the correct protocol; the other values are
-// mistakes of real systems, for the simulator and tests. docs/replication.md lists their
-// consequences.
+// mistakes of real systems, for the simulator and tests. docs/explanation/replication.md lists
+// their consequences.
 
 #include "core/log/producer_state.hpp"
 
@@ -52,7 +52,7 @@ enum class UncomparedRule : std::uint8_t { restarts_log, kept };
 // waited_for: it counts as about to join until replica.lag.time.max.ms has passed (Kafka 4.3).
 enum class OfflineRule : std::uint8_t { no_candidate, waited_for };
 
-// Mistakes of tiered storage (docs/tiered-storage.md).
+// Mistakes of tiered storage (docs/explanation/tiered-storage.md).
 enum class TieringRule : std::uint8_t {
     correct,
     counts_started,   // a segment counts as copied when its upload begins

@@ -1,5 +1,5 @@
 // Transactions in one partition: which batch may begin one, and the last stable offset. Sources:
-// KIP-98, KIP-890; docs/transactions.md.
+// KIP-98, KIP-890; docs/explanation/transactions.md.
 
 #include "core/replication/partition/stepper.hpp"
 

@@ -6,7 +6,8 @@
 // time and taking turns with other partitions, until nothing is left or a step fails.
 //
 // Every step is derived from the log and the metadata, so any leader continues the work of another,
-// and a former leader that still works does no harm (docs/tiered-storage.md, "Two leaders").
+// and a former leader that still works does no harm (docs/explanation/tiered-storage.md, "Two
+// leaders").
 
 #include "core/replication/fetch/throttle.hpp"
 #include "core/replication/maintenance/retention_clock.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 // Selects the part of a log that compaction may clean, and decides whether it is due, as a pure
-// function. docs/compaction.md, "When a log is compacted".
+// function. docs/explanation/compaction.md, "When a log is compacted".
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"

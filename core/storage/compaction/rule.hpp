@@ -1,6 +1,7 @@
 #pragma once
 
-// Planted mistakes of log compaction, for tests. docs/compaction.md lists which test finds each.
+// Planted mistakes of log compaction, for tests. docs/explanation/compaction.md lists which test
+// finds each.
 
 #include <cstdint>
 

@@ -2,7 +2,7 @@
 
 // Replaces segments by a cleaned one, so that a crash leaves either the old segments or the new
 // one. The names and the rules of recovery are those of Kafka, so each broker can complete a swap
-// of the other. docs/compaction.md, "The swap".
+// of the other. docs/explanation/compaction.md, "The swap".
 
 #include "core/base/ids.hpp"
 #include "core/storage/job.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-// PartitionLog::Mover: moves a log to another log directory (docs/log-directories.md). Private to
-// storage.
+// PartitionLog::Mover: moves a log to another log directory (docs/how-to/manage-disks.md). Private
+// to storage.
 //
 // It copies the files in passes while the log is used; each pass adds what the copy lacks. After a
 // short pass, writes and reads from the disk wait for a last one and for three durable steps:

@@ -1,8 +1,8 @@
 #pragma once
 
 // Opens the directory of a partition, as a disk job. Afterwards every batch of the log is complete,
-// there are no gaps between the offsets of segments, and all data is durable. docs/storage.md,
-// "Recovery".
+// there are no gaps between the offsets of segments, and all data is durable.
+// docs/explanation/storage.md, "Recovery".
 //
 // After a clean shutdown only the last segment's index and the batches after the newest producer
 // snapshot are read. Otherwise the last segment, and every segment from the recovery point on, is

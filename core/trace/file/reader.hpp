@@ -2,7 +2,7 @@
 
 // Reads a trace from bytes as they arrive: from a pipe, a growing file or a complete file. Invalid
 // bytes are rejected. Memory use is at most a small multiple of the bytes received, plus one block.
-// Callers keep the events, so their total size is limited too: see docs/trace.md.
+// Callers keep the events, so their total size is limited too: see docs/reference/trace-format.md.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 // The settings of a server, from the keys of ZooKeeper's zoo.cfg. A Java system property
-// zookeeper.NAME is the key NAME. docs/zookeeper.md lists them.
+// zookeeper.NAME is the key NAME. docs/explanation/zookeeper.md lists them.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

@@ -2,7 +2,7 @@
 
 // Server: one ZooKeeper server, on one reactor. It drives a Member with sockets and with the log of
 // the metadata quorum (raft::ReplicatedLog). The same class runs on a real machine and in the
-// simulator. docs/zookeeper.md.
+// simulator. docs/explanation/zookeeper.md.
 
 #include "core/raft/driver/replicated_log.hpp"
 #include "core/raft/machine/step_observer.hpp"

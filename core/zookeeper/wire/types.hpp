@@ -1,7 +1,7 @@
 #pragma once
 
 // The values of ZooKeeper's client protocol, with the numbers that they have on the wire. Source:
-// ZooKeeper Programmer's Guide 3.9; docs/zookeeper.md.
+// ZooKeeper Programmer's Guide 3.9; docs/explanation/zookeeper.md.
 
 #include "core/base/strong.hpp"
 

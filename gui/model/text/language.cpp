@@ -19,22 +19,10 @@ const char* in_portuguese(std::string_view english) {
     return found != texts.end() && found->first == english ? found->second : nullptr;
 }
 
-// In one pass, because an argument may contain "%2" itself.
 std::string Translator::translate(std::string_view english,
-                                  std::initializer_list<std::string> arguments) const {
+                                  const std::vector<std::string>& arguments) const {
     const char* const found = language_ == Language::portuguese ? in_portuguese(english) : nullptr;
-    const std::string_view text = found == nullptr ? english : found;
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const int number = text[i] == '%' && i + 1 < text.size() ? text[i + 1] - '0' : 0;
-        if (number >= 1 && number <= std::ssize(arguments)) {
-            out += arguments.begin()[number - 1];
-            ++i;
-        } else {
-            out += text[i];
-        }
-    }
-    return out;
+    return fill_pattern(found == nullptr ? english : found, arguments);
 }
 
 std::span<const std::pair<const char*, const char*>> portuguese_texts() {

@@ -3,10 +3,11 @@
 // The texts of pictures and of the window: in English, or in Brazilian Portuguese from
 // portuguese_table.cpp.
 
+#include "core/base/text/phrase.hpp"
+
 #include <fmt/core.h>
 
 #include <cstdint>
-#include <initializer_list>
 #include <optional>
 #include <span>
 #include <string>
@@ -49,6 +50,10 @@ public:
         return translate(english, {fmt::format("{}", arguments)...});
     }
 
+    std::string operator()(const Phrase& text) const {
+        return translate(text.pattern, text.arguments);
+    }
+
     const std::string& operator()(const Bilingual& text) const {
         return language_ == Language::portuguese && !text.pt.empty() ? text.pt : text.en;
     }
@@ -57,7 +62,7 @@ public:
 
 private:
     std::string translate(std::string_view english,
-                          std::initializer_list<std::string> arguments) const;
+                          const std::vector<std::string>& arguments) const;
 
     Language language_;
 };
@@ -67,11 +72,6 @@ template <typename... Arguments>
 Bilingual tr_both(const char* english, const Arguments&... arguments) {
     return {Translator(Language::english)(english, arguments...),
             Translator(Language::portuguese)(english, arguments...)};
-}
-
-// Marks a text that is translated where it is used. A test looks for these texts in the table.
-constexpr const char* tr_later(const char* english) {
-    return english;
 }
 
 std::string join(const std::vector<std::string>& parts, std::string_view separator);

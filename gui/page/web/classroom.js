@@ -1,4 +1,4 @@
-// The connection to the teacher's window, which has served this page (docs/classroom.md). The phone
+// The connection to the teacher's window, which has served this page (docs/how-to/hold-a-class.md). The phone
 // receives the scenario and the time, and simulates the run itself.
 
 import { tr } from "./dom.js";

@@ -1,6 +1,7 @@
 #pragma once
 
-// Browses and administers any Kafka cluster through its public APIs; see docs/cluster-browser.md.
+// Browses and administers any Kafka cluster through its public APIs; see
+// docs/how-to/use-the-window.md.
 
 #include "gui/window/browser/worker.hpp"
 

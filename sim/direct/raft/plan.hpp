@@ -1,8 +1,8 @@
 #pragma once
 
 // The plan of one random run: nodes, latencies, and the rate of each fault. Drawn from the seed by
-// one of several strategies, because no single strategy finds all bugs (docs/simulator.md, "Random
-// runs").
+// one of several strategies, because no single strategy finds all bugs
+// (docs/explanation/simulation.md, "Random runs").
 
 #include "sim/direct/raft/pacer.hpp"
 #include "sim/direct/raft/world.hpp"

@@ -2,9 +2,10 @@
 
 // A direct world: Raft machines that exchange typed messages, without bytes, files or a scheduler.
 // Every change is caused by a Command. The world executes the effects of a machine like the driver,
-// in the order of docs/architecture.md. Changes of the log and of quorum-state are visible at once,
-// but survive a crash only after a sync, which is a separate command. Messages that must wait for
-// the sync are sent then, or dropped if a truncation removes the records that they depend on.
+// in the order of docs/explanation/architecture.md. Changes of the log and of quorum-state are
+// visible at once, but survive a crash only after a sync, which is a separate command. Messages
+// that must wait for the sync are sent then, or dropped if a truncation removes the records that
+// they depend on.
 //
 // A world can be copied, to continue the same run in different ways.
 

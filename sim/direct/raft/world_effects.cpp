@@ -1,4 +1,4 @@
-// Executes one step of a machine and its effects, in the order of docs/architecture.md.
+// Executes one step of a machine and its effects, in the order of docs/explanation/architecture.md.
 
 #include "core/base/overloaded.hpp"
 #include "sim/direct/raft/request_token.hpp"

@@ -1,5 +1,6 @@
 #include "sim/language/parser/cluster_parser.hpp"
 
+#include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "sim/language/parser/scenario_parser.hpp"

@@ -1,6 +1,7 @@
 #include "sim/language/parser/scenario_parser.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/language/changes.hpp"
 #include "sim/language/parser/chaos_parser.hpp"

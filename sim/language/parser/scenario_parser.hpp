@@ -41,7 +41,4 @@ Expected<Command, InputError> parse_command(std::string_view line,
                                             const Scenario& scenario,
                                             std::int32_t number = 1);
 
-// The candidate with the smallest edit distance; empty when none is similar.
-std::string nearest_word(const std::string& word, const std::vector<std::string>& candidates);
-
 }  // namespace glasslog::sim

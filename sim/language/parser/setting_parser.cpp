@@ -1,5 +1,6 @@
 #include "sim/language/parser/setting_parser.hpp"
 
+#include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/parser/scenario_parser.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 
-// Checker: judges a history by the rules of Jepsen's Kafka workload (docs/histories.md). It reads
-// each operation once and does not keep it. Its memory is about 100 bytes for each completed
-// operation and each value, and 20 for each polled record.
+// Checker: judges a history by the rules of Jepsen's Kafka workload (docs/reference/histories.md).
+// It reads each operation once and does not keep it. Its memory is about 100 bytes for each
+// completed operation and each value, and 20 for each polled record.
 
 #include "core/base/expected.hpp"
 #include "sim/language/anomaly.hpp"

@@ -18,7 +18,7 @@
 
 namespace glasslog::sim::direct {
 
-// Named like their files in sim/properties; docs/simulator.md lists their ids.
+// Named like their files in sim/properties; docs/explanation/simulation.md lists their ids.
 enum class Theorem : std::uint8_t {
     election_safety,
     leader_append_only,

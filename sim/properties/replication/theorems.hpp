@@ -12,7 +12,7 @@
 
 namespace glasslog::sim::partitions {
 
-// Named like their files in sim/properties; docs/simulator.md lists their ids.
+// Named like their files in sim/properties; docs/explanation/simulation.md lists their ids.
 enum class Theorem : std::uint8_t {
     acked_record_not_lost,
     leader_candidate_complete,

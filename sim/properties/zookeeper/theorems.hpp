@@ -11,7 +11,7 @@
 
 namespace glasslog::sim::zk {
 
-// Named like their files; docs/zookeeper-direct.md describes them.
+// Named like their files; docs/explanation/simulation.md describes them.
 enum class Theorem : std::uint8_t {
     history_contiguous,
     ephemeral_iff_session,

@@ -2,7 +2,7 @@
 
 Three brokers hold three replicas of each partition. The one that is the controller is killed.
 Both modes first wait for timeouts, which are settings; what follows them is work. See
-docs/zookeeper-tests.md for the definition of each column.
+docs/explanation/trust.md for the definition of each column.
 """
 import argparse
 import concurrent.futures

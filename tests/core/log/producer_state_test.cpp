@@ -206,7 +206,8 @@ TEST(ProducerStateTest, StoresARetryTwiceWithTheDeliberateDuplicateMistake) {
     EXPECT_EQ(text_of(state.check(facts_of({.first = 0}))), "append");
 }
 
-// The oracle for one producer: a list of all stored batches, and the rules of docs/storage.md.
+// The oracle for one producer: a list of all stored batches, and the rules of
+// docs/explanation/storage.md.
 struct Oracle {
     struct Stored {
         int epoch;

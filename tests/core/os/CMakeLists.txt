@@ -17,7 +17,6 @@ glasslog_test(os_cost_test LABEL fast
 glasslog_test(symbols_test LABEL fast SOURCES symbols_test.cpp DEPENDS core_os)
 set(archives)
 file(STRINGS ${PROJECT_SOURCE_DIR}/cmake/rows.txt folders REGEX "^(core|sim)/")
-list(FILTER folders INCLUDE REGEX "^(core|sim)/")
 list(FILTER folders EXCLUDE REGEX "^core/(os|schema|shard)")
 list(TRANSFORM folders REPLACE "^([a-z]+)/([a-z_]+).*" "\\1_\\2")
 foreach(library ${folders})

@@ -1,4 +1,4 @@
-// The rules for votes and pre-votes: docs/raft.md, "Votes".
+// The rules for votes and pre-votes: docs/explanation/raft.md, "Votes".
 
 #include "tests/core/raft/raft_lab.hpp"
 

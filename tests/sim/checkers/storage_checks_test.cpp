@@ -1,5 +1,5 @@
 // Each promise about storage and idempotence is violated by a small scenario, and holds after one
-// correction. The exhibits of docs/testing-exactly-once.md are such scenarios.
+// correction. The exhibits of docs/explanation/trust.md are such scenarios.
 
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/run/run.hpp"

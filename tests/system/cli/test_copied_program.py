@@ -34,7 +34,7 @@ def test_the_command_lists_and_runs_exhibits(copied):
 
     assert "acks1-loss" in glasslog("sim exhibits list")
     page = glasslog.stdout("sim exhibits list --markdown")
-    assert page == (ROOT / "docs/exhibits.md").read_text()
+    assert page == (ROOT / "docs/reference/exhibits.md").read_text()
     glasslog("sim exhibits run acks1-loss --trace run.trace")
     assert "invariant_violated" in glasslog("sim trace show run.trace --kind invariant_violated")
 

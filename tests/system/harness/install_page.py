@@ -1,4 +1,4 @@
-"""The commands of docs/install.md."""
+"""The commands of docs/how-to/install.md."""
 import re
 
 from harness.place import ROOT
@@ -6,5 +6,5 @@ from harness.place import ROOT
 
 def steps():
     """The blocks of shell commands as one script, up to the renewal of the certificate."""
-    page = (ROOT / "docs/install.md").read_text()
+    page = (ROOT / "docs/how-to/install.md").read_text()
     return "".join(re.findall(r"^```sh\n(.*?)^```$", page, re.M | re.S))

@@ -1,4 +1,4 @@
-"""Which client has which feature. docs/testing-groups.md shows the same table.
+"""Which client has which feature. docs/explanation/trust.md shows the same table.
 
 A cell is TESTED, or the evidence from the client's source that it lacks the feature. The evidence
 holds for the version in the row, so read the source again when you change a pinned version.

@@ -48,4 +48,4 @@ def test_the_table_describes_the_pinned_versions():
 def test_the_document_has_the_table():
     text = (place.ROOT / "docs" / "testing-groups.md").read_text()
 
-    assert table.markdown() in text, f"docs/testing-groups.md must contain:\n{table.markdown()}"
+    assert table.markdown() in text, f"docs/explanation/trust.md must contain:\n{table.markdown()}"

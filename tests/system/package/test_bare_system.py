@@ -1,4 +1,4 @@
-"""Boots a new Debian 12 with systemd in a container, follows docs/install.md there word for word,
+"""Boots a new Debian 12 with systemd in a container, follows docs/how-to/install.md there word for word,
 and then upgrades, removes and purges the package.
 
 It needs root, debootstrap and systemd-container. GLASSLOG_PACKAGE names the .deb file.

@@ -1,4 +1,4 @@
-"""Installs the files of the package glasslog into a folder, and follows docs/install.md with them.
+"""Installs the files of the package glasslog into a folder, and follows docs/how-to/install.md with them.
 test_bare_system.py does the same with apt, sudo and systemd."""
 import os
 import re

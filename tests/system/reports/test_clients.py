@@ -125,7 +125,7 @@ def test_a_huge_compressible_record_is_stored(site):
     if not site.node.is_kafka:
         assert [len(line) for line in console.read(site, topic, 1)] == [size], "it cannot be read"
     error = Peer(site.node).try_produce(site.topic("default"), data).error_code
-    # The limit for decompressed bytes is a listed difference: docs/wire.md.
+    # The limit for decompressed bytes is a listed difference: docs/reference/wire-protocol.md.
     assert error in (0, MESSAGE_TOO_LARGE), f"Produce returned error {error}"
     print("8 MB: stored; 1 MB: " + ("MESSAGE_TOO_LARGE" if error else "stored"))
 

@@ -7,7 +7,7 @@ import pytest
 from judges.security import authorization, logins, rules
 from security.node import SecureNode, make_world
 
-# docs/security.md has the reasons.
+# docs/how-to/secure.md has the reasons.
 OTHER_RIGHTS = re.compile(r"\w*Telemetry\w* |ShareFetch 1 lacking \['READ Topic:\w+'\]: \{\},")
 OTHER_LOGINS = {
     "request between handshake and token",

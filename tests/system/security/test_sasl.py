@@ -1,4 +1,4 @@
-"""Nodes and clients with SASL, as docs/security.md describes them."""
+"""Nodes and clients with SASL, as docs/how-to/secure.md describes them."""
 import functools
 import socket
 import struct

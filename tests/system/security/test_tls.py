@@ -1,4 +1,4 @@
-"""Nodes and clients with TLS, as docs/security.md describes them."""
+"""Nodes and clients with TLS, as docs/how-to/secure.md describes them."""
 import socket
 import ssl
 import subprocess
@@ -123,7 +123,7 @@ def test_a_client_rejects_a_broker_that_it_does_not_trust(cluster, glasslog, tmp
                     "2000", code=1).stderr
 
     assert "certificate verify failed" in said
-    assert "docs/security.md" in said
+    assert "docs/how-to/secure.md" in said
 
 
 UNPROTECTED = [

@@ -27,10 +27,10 @@ def test_each_exhibit_fails_and_its_correction_holds(terminal):
 def test_the_page_lists_the_exhibits_as_they_were_measured(terminal):
     page = terminal.stdout("sim exhibits list --markdown")
     if os.environ.get("GLASSLOG_UPDATE"):
-        (ROOT / "docs/exhibits.md").write_text(page)
+        (ROOT / "docs/reference/exhibits.md").write_text(page)
 
-    assert page == (ROOT / "docs/exhibits.md").read_text()
-    assert "not measured" not in page, "an exhibit has changed; see docs/exhibits.md to measure it"
+    assert page == (ROOT / "docs/reference/exhibits.md").read_text()
+    assert "not measured" not in page, "an exhibit has changed; see docs/reference/exhibits.md to measure it"
 
 
 def test_the_trace_of_each_script_has_its_violation(terminal):

@@ -1,4 +1,4 @@
-"""`glasslog sim explore`, `report` and `shrink`, as docs/simulator.md and docs/exploring.md
+"""`glasslog sim explore`, `report` and `shrink`, as docs/explanation/simulation.md and docs/how-to/search-for-failures.md
 describe them."""
 import os
 import re

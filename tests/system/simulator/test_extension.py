@@ -1,4 +1,4 @@
-"""Installs the library, and follows docs/extending.md."""
+"""Installs the library, and follows docs/how-to/extend-the-simulator.md."""
 import re
 import shutil
 

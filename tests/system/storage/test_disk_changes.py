@@ -1,4 +1,4 @@
-"""An operator adds, loses and retires disks, as docs/log-directories.md describes it."""
+"""An operator adds, loses and retires disks, as docs/how-to/manage-disks.md describes it."""
 import shutil
 import struct
 import time

@@ -3,7 +3,7 @@
 // Coordinator: the machine for the groups of one partition of __consumer_offsets. Each step
 // concerns one group, and returns records, which are appended as one batch, and replies, which are
 // sent when the log is committed up to its end. The records are already applied; if the log refuses
-// them, roll_back() undoes them. Sources: KIP-345, KIP-394, KIP-848; docs/groups.md.
+// them, roll_back() undoes them. Sources: KIP-345, KIP-394, KIP-848; docs/explanation/groups.md.
 
 #include "core/coordinator/group/machine/group.hpp"
 #include "core/coordinator/group/machine/options.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 // Dead letters: records in another topic that say which records a share group has given up, and
-// why. Source: KIP-1191; docs/share-groups.md.
+// why. Source: KIP-1191; docs/explanation/share-groups.md.
 
 #include "core/coordinator/share/machine/log_read.hpp"
 #include "core/metadata/configs/configs.hpp"

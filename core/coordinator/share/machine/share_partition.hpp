@@ -8,7 +8,7 @@
 //            └ start                           └ end
 //
 // Sources: KIP-932, KIP-1206 (strict limit), KIP-1222 (renew), KIP-1191 (dead letters);
-// docs/share-groups.md.
+// docs/explanation/share-groups.md.
 
 #include "core/base/time.hpp"
 #include "core/coordinator/group/machine/rules.hpp"

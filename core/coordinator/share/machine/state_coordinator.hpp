@@ -3,7 +3,7 @@
 // StateCoordinator: the machine for one partition of __share_group_state, which stores the Progress
 // of share groups. Only replay() changes its state. The log is not compacted: each key has a
 // snapshot and later updates, and the records before the oldest snapshot are deleted.
-// Sources: KIP-932; docs/share-groups.md, "Stored state".
+// Sources: KIP-932; docs/explanation/share-groups.md, "Stored state".
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

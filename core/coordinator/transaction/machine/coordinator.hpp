@@ -3,7 +3,7 @@
 // Coordinator: the machine for the transactional ids of one partition of __transaction_state. A
 // step returns at most one record, and replay() applies it when the log has accepted it. A response
 // is sent when the log is committed up to its end. Sources: KIP-98, KIP-360, KIP-664, KIP-890;
-// docs/transactions.md.
+// docs/explanation/transactions.md.
 
 #include "core/coordinator/group/machine/deadlines.hpp"
 #include "core/coordinator/transaction/machine/options.hpp"

@@ -1,4 +1,4 @@
-// The invariants of the transaction coordinator; docs/transactions.md, "Invariants".
+// The invariants of the transaction coordinator; docs/explanation/transactions.md, "Invariants".
 
 #include "core/coordinator/transaction/machine/coordinator.hpp"
 

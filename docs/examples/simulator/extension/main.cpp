@@ -1,4 +1,5 @@
-// A simulator with an invariant, a fault and a workload of its own. See docs/extending.md.
+// A simulator with an invariant, a fault and a workload of its own. See
+// docs/how-to/extend-the-simulator.md.
 
 #include "cli/sim/program.hpp"
 #include "core/base/text/parse.hpp"

@@ -1,4 +1,5 @@
-// Generates docs/config.md and compares it with the file. GLASSLOG_UPDATE=1 rewrites the file.
+// Generates docs/reference/settings.md and compares it with the file. GLASSLOG_UPDATE=1 rewrites
+// the file.
 
 #include "cli/node/doctor/settings_table.hpp"
 
@@ -139,7 +140,7 @@ TEST(SettingsTableTest, TheDocumentIsCurrent) {
     if (!os::environment("GLASSLOG_UPDATE").empty()) {
         ASSERT_TRUE(os::write_file(path, as_bytes(page)).has_value());
     }
-    EXPECT_EQ(text_of_file(path), page) << "GLASSLOG_UPDATE=1 updates docs/config.md";
+    EXPECT_EQ(text_of_file(path), page) << "GLASSLOG_UPDATE=1 updates docs/reference/settings.md";
 }
 
 TEST(SettingsTableTest, DescribesOnlySettingsThatANodeAccepts) {

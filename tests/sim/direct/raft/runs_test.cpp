@@ -79,7 +79,7 @@ TEST(RunsTest, ExhaustiveSearchFindsAMissingFlush) {
     EXPECT_LE(report.path.size(), 3U);
 }
 
-// The table of role transitions in docs/raft.md.
+// The table of role transitions in docs/explanation/raft.md.
 std::set<std::pair<std::string, std::string>> documented_moves() {
     std::ifstream page(std::string(GLASSLOG_SOURCE_DIR) + "/docs/raft.md");
     std::set<std::pair<std::string, std::string>> moves;

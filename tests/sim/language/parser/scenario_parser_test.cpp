@@ -2,6 +2,8 @@
 
 #include "sim/language/parser/scenario_parser.hpp"
 
+#include "core/base/text/nearest_word.hpp"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

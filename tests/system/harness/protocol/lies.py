@@ -2,7 +2,7 @@
 
 Most values are plausible, so that a request passes the first checks: real names, ids and epochs, or
 their neighbours. The others are extreme. Listeners do not authenticate, so two things are left out
-that no node could refuse (docs/operations.md, "Untrusted peers"):
+that no node could refuse (docs/how-to/monitor.md, "Untrusted peers"):
 - The powers of an administrator or a producer are used only on the peer's own topics and groups.
 - The peer uses the ids of real nodes, but not their directory ids and broker epochs.
 """

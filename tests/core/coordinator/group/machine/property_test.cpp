@@ -1,5 +1,5 @@
 // Members of both protocols in one group, with lost responses, restarts, timeouts, refused appends
-// and changes of the coordinator. docs/groups.md, "Invariants".
+// and changes of the coordinator. docs/explanation/groups.md, "Invariants".
 
 #include "tests/core/coordinator/group/machine/group_lab.hpp"
 
