@@ -137,17 +137,17 @@ bool is_listed(const Acl& acl, const AclFlags& flags) {
            (flags.users.empty() || std::ranges::any_of(flags.users, is_for));
 }
 
-ExitCode run_acl(const std::string& command, const AclFlags& flags) {
-    const std::string verb = "acl " + command;
+ExitCode run_acl(const std::string& subcommand, const AclFlags& flags) {
+    const std::string command = "acl " + subcommand;
     auto config = cluster_config(flags.client);
-    if (!config) return complain(verb, config.error());
-    const auto wanted = command == "list" ? std::vector<Acl>() : described_acls(flags);
-    if (!wanted) return complain(verb, wanted.error());
+    if (!config) return complain(command, config.error());
+    const auto wanted = subcommand == "list" ? std::vector<Acl>() : described_acls(flags);
+    if (!wanted) return complain(command, wanted.error());
     for (const Acl& acl : *wanted) {
         const bool is_wildcard = acl.resource == "*" && !flags.is_prefixed;
-        if (command == "add" && acl.resource.ends_with('*') && !is_wildcard)
+        if (subcommand == "add" && acl.resource.ends_with('*') && !is_wildcard)
             return complain(
-                verb,
+                command,
                 fmt::format(
                     "'{}' is not a pattern; for a prefix, remove the '*' and use --prefixed",
                     acl.resource));
@@ -156,57 +156,66 @@ ExitCode run_acl(const std::string& command, const AclFlags& flags) {
     client::Cluster cluster(session.runtime(), session.config());
     client::Retries retries(cluster);
     auto acls = session.wait<std::vector<Acl>>([&](auto done) {
-        if (command == "list") return client::describe_acls(retries, std::move(done));
-        (command == "add" ? client::create_acls
-                          : client::delete_acls)(retries, *wanted, std::move(done));
+        if (subcommand == "list") return client::describe_acls(retries, std::move(done));
+        (subcommand == "add" ? client::create_acls
+                             : client::delete_acls)(retries, *wanted, std::move(done));
     });
-    if (!acls) return fail(verb, acls.error(), flags.client);
-    if (command == "list")
+    if (!acls) return fail(command, acls.error(), flags.client);
+    if (subcommand == "list")
         std::erase_if(*acls, [&](const Acl& acl) { return !is_listed(acl, flags); });
-    print_acls(*acls, flags, command == "list" ? "" : command == "add" ? "added: " : "removed: ");
-    if (command == "add") note_unmatched_topics(*acls, session, cluster);
-    if (command != "remove" || !acls->empty()) return ExitCode::done;
+    print_acls(*acls,
+               flags,
+               subcommand == "list"  ? ""
+               : subcommand == "add" ? "added: "
+                                     : "removed: ");
+    if (subcommand == "add") note_unmatched_topics(*acls, session, cluster);
+    if (subcommand != "remove" || !acls->empty()) return ExitCode::done;
     fmt::print(stderr, "glasslog acl remove: there is no such ACL; see: glasslog acl list\n");
     return ExitCode::failed;
 }
 
-void add_acl_command(CLI::App& acl, const std::string& command, const char* about, Action& action) {
-    CLI::App* verb = acl.add_subcommand(command, about);
+void add_acl_subcommand(CLI::App& acl,
+                        const std::string& subcommand,
+                        const char* about,
+                        Action& action) {
+    CLI::App* command = acl.add_subcommand(subcommand, about);
     auto flags = std::make_shared<AclFlags>();
     auto* users =
-        verb->add_option("--user NAME", flags->users, "User, or '*' for all; can be repeated");
-    verb->add_option("--topic NAME", flags->topics, "Topic, or '*' for all; can be repeated");
-    verb->add_option("--group NAME", flags->groups, "The same for groups");
-    verb->add_option("--transactional-id ID",
-                     flags->transactional_ids,
-                     "The same for transactional ids");
-    verb->add_flag("--cluster", flags->has_cluster, "The cluster");
-    if (command != "list") {
+        command->add_option("--user NAME", flags->users, "User, or '*' for all; can be repeated");
+    command->add_option("--topic NAME", flags->topics, "Topic, or '*' for all; can be repeated");
+    command->add_option("--group NAME", flags->groups, "The same for groups");
+    command->add_option("--transactional-id ID",
+                        flags->transactional_ids,
+                        "The same for transactional ids");
+    command->add_flag("--cluster", flags->has_cluster, "The cluster");
+    if (subcommand != "list") {
         users->required();
-        verb->add_flag("--prefixed",
-                       flags->is_prefixed,
-                       "All names that begin with the given ones");
-        verb->add_option("--operation NAME",
-                         flags->operations,
-                         "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, "
-                         "AlterConfigs, ClusterAction, IdempotentWrite or All; can be repeated");
-        verb->add_flag("--producer",
-                       flags->is_for_producer,
-                       "Write on topics and transactional ids");
-        verb->add_flag("--consumer", flags->is_for_consumer, "Read on topics and groups");
-        verb->add_flag("--deny", flags->denies, "Deny the operations, whatever other ACLs allow");
-        verb->add_option("--host IP", flags->host, "Only for clients with this address");
+        command->add_flag("--prefixed",
+                          flags->is_prefixed,
+                          "All names that begin with the given ones");
+        command->add_option("--operation NAME",
+                            flags->operations,
+                            "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, "
+                            "AlterConfigs, ClusterAction, IdempotentWrite or All; can be repeated");
+        command->add_flag("--producer",
+                          flags->is_for_producer,
+                          "Write on topics and transactional ids");
+        command->add_flag("--consumer", flags->is_for_consumer, "Read on topics and groups");
+        command->add_flag("--deny",
+                          flags->denies,
+                          "Deny the operations, whatever other ACLs allow");
+        command->add_option("--host IP", flags->host, "Only for clients with this address");
     }
-    verb->add_flag("--json", flags->is_json, "Print a JSON array");
-    add_client_flags(*verb, flags->client);
-    verb->callback([flags, command, &action] {
-        action = [flags, command] { return run_acl(command, *flags); };
+    command->add_flag("--json", flags->is_json, "Print a JSON array");
+    add_client_flags(*command, flags->client);
+    command->callback([flags, subcommand, &action] {
+        action = [flags, subcommand] { return run_acl(subcommand, *flags); };
     });
 }
 
 }  // namespace
 
-void add_acl_verb(CLI::App& app, Action& action) {
+void add_acl_command(CLI::App& app, Action& action) {
     CLI::App* acl = app.add_subcommand("acl", "Grant, list and revoke the rights of users");
     acl->require_subcommand(1);
     acl->footer(
@@ -216,15 +225,15 @@ void add_acl_verb(CLI::App& app, Action& action) {
         "  glasslog acl add --user bob --consumer --topic orders --group billing\n"
         "  glasslog acl add --user '*' --deny --operation All --topic pay --prefixed\n"
         "  glasslog acl list --topic payroll --command-config admin.properties");
-    add_acl_command(*acl, "add", "Add ACLs", action);
-    add_acl_command(*acl,
-                    "list",
-                    "List all ACLs, or those that apply to a user or resource",
-                    action);
-    add_acl_command(*acl,
-                    "remove",
-                    "Remove the ACLs that 'add' creates with the same options",
-                    action);
+    add_acl_subcommand(*acl, "add", "Add ACLs", action);
+    add_acl_subcommand(*acl,
+                       "list",
+                       "List all ACLs, or those that apply to a user or resource",
+                       action);
+    add_acl_subcommand(*acl,
+                       "remove",
+                       "Remove the ACLs that 'add' creates with the same options",
+                       action);
 }
 
 }  // namespace glasslog::cli

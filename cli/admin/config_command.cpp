@@ -104,8 +104,8 @@ Expected<void, InputError> check_quotas(const SettingChanges& changes) {
 
 class SettingsCommand {
 public:
-    SettingsCommand(std::string verb, const SettingsFlags& flags, SessionConfig config)
-        : verb_(std::move(verb)),
+    SettingsCommand(std::string command, const SettingsFlags& flags, SessionConfig config)
+        : command_(std::move(command)),
           flags_(flags),
           session_(std::move(config)),
           admin_(session_.runtime(), session_.config()),
@@ -113,7 +113,7 @@ public:
 
     ExitCode describe() {
         const auto settings = read_settings();
-        if (!settings) return fail(verb_, settings.error(), flags_.client);
+        if (!settings) return fail(command_, settings.error(), flags_.client);
         Json json = Json::array();
         TextRows rows{{"KEY", "SOURCE", "VALUE"}};
         for (const auto& [key, shown] : *settings) {
@@ -129,10 +129,10 @@ public:
 
     ExitCode set() {
         const auto values = parse_key_values(flags_.settings, "settings");
-        if (!values) return complain(verb_, values.error());
+        if (!values) return complain(command_, values.error());
         const SettingChanges changes(values->begin(), values->end());
         if (const ExitCode code = apply(changes); code != ExitCode::done) return code;
-        if (!is_quota()) warn_of_ignored(verb_, resource_type(), *values);
+        if (!is_quota()) warn_of_ignored(command_, resource_type(), *values);
         for (const auto& [key, value] : changes)
             fmt::print("set {}\n", key);
         return ExitCode::done;
@@ -141,7 +141,7 @@ public:
     // Brokers accept the removal of any key, so a mistyped name shows only in what was set before.
     ExitCode unset() {
         const auto before = read_settings();
-        if (!before) return fail(verb_, before.error(), flags_.client);
+        if (!before) return fail(command_, before.error(), flags_.client);
         SettingChanges changes;
         for (const std::string& key : flags_.settings)
             changes.try_emplace(key);
@@ -158,7 +158,7 @@ public:
             }
             fmt::print(stderr,
                        "glasslog {}: {} was not set for {}; {}{}\n",
-                       verb_,
+                       command_,
                        key,
                        subject_text(),
                        own.empty() ? "nothing was set" : "these were: ",
@@ -273,29 +273,29 @@ private:
     ExitCode apply(const SettingChanges& changes) {
         if (is_quota()) {
             if (const auto valid = check_quotas(changes); !valid)
-                return complain(verb_, valid.error());
+                return complain(command_, valid.error());
         }
         const auto written = is_quota() ? write_quotas(changes) : write_configs(changes);
         if (written) return ExitCode::done;
-        const ExitCode code = fail(verb_, written.error(), flags_.client);
+        const ExitCode code = fail(command_, written.error(), flags_.client);
         if (written.error().code == protocol::WireError::invalid_config)
             fmt::print(stderr, "  see all keys and their values with: describe --all\n");
         return code;
     }
 
-    std::string verb_;
+    std::string command_;
     const SettingsFlags& flags_;
     Session session_;
     client::Admin admin_;
     client::Retries retries_;
 };
 
-// Adds the common options, and connects the verb to its function.
-void finish_config_verb(CLI::App& verb,
-                        const std::shared_ptr<SettingsFlags>& flags,
-                        ExitCode (SettingsCommand::*work)(),
-                        Action& action) {
-    CLI::App* subject = verb.add_option_group("Subject")->require_option(1, 1);
+// Adds the common options, and connects the command to its function.
+void finish_config_command(CLI::App& command,
+                           const std::shared_ptr<SettingsFlags>& flags,
+                           ExitCode (SettingsCommand::*work)(),
+                           Action& action) {
+    CLI::App* subject = command.add_option_group("Subject")->require_option(1, 1);
     subject->add_option("--topic NAME", flags->topic, "A topic");
     subject->add_option("--broker ID", flags->broker, "A broker")->check(CLI::NonNegativeNumber);
     subject->add_flag("--all-brokers", flags->is_for_all_brokers, "The defaults for all brokers");
@@ -309,19 +309,19 @@ void finish_config_verb(CLI::App& verb,
                       "The default quotas of each client id");
     subject->add_option("--user NAME", flags->user, "The quotas of a user");
     subject->add_flag("--all-users", flags->is_for_all_users, "The default quotas of each user");
-    add_client_flags(verb, flags->client);
-    const Action chosen = [flags, work, path = fmt::format("config {}", verb.get_name())] {
+    add_client_flags(command, flags->client);
+    const Action chosen = [flags, work, path = fmt::format("config {}", command.get_name())] {
         auto config = cluster_config(flags->client);
         if (!config) return complain(path, config.error());
-        SettingsCommand command(path, *flags, std::move(*config));
-        return (command.*work)();
+        SettingsCommand runner(path, *flags, std::move(*config));
+        return (runner.*work)();
     };
-    verb.callback([chosen, &action] { action = chosen; });
+    command.callback([chosen, &action] { action = chosen; });
 }
 
 }  // namespace
 
-void add_config_verb(CLI::App& app, Action& action) {
+void add_config_command(CLI::App& app, Action& action) {
     CLI::App* config = app.add_subcommand("config", "Show and change settings and client quotas");
     config->require_subcommand(1);
     config->footer(
@@ -331,28 +331,30 @@ void add_config_verb(CLI::App& app, Action& action) {
         "  glasslog config unset --topic orders retention.ms");
     auto flags = std::make_shared<SettingsFlags>();
 
-    CLI::App* verb = config->add_subcommand("describe", "Show settings, and where they were set");
-    verb->add_flag("--all", flags->shows_defaults, "Include settings that have their default");
-    verb->add_flag("--json", flags->is_json, "Print a JSON array");
-    finish_config_verb(*verb, flags, &SettingsCommand::describe, action);
-    verb->footer("Examples:\n  glasslog config describe --broker 1 --all");
+    CLI::App* command =
+        config->add_subcommand("describe", "Show settings, and where they were set");
+    command->add_flag("--all", flags->shows_defaults, "Include settings that have their default");
+    command->add_flag("--json", flags->is_json, "Print a JSON array");
+    finish_config_command(*command, flags, &SettingsCommand::describe, action);
+    command->footer("Examples:\n  glasslog config describe --broker 1 --all");
 
-    verb = config->add_subcommand("set", "Change settings while the cluster runs");
-    verb->add_option("settings", flags->settings, "KEY=VALUE; all are set, or none")->required();
-    finish_config_verb(*verb, flags, &SettingsCommand::set, action);
-    verb->footer(
+    command = config->add_subcommand("set", "Change settings while the cluster runs");
+    command->add_option("settings", flags->settings, "KEY=VALUE; all are set, or none")->required();
+    finish_config_command(*command, flags, &SettingsCommand::set, action);
+    command->footer(
         "Examples:\n"
         "  glasslog config set --all-brokers log.retention.ms=86400000\n"
         "  glasslog config set --group billing consumer.session.timeout.ms=50000\n"
         "  glasslog config set --client importer producer_byte_rate=1048576");
 
-    verb = config->add_subcommand("unset", "Return settings to their defaults");
-    verb->add_option("keys",
+    command = config->add_subcommand("unset", "Return settings to their defaults");
+    command
+        ->add_option("keys",
                      flags->settings,
                      "Names of the settings; exit code 1 if one was not set")
         ->required();
-    finish_config_verb(*verb, flags, &SettingsCommand::unset, action);
-    verb->footer("Examples:\n  glasslog config unset --client importer producer_byte_rate");
+    finish_config_command(*command, flags, &SettingsCommand::unset, action);
+    command->footer("Examples:\n  glasslog config unset --client importer producer_byte_rate");
 }
 
 }  // namespace glasslog::cli

@@ -45,17 +45,17 @@ void print_users(const client::ScramUsers& users, const UserFlags& flags) {
 }
 
 // A request can change only one mechanism of a user.
-Expected<void, client::ClientError> manage_users(const std::string& command,
+Expected<void, client::ClientError> manage_users(const std::string& subcommand,
                                                  const UserFlags& flags,
                                                  const Secret& password,
                                                  Session& session) {
     client::Cluster cluster(session.runtime(), session.config());
     client::Retries retries(cluster);
     std::vector<std::string> mechanisms{"SCRAM-SHA-256", "SCRAM-SHA-512"};
-    if (command != "add") {
+    if (subcommand != "add") {
         auto users = TRY(session.wait<client::ScramUsers>(
             [&](auto done) { client::describe_users(retries, std::move(done)); }));
-        if (command == "list") {
+        if (subcommand == "list") {
             print_users(users, flags);
             return {};
         }
@@ -73,52 +73,53 @@ Expected<void, client::ClientError> manage_users(const std::string& command,
                                std::move(done));
         }));
         fmt::print("{} {} for {}\n",
-                   command == "add" ? "set the password of" : "removed",
+                   subcommand == "add" ? "set the password of" : "removed",
                    flags.name,
                    mechanism);
     }
     return {};
 }
 
-ExitCode run_user(const std::string& command, const UserFlags& flags) {
-    const std::string verb = "user " + command;
+ExitCode run_user(const std::string& subcommand, const UserFlags& flags) {
+    const std::string command = "user " + subcommand;
     auto config = cluster_config(flags.client);
-    if (!config) return complain(verb, config.error());
-    const auto password = command == "add" ? password_of(flags) : Secret();
-    if (!password) return complain(verb, password.error());
+    if (!config) return complain(command, config.error());
+    const auto password = subcommand == "add" ? password_of(flags) : Secret();
+    if (!password) return complain(command, password.error());
     Session session(std::move(*config));
-    const auto done = manage_users(command, flags, *password, session);
-    return done ? ExitCode::done : fail(verb, done.error(), flags.client);
+    const auto done = manage_users(subcommand, flags, *password, session);
+    return done ? ExitCode::done : fail(command, done.error(), flags.client);
 }
 
-void add_user_command(CLI::App& user,
-                      const std::string& command,
-                      const char* about,
-                      Action& action) {
-    CLI::App* verb = user.add_subcommand(command, about);
+void add_user_subcommand(CLI::App& user,
+                         const std::string& subcommand,
+                         const char* about,
+                         Action& action) {
+    CLI::App* command = user.add_subcommand(subcommand, about);
     auto flags = std::make_shared<UserFlags>();
-    if (command == "list") {
-        verb->add_flag("--json", flags->is_json, "Print a JSON array");
+    if (subcommand == "list") {
+        command->add_flag("--json", flags->is_json, "Print a JSON array");
     } else {
-        verb->add_option("name", flags->name, "Name of the user")->required();
-        verb->add_option("--mechanism NAME",
+        command->add_option("name", flags->name, "Name of the user")->required();
+        command
+            ->add_option("--mechanism NAME",
                          flags->mechanism,
                          "SCRAM-SHA-256 or SCRAM-SHA-512 (default: both)")
             ->check(CLI::IsMember({"SCRAM-SHA-256", "SCRAM-SHA-512"}));
     }
-    if (command == "add")
-        verb->add_option("--password-file FILE",
-                         flags->password_file,
-                         "File with the password in its first line (default: standard input)");
-    add_client_flags(*verb, flags->client);
-    verb->callback([flags, command, &action] {
-        action = [flags, command] { return run_user(command, *flags); };
+    if (subcommand == "add")
+        command->add_option("--password-file FILE",
+                            flags->password_file,
+                            "File with the password in its first line (default: standard input)");
+    add_client_flags(*command, flags->client);
+    command->callback([flags, subcommand, &action] {
+        action = [flags, subcommand] { return run_user(subcommand, *flags); };
     });
 }
 
 }  // namespace
 
-void add_user_verb(CLI::App& app, Action& action) {
+void add_user_command(CLI::App& app, Action& action) {
     CLI::App* user =
         app.add_subcommand("user", "Add, list and remove users with a password (SCRAM)");
     user->require_subcommand(1);
@@ -128,9 +129,9 @@ void add_user_verb(CLI::App& app, Action& action) {
         "  glasslog user add alice\n"
         "  glasslog user add bob --password-file bob.txt --command-config admin.properties\n"
         "  glasslog user list");
-    add_user_command(*user, "add", "Add a user, or change the password", action);
-    add_user_command(*user, "list", "List the users", action);
-    add_user_command(*user, "remove", "Remove a user; open connections and ACLs stay", action);
+    add_user_subcommand(*user, "add", "Add a user, or change the password", action);
+    add_user_subcommand(*user, "list", "List the users", action);
+    add_user_subcommand(*user, "remove", "Remove a user; open connections and ACLs stay", action);
 }
 
 }  // namespace glasslog::cli

@@ -123,29 +123,30 @@ ExitCode run(const OffsetsFlags& flags) {
 
 }  // namespace
 
-void add_offsets_verb(CLI::App& app, Action& action) {
-    CLI::App* verb =
+void add_offsets_command(CLI::App& app, Action& action) {
+    CLI::App* command =
         app.add_subcommand("offsets", "Show the first and the next offset of each partition");
     auto flags = std::make_shared<OffsetsFlags>();
-    verb->add_option("topic,--topic", flags->topic, "Name of the topic (or --topic NAME)")
+    command->add_option("topic,--topic", flags->topic, "Name of the topic (or --topic NAME)")
         ->required();
-    verb->add_option("--partition N", flags->partition, "Only this partition")
+    command->add_option("--partition N", flags->partition, "Only this partition")
         ->check(CLI::NonNegativeNumber);
-    verb->add_option("--time MS",
+    command
+        ->add_option("--time MS",
                      flags->time_ms,
                      "Also show the offset of the first record at or after this time, in "
                      "milliseconds since 1970 UTC; -1 if no record is that recent")
         ->check(CLI::NonNegativeNumber);
-    verb->add_flag("--json", flags->is_json, "Print a JSON array");
-    add_client_flags(*verb, flags->client);
-    verb->footer(
+    command->add_flag("--json", flags->is_json, "Print a JSON array");
+    add_client_flags(*command, flags->client);
+    command->footer(
         "LAST STABLE is where read_committed stops: the start of the first open\n"
         "transaction, or else LATEST. LATEST minus EARLIEST can exceed the number of\n"
         "records: markers of transactions have offsets, and compaction leaves gaps.\n"
         "Examples:\n"
         "  glasslog offsets orders\n"
         "  glasslog offsets orders --time 1767225600000 --json");
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -459,12 +459,12 @@ ExitCode run(const ProduceFlags& flags) {
     return production.run();
 }
 
-void add_transactional_flags(CLI::App& verb, ProduceFlags& flags) {
-    add_transaction_flags(verb,
+void add_transactional_flags(CLI::App& command, ProduceFlags& flags) {
+    add_transaction_flags(command,
                           flags.transaction,
                           "Commit after every N records (default: only at the end of input). An "
                           "error or Ctrl-C aborts the open transaction");
-    verb.add_flag("--abort", flags.aborts, "Abort each transaction after writing its records");
+    command.add_flag("--abort", flags.aborts, "Abort each transaction after writing its records");
 }
 
 constexpr const char* produce_examples =
@@ -478,69 +478,78 @@ constexpr const char* produce_examples =
 
 }  // namespace
 
-void add_produce_verb(CLI::App& app, Action& action) {
-    CLI::App* verb = app.add_subcommand("produce", "Send each line of standard input as a record");
+void add_produce_command(CLI::App& app, Action& action) {
+    CLI::App* command =
+        app.add_subcommand("produce", "Send each line of standard input as a record");
     auto flags = std::make_shared<ProduceFlags>();
-    verb->add_option("topic,--topic", flags->topic, "Name of the topic (or --topic NAME)")
+    command->add_option("topic,--topic", flags->topic, "Name of the topic (or --topic NAME)")
         ->required();
-    verb->add_option("--key-separator TEXT",
-                     flags->key_separator,
-                     "Separates key and value in a line; without it records have no key");
-    verb->add_option(
+    command->add_option("--key-separator TEXT",
+                        flags->key_separator,
+                        "Separates key and value in a line; without it records have no key");
+    command->add_option(
         "--null-marker TEXT",
         flags->null_marker,
         "A value with this text is sent as null: in a compacted topic, it deletes its key");
-    verb->add_option("--header NAME=VALUE",
-                     flags->headers,
-                     "Header added to every record; can be repeated");
-    verb->add_option(
+    command->add_option("--header NAME=VALUE",
+                        flags->headers,
+                        "Header added to every record; can be repeated");
+    command
+        ->add_option(
             "--partition N",
             flags->partition,
             "Partition for all records (default: chosen by key, as in Kafka's Java client)")
         ->check(CLI::NonNegativeNumber);
-    verb->add_option("--acks all|1|0",
+    command
+        ->add_option("--acks all|1|0",
                      flags->acks,
                      "Acknowledgement to wait for: all in-sync replicas, only the leader, or none")
         ->capture_default_str()
         ->check(CLI::IsMember({"all", "-1", "1", "0"}));
-    verb->add_option("--compression,-z CODEC",
+    command
+        ->add_option("--compression,-z CODEC",
                      flags->compression,
                      "Compression of batches: none, gzip, snappy, lz4 or zstd")
         ->capture_default_str()
         ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}));
     auto* yes =
-        verb->add_flag("--idempotent",
-                       flags->is_idempotent,
-                       "Prevent duplicated and reordered records (default with --acks all)");
-    verb->add_flag("--no-idempotent",
+        command->add_flag("--idempotent",
+                          flags->is_idempotent,
+                          "Prevent duplicated and reordered records (default with --acks all)");
+    command
+        ->add_flag("--no-idempotent",
                    flags->is_plain,
                    "Send without producer id and sequence numbers")
         ->excludes(yes);
-    verb->add_option("--batch-bytes N",
+    command
+        ->add_option("--batch-bytes N",
                      flags->batch_bytes,
                      "Largest batch in bytes, before compression")
         ->capture_default_str()
         ->check(CLI::Range(1, 64 * 1024 * 1024));
-    verb->add_option("--linger MS",
+    command
+        ->add_option("--linger MS",
                      flags->linger_ms,
                      "Time that a batch waits for more records, in milliseconds")
         ->capture_default_str()
         ->check(CLI::Range(0, 60'000));
-    verb->add_option("--delivery-timeout MS",
+    command
+        ->add_option("--delivery-timeout MS",
                      flags->delivery_timeout_ms,
                      "Time limit to deliver a record, including retries, in milliseconds")
         ->capture_default_str()
         ->check(CLI::Range(1, 86'400'000));
-    add_transactional_flags(*verb, *flags);
-    add_schema_flags(*verb, flags->schemas);
-    verb->add_flag("--json",
-                   flags->is_json,
-                   "Print line number, partition and offset of each acknowledged record as a JSON "
-                   "object");
-    verb->add_flag("--quiet,-q", flags->is_quiet, "Do not print a summary");
-    add_client_flags(*verb, flags->client);
-    verb->footer(produce_examples);
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    add_transactional_flags(*command, *flags);
+    add_schema_flags(*command, flags->schemas);
+    command->add_flag(
+        "--json",
+        flags->is_json,
+        "Print line number, partition and offset of each acknowledged record as a JSON "
+        "object");
+    command->add_flag("--quiet,-q", flags->is_quiet, "Do not print a summary");
+    add_client_flags(*command, flags->client);
+    command->footer(produce_examples);
+    command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -1,6 +1,6 @@
 #pragma once
 
-// Exit codes of all verbs.
+// Exit codes of all commands.
 
 namespace glasslog::cli {
 

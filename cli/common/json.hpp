@@ -1,6 +1,6 @@
 #pragma once
 
-// JSON output of the verbs. Keys keep their order; bytes that are not UTF-8 are printed as hex.
+// JSON output of the commands. Keys keep their order; bytes that are not UTF-8 are printed as hex.
 
 #include "core/base/bytes.hpp"
 

@@ -35,12 +35,12 @@ Expected<std::map<std::string, std::string>, InputError> parse_key_values(
     return configs;
 }
 
-void warn_of_ignored(const std::string& verb,
+void warn_of_ignored(const std::string& command,
                      protocol::ConfigResourceType type,
                      const std::map<std::string, std::string>& settings) {
     for (const auto& [key, value] : settings) {
         if (const auto warning = dynamic_setting_warning(type, key))
-            fmt::print(stderr, "glasslog {}: warning: {}\n", verb, *warning);
+            fmt::print(stderr, "glasslog {}: warning: {}\n", command, *warning);
     }
 }
 

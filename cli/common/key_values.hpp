@@ -17,7 +17,7 @@ Expected<std::map<std::string, std::string>, InputError> parse_key_values(
     const std::vector<std::string>& texts, const std::string& where);
 
 // Prints a warning for each setting that Glasslog accepts but does not apply.
-void warn_of_ignored(const std::string& verb,
+void warn_of_ignored(const std::string& command,
                      protocol::ConfigResourceType type,
                      const std::map<std::string, std::string>& settings);
 

@@ -15,12 +15,12 @@ InputError unreadable(const IoError& error, const std::string& expected) {
     return InputError{error.subject, what, expected, {}};
 }
 
-ExitCode complain(const std::string& verb, const InputError& error) {
-    return complain(verb, error.text());
+ExitCode complain(const std::string& command, const InputError& error) {
+    return complain(command, error.text());
 }
 
-ExitCode complain(const std::string& verb, const std::string& text) {
-    fmt::print(stderr, "glasslog {}: {}\n", verb, text);
+ExitCode complain(const std::string& command, const std::string& text) {
+    fmt::print(stderr, "glasslog {}: {}\n", command, text);
     return ExitCode::unusable;
 }
 

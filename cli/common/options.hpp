@@ -1,8 +1,8 @@
 #pragma once
 
-// Command-line options for the verbs: the part of CLI11 that they need, under CLI11's names. Only
-// options.cpp includes CLI11 itself, because every file that does takes six seconds to compile.
-// Help texts are wrapped at 80 columns and end with the default value, if there is one.
+// Command-line options for the commands: the part of CLI11 that they need, under CLI11's names.
+// Only options.cpp includes CLI11 itself, because every file that does takes six seconds to
+// compile. Help texts are wrapped at 80 columns and end with the default value, if there is one.
 
 #include <cstdint>
 #include <functional>

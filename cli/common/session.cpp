@@ -81,7 +81,7 @@ std::string connection_advice(const client::ClientError& error, const ClientFlag
         flags.bootstrap);
 }
 
-std::string advice(const std::string& verb,
+std::string advice(const std::string& command,
                    const client::ClientError& error,
                    const ClientFlags& flags) {
     using protocol::WireError;
@@ -98,7 +98,7 @@ std::string advice(const std::string& verb,
     if (error.code == WireError::throttling_quota_exceeded)
         return "see the quotas with: glasslog config describe --client ID";
     if (error.cause == client::Cause::timed_out) {
-        if (verb == "produce") {
+        if (command == "produce") {
             return "restart the nodes that are down, or allow more time with --delivery-timeout MS";
         }
         return "allow more time with --request-timeout MS";
@@ -126,20 +126,24 @@ std::string advice(const std::string& verb,
 
 }  // namespace
 
-void add_client_flags(CLI::App& verb, ClientFlags& flags) {
-    verb.add_option("--bootstrap-server,-b HOST:PORT,...",
+void add_client_flags(CLI::App& command, ClientFlags& flags) {
+    command
+        .add_option("--bootstrap-server,-b HOST:PORT,...",
                     flags.bootstrap,
                     "One or more brokers of the cluster")
         ->capture_default_str();
-    verb.add_option("--request-timeout MS",
+    command
+        .add_option("--request-timeout MS",
                     flags.timeout_ms,
                     "Time limit for each request, including retries, in milliseconds")
         ->capture_default_str()
         ->check(CLI::Range(1, 3'600'000));
-    verb.add_option("--client-id ID", flags.client_id, "Name of this client, for quotas and logs");
-    verb.add_option("--command-config FILE",
-                    flags.properties_file,
-                    "Kafka's client settings for TLS and SASL; see docs/how-to/secure.md");
+    command.add_option("--client-id ID",
+                       flags.client_id,
+                       "Name of this client, for quotas and logs");
+    command.add_option("--command-config FILE",
+                       flags.properties_file,
+                       "Kafka's client settings for TLS and SASL; see docs/how-to/secure.md");
 }
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {
@@ -186,14 +190,14 @@ bool Session::pause(Duration time) {
     return node_.run_until([&is_over] { return is_over; });
 }
 
-void ThrottleNotice::check(std::string_view verb, const client::Cluster& cluster) {
+void ThrottleNotice::check(std::string_view command, const client::Cluster& cluster) {
     if (is_printed_) return;
     for (const auto& [node, endpoint] : cluster.view().brokers()) {
         if (cluster.throttled_until(node) == Instant()) continue;
         fmt::print(stderr,
                    "glasslog {0}: node {1} throttles this client, which is over its quota; see: "
                    "glasslog config describe --client {2}, or --user NAME\n",
-                   verb,
+                   command,
                    node,
                    cluster.config().client_id);
         is_printed_ = true;
@@ -201,10 +205,12 @@ void ThrottleNotice::check(std::string_view verb, const client::Cluster& cluster
     }
 }
 
-ExitCode fail(const std::string& verb, const client::ClientError& error, const ClientFlags& flags) {
+ExitCode fail(const std::string& command,
+              const client::ClientError& error,
+              const ClientFlags& flags) {
     if (error.cause == client::Cause::closed) return ExitCode::interrupted;
-    fmt::print(stderr, "glasslog {}: {}\n", verb, error.text());
-    const std::string hint = advice(verb, error, flags);
+    fmt::print(stderr, "glasslog {}: {}\n", command, error.text());
+    const std::string hint = advice(command, error, flags);
     if (!hint.empty()) fmt::print(stderr, "  {}\n", hint);
     return ExitCode::failed;
 }

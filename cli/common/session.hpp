@@ -1,6 +1,6 @@
 #pragma once
 
-// Shared by the verbs that are Kafka clients: connection options, an event loop, error messages.
+// Shared by the commands that are Kafka clients: connection options, an event loop, error messages.
 
 #include "cli/common/dialing.hpp"
 #include "cli/common/messages.hpp"
@@ -30,7 +30,7 @@ struct SessionConfig : client::ClusterConfig {
 };
 
 // --bootstrap-server, --request-timeout, --client-id and --command-config.
-void add_client_flags(CLI::App& verb, ClientFlags& flags);
+void add_client_flags(CLI::App& command, ClientFlags& flags);
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags);
 
@@ -70,13 +70,15 @@ private:
 // Prints one line to standard error when a broker has throttled the client for the first time.
 class ThrottleNotice {
 public:
-    void check(std::string_view verb, const client::Cluster& cluster);
+    void check(std::string_view command, const client::Cluster& cluster);
 
 private:
     bool is_printed_ = false;
 };
 
 // Prints to standard error what failed, why, and what to do.
-ExitCode fail(const std::string& verb, const client::ClientError& error, const ClientFlags& flags);
+ExitCode fail(const std::string& command,
+              const client::ClientError& error,
+              const ClientFlags& flags);
 
 }  // namespace glasslog::cli

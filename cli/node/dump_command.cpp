@@ -210,23 +210,23 @@ ExitCode run(const DumpFlags& flags) {
 
 }  // namespace
 
-void add_dump_verb(CLI::App& app, Action& action) {
-    CLI::App* verb =
+void add_dump_command(CLI::App& app, Action& action) {
+    CLI::App* command =
         app.add_subcommand("dump",
                            "Print segments, indexes, snapshots, checkpoints and metadata files");
     auto flags = std::make_shared<DumpFlags>();
-    verb->add_option("path", flags->paths, "Files, or directories with their subdirectories")
+    command->add_option("path", flags->paths, "Files, or directories with their subdirectories")
         ->required();
-    verb->add_flag("--records,--deep-iteration",
-                   flags->shows_records,
-                   "Print the records of each batch");
-    verb->footer(
+    command->add_flag("--records,--deep-iteration",
+                      flags->shows_records,
+                      "Print the records of each batch");
+    command->footer(
         "Examples:\n"
         "  glasslog dump /tmp/glasslog/orders-0\n"
         "  glasslog dump --records /tmp/glasslog/orders-0/00000000000000000000.log\n"
         "  glasslog dump /tmp/glasslog/__cluster_metadata-0\n"
         "Exit codes: 0 no damage found, 1 a file is damaged or unreadable, 2 no such file.");
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 
 }  // namespace glasslog::cli

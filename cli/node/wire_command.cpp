@@ -178,7 +178,7 @@ ExitCode decode(const WireFlags& flags) {
 
 }  // namespace
 
-void add_wire_verb(CLI::App& app, Action& action) {
+void add_wire_command(CLI::App& app, Action& action) {
     CLI::App* wire =
         app.add_subcommand("wire", "Show supported Kafka APIs, and decode requests and responses");
     wire->require_subcommand(1);
@@ -188,36 +188,39 @@ void add_wire_verb(CLI::App& app, Action& action) {
         "  glasslog wire decode 0012000000000007000474657374");
     auto flags = std::make_shared<WireFlags>();
 
-    CLI::App* verb =
+    CLI::App* command =
         wire->add_subcommand("schema", "List the supported Kafka APIs and their versions");
-    verb->add_flag(
+    command->add_flag(
         "--json",
         flags->is_json,
         "Print every message with its fields, in the format of Kafka's message definitions");
-    verb->footer("Examples:\n  glasslog wire schema\n  glasslog wire schema --json > ours.json");
-    verb->callback([flags, &action] { action = [flags] { return schema(*flags); }; });
+    command->footer("Examples:\n  glasslog wire schema\n  glasslog wire schema --json > ours.json");
+    command->callback([flags, &action] { action = [flags] { return schema(*flags); }; });
 
-    verb = wire->add_subcommand("decode", "Print a request or response as JSON");
-    verb->add_option("hex",
+    command = wire->add_subcommand("decode", "Print a request or response as JSON");
+    command
+        ->add_option("hex",
                      flags->hex,
                      "The bytes in hexadecimal; - reads them from standard input")
         ->required();
-    verb->add_flag("--response",
-                   flags->is_response,
-                   "The bytes are a response (default: a request)");
-    verb->add_option("--api-key N", flags->api_key, "API key; required with --response and --body");
-    verb->add_option("--api-version N",
-                     flags->version,
-                     "Version; required with --response and --body");
-    verb->add_flag("--body", flags->is_body, "The bytes have no request or response header");
-    verb->add_flag("--length",
-                   flags->has_length,
-                   "The bytes start with the four-byte length field");
-    verb->footer(
+    command->add_flag("--response",
+                      flags->is_response,
+                      "The bytes are a response (default: a request)");
+    command->add_option("--api-key N",
+                        flags->api_key,
+                        "API key; required with --response and --body");
+    command->add_option("--api-version N",
+                        flags->version,
+                        "Version; required with --response and --body");
+    command->add_flag("--body", flags->is_body, "The bytes have no request or response header");
+    command->add_flag("--length",
+                      flags->has_length,
+                      "The bytes start with the four-byte length field");
+    command->footer(
         "Examples:\n"
         "  glasslog wire decode 0012000000000007000474657374\n"
         "  glasslog wire decode --response --api-key 18 --api-version 0 - < answer.hex");
-    verb->callback([flags, &action] { action = [flags] { return decode(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return decode(*flags); }; });
 }
 
 }  // namespace glasslog::cli

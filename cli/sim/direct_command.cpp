@@ -264,7 +264,7 @@ ExitCode run_direct(const DirectFlags& flags) {
 
 }  // namespace
 
-void add_direct_verb(CLI::App& sim, Action& action) {
+void add_direct_command(CLI::App& sim, Action& action) {
     CLI::App* verb =
         sim.add_subcommand("direct",
                            "Run only the Raft state machines, and check their safety properties");

@@ -122,24 +122,25 @@ ExitCode run_elections(const ElectionFlags& flags) {
 
 }  // namespace
 
-void add_elections_verb(CLI::App& sim, Action& action) {
-    CLI::App* verb = sim.add_subcommand("elections", "Plot how long leader elections take");
+void add_elections_command(CLI::App& sim, Action& action) {
+    CLI::App* command = sim.add_subcommand("elections", "Plot how long leader elections take");
     auto flags = std::make_shared<ElectionFlags>();
-    verb->add_option("--count N", flags->count, "Number of elections (default: 10000)")
+    command->add_option("--count N", flags->count, "Number of elections (default: 10000)")
         ->check(CLI::Range(1, 1'000'000));
-    verb->add_option("--voters N", flags->voters, "Number of voters (default: 5)")
+    command->add_option("--voters N", flags->voters, "Number of voters (default: 5)")
         ->check(CLI::Range(1, 9));
-    verb->add_option("--loss PERCENT", flags->loss_percent, "Messages that are lost (default: 30)")
+    command
+        ->add_option("--loss PERCENT", flags->loss_percent, "Messages that are lost (default: 30)")
         ->check(CLI::Range(0, 80));
-    verb->add_option("--seed N", flags->seed, "Random seed (default: 1)");
-    verb->add_flag("--crash", flags->is_crash, "Let each leader crash instead of resigning");
-    verb->add_flag("--json", flags->is_json, "Print a JSON object for each election");
-    verb->footer(
+    command->add_option("--seed N", flags->seed, "Random seed (default: 1)");
+    command->add_flag("--crash", flags->is_crash, "Let each leader crash instead of resigning");
+    command->add_flag("--json", flags->is_json, "Print a JSON object for each election");
+    command->footer(
         "Examples:\n"
         "  glasslog sim elections\n"
         "  glasslog sim elections --crash --voters 3 --loss 0\n"
         "  glasslog sim elections --json --count 100000 > elections.jsonl");
-    verb->callback([flags, &action] { action = [flags] { return run_elections(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_elections(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -67,21 +67,24 @@ ExitCode list_lessons(const LessonsFlags& flags) {
 
 }  // namespace
 
-void add_lessons_verb(CLI::App& sim, Action& action) {
+void add_lessons_command(CLI::App& sim, Action& action) {
     auto flags = std::make_shared<LessonsFlags>();
-    CLI::App* verb = sim.add_subcommand("lessons", "List the lessons in the order of the course");
-    verb->add_option("directory",
-                     flags->directory,
-                     "Directory of scenario files (default: the lessons of this program)");
-    verb->add_option("--lang LANGUAGE", flags->language, "Language of the titles: en or pt_BR")
+    CLI::App* command =
+        sim.add_subcommand("lessons", "List the lessons in the order of the course");
+    command->add_option("directory",
+                        flags->directory,
+                        "Directory of scenario files (default: the lessons of this program)");
+    command->add_option("--lang LANGUAGE", flags->language, "Language of the titles: en or pt_BR")
         ->check(CLI::IsMember({"en", "pt_BR"}));
-    verb->add_flag("--exercises", flags->lists_exercises, "List the exercises instead");
-    verb->add_flag("--json", flags->is_json, "Print a JSON array, with paths and both languages");
-    verb->footer(
+    command->add_flag("--exercises", flags->lists_exercises, "List the exercises instead");
+    command->add_flag("--json",
+                      flags->is_json,
+                      "Print a JSON array, with paths and both languages");
+    command->footer(
         "Examples:\n"
         "  glasslog sim lessons\n"
         "  glasslog sim lessons my-lessons --lang pt_BR");
-    verb->callback([flags, &action] { action = [flags] { return list_lessons(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return list_lessons(*flags); }; });
 }
 
 }  // namespace glasslog::cli

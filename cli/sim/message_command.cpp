@@ -119,20 +119,21 @@ ExitCode show_message(const MessageFlags& flags) {
 
 }  // namespace
 
-void add_message_verb(CLI::App& sim, Action& action) {
+void add_message_command(CLI::App& sim, Action& action) {
     auto flags = std::make_shared<MessageFlags>();
-    CLI::App* verb =
+    CLI::App* command =
         sim.add_subcommand("message", "Run a scenario again, and print one of its messages");
-    verb->add_option("scenario", flags->file, "Scenario file")->required();
-    verb->add_option("event", flags->event, "Id of a message_sent event in the trace of this seed")
+    command->add_option("scenario", flags->file, "Scenario file")->required();
+    command
+        ->add_option("event", flags->event, "Id of a message_sent event in the trace of this seed")
         ->required();
-    verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
-    verb->add_flag("--json", flags->is_json, "Print a JSON object");
-    verb->footer(
+    command->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    command->add_flag("--json", flags->is_json, "Print a JSON object");
+    command->footer(
         "Examples:\n"
         "  glasslog sim trace show my.trace --kind message_sent\n"
         "  glasslog sim message my.scenario --seed 7 1234");
-    verb->callback([flags, &action] { action = [flags] { return show_message(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return show_message(*flags); }; });
 }
 
 }  // namespace glasslog::cli

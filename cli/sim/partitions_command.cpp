@@ -42,7 +42,7 @@ void print_replicas(const partitions::World& world) {
 
 }  // namespace
 
-void add_partitions_verb(CLI::App& sim, Action& action) {
+void add_partitions_command(CLI::App& sim, Action& action) {
     CLI::App* verb = sim.add_subcommand(
         "partitions",
         "Run only the state machines of partitions and the controller, and check replication");

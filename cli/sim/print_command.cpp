@@ -76,19 +76,20 @@ ExitCode run_print(const std::string& path, bool is_json) {
 
 }  // namespace
 
-void add_print_verb(CLI::App& sim, Action& action) {
-    CLI::App* verb =
+void add_print_command(CLI::App& sim, Action& action) {
+    CLI::App* command =
         sim.add_subcommand("print", "Check a scenario, and print it with its defaults");
     auto path = std::make_shared<std::string>();
     auto is_json = std::make_shared<bool>();
-    verb->add_option("scenario", *path, "Scenario file, its JSON (*.json), or the name of a lesson")
+    command
+        ->add_option("scenario", *path, "Scenario file, its JSON (*.json), or the name of a lesson")
         ->required();
-    verb->add_flag("--json", *is_json, "Print the tree of its statements as JSON");
-    verb->footer(
+    command->add_flag("--json", *is_json, "Print the tree of its statements as JSON");
+    command->footer(
         "Examples:\n"
         "  glasslog sim print acks --json >acks.json\n"
         "  glasslog sim print acks.json >my.scenario");
-    verb->callback([=, &action] { action = [=] { return run_print(*path, *is_json); }; });
+    command->callback([=, &action] { action = [=] { return run_print(*path, *is_json); }; });
 }
 
 }  // namespace glasslog::cli

@@ -15,10 +15,10 @@ int simulator_main(int argc, char** argv, const sim::Extensions& extensions) {
     CLI::App app("Glasslog's simulator, with extensions.", program_name());
     app.require_subcommand(1)->footer(footer);
     app.set_version_flag("--version", version_text(GLASSLOG_VERSION));
-    CLI::App* verb = app.add_subcommand("sim", "Run, explore, shrink and replay scenarios");
-    verb->require_subcommand(1)->footer(footer);
+    CLI::App* command = app.add_subcommand("sim", "Run, explore, shrink and replay scenarios");
+    command->require_subcommand(1)->footer(footer);
     Action action;
-    add_testing_verbs(*verb, action, extensions);
+    add_testing_commands(*command, action, extensions);
     const auto [is_parsed, exit_code] = app.parse(argc, argv);
     if (!is_parsed) return exit_code == 0 ? 0 : static_cast<int>(ExitCode::unusable);
     return static_cast<int>(action());

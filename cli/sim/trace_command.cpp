@@ -207,12 +207,12 @@ ExitCode show(const TraceFlags& flags) {
 
 // A trace has no values of records, so its scenario runs again.
 ExitCode export_history(const std::vector<std::string>& paths) {
-    const std::string verb = "sim trace export";
-    if (paths.size() > 1) return complain(verb, "--jepsen: expected the trace of one scenario");
+    const std::string command = "sim trace export";
+    if (paths.size() > 1) return complain(command, "--jepsen: expected the trace of one scenario");
     const auto file = open_trace(paths.front());
-    if (!file) return complain(verb, file.error());
+    if (!file) return complain(command, file.error());
     const auto scenario = recorded_run(file->header, paths.front());
-    if (!scenario) return complain(verb, scenario.error());
+    if (!scenario) return complain(command, scenario.error());
     std::string lines;
     std::int64_t index = 0;
     sim::RunOptions options;
@@ -223,7 +223,8 @@ ExitCode export_history(const std::vector<std::string>& paths) {
     for (const trace::Event& event : file->events)
         recorded.add(event.time, event.node, event.kind, event.payload.view());
     if (sim::run_scenario(*scenario, scenario->seed, std::move(options)).hash != recorded.value()) {
-        complain(verb, "its scenario now runs differently; see how with: glasslog sim replay FILE");
+        complain(command,
+                 "its scenario now runs differently; see how with: glasslog sim replay FILE");
         return ExitCode::nondeterminism;
     }
     write_line(lines);
@@ -312,80 +313,86 @@ ExitCode compare(const TraceFlags& flags) {
 using SharedTraceFlags = std::shared_ptr<TraceFlags>;
 
 CLI::App* add_reader(CLI::App& parent, const char* name, const char* about, TraceFlags& flags) {
-    CLI::App* verb = parent.add_subcommand(name, about);
-    verb->add_option(
+    CLI::App* command = parent.add_subcommand(name, about);
+    command
+        ->add_option(
             "files",
             flags.files,
             "Trace files from sim run, broker or up; several files, or a directory, are joined")
         ->required();
-    return verb;
+    return command;
 }
 
 void add_show(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
-    CLI::App* verb = add_reader(trace, "show", "Print one line per event", *flags);
-    verb->add_option("--from TIME",
-                     flags->from,
-                     "Skip events before this time, for example 3s or 250ms");
-    verb->add_option("--to TIME", flags->to, "Skip events after this time");
-    verb->add_option("--node NODE", flags->node, "Only events of this node, by name or number");
-    verb->add_option("--kind KIND",
-                     flags->kind,
-                     "Only events of this kind, for example batch_appended");
-    verb->add_option("--partition TOPIC-N",
-                     flags->partition,
-                     "Only events of this partition, for example orders-0");
-    verb->footer(
+    CLI::App* command = add_reader(trace, "show", "Print one line per event", *flags);
+    command->add_option("--from TIME",
+                        flags->from,
+                        "Skip events before this time, for example 3s or 250ms");
+    command->add_option("--to TIME", flags->to, "Skip events after this time");
+    command->add_option("--node NODE", flags->node, "Only events of this node, by name or number");
+    command->add_option("--kind KIND",
+                        flags->kind,
+                        "Only events of this kind, for example batch_appended");
+    command->add_option("--partition TOPIC-N",
+                        flags->partition,
+                        "Only events of this partition, for example orders-0");
+    command->footer(
         "Examples:\n"
         "  glasslog sim trace show run.trace --from 2s --to 2.5s\n"
         "  glasslog sim trace show run.trace --kind batch_appended --partition orders-0\n"
         "  glasslog sim trace show /tmp/cluster --kind quorum_role_changed\n"
         "  glasslog sim trace show node-1/trace node-2/trace");
-    verb->callback([flags, &action] { action = [flags] { return show(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return show(*flags); }; });
 }
 
 void add_export(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
-    CLI::App* verb = add_reader(trace, "export", "Print all events for other programs", *flags);
-    auto* jsonl = verb->add_flag("--jsonl", flags->is_jsonl, "One JSON object per line (default)");
-    auto* perfetto = verb->add_flag("--perfetto", flags->is_perfetto, "A timeline for Perfetto")
+    CLI::App* command = add_reader(trace, "export", "Print all events for other programs", *flags);
+    auto* jsonl =
+        command->add_flag("--jsonl", flags->is_jsonl, "One JSON object per line (default)");
+    auto* perfetto = command->add_flag("--perfetto", flags->is_perfetto, "A timeline for Perfetto")
                          ->excludes(jsonl);
     auto* shiviz =
-        verb->add_flag("--shiviz", flags->is_shiviz, "A log with vector clocks for ShiViz")
+        command->add_flag("--shiviz", flags->is_shiviz, "A log with vector clocks for ShiViz")
             ->excludes(jsonl)
             ->excludes(perfetto);
-    verb->add_flag("--jepsen",
+    command
+        ->add_flag("--jepsen",
                    flags->is_jepsen,
                    "The history of a scenario's clients, as Jepsen's history.edn")
         ->excludes(jsonl)
         ->excludes(perfetto)
         ->excludes(shiviz);
-    verb->footer(
+    command->footer(
         "Examples:\n"
         "  glasslog sim trace export --jsonl run.trace | grep log_truncated\n"
         "  glasslog sim trace export --perfetto run.trace >run.json");
-    verb->callback([flags, &action] { action = [flags] { return export_events(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return export_events(*flags); }; });
 }
 
 void add_why(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
-    CLI::App* verb =
+    CLI::App* command =
         trace.add_subcommand("why", "Explain an event by the faults and changes before it");
-    verb->add_option("file", flags->file, "Trace file, or a directory of traces")->required();
-    verb->add_option("event",
-                     flags->event,
-                     "Id of the event, from the output of `trace show`, or a value of hw, log-end, "
-                     "log-start, leader or isr (default: the first violation, else the failed "
-                     "expectation, else the verdict)");
-    verb->add_flag("--all", flags->shows_all, "Print the recorded chain of causes, with messages");
-    verb->footer(
+    command->add_option("file", flags->file, "Trace file, or a directory of traces")->required();
+    command->add_option(
+        "event",
+        flags->event,
+        "Id of the event, from the output of `trace show`, or a value of hw, log-end, "
+        "log-start, leader or isr (default: the first violation, else the failed "
+        "expectation, else the verdict)");
+    command->add_flag("--all",
+                      flags->shows_all,
+                      "Print the recorded chain of causes, with messages");
+    command->footer(
         "Examples:\n"
         "  glasslog sim trace why run.trace\n"
         "  glasslog sim trace why run.trace 1234\n"
         "  glasslog sim trace why run.trace \"hw(orders-0) = 52 at 14.8s\"");
-    verb->callback([flags, &action] { action = [flags] { return explain(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return explain(*flags); }; });
 }
 
 }  // namespace
 
-void add_trace_verb(CLI::App& sim, Action& action) {
+void add_trace_command(CLI::App& sim, Action& action) {
     CLI::App* trace = sim.add_subcommand("trace", "Read trace files");
     trace->require_subcommand(1);
     trace->footer(
@@ -401,25 +408,25 @@ void add_trace_verb(CLI::App& sim, Action& action) {
     add_export(*trace, flags, action);
     add_why(*trace, flags, action);
 
-    CLI::App* verb = trace->add_subcommand("diff", "Show where the events of two runs differ");
-    verb->add_option("file", flags->file, "Trace file")->required();
-    verb->add_option("other", flags->other, "Trace file to compare with")->required();
-    verb->footer(
+    CLI::App* command = trace->add_subcommand("diff", "Show where the events of two runs differ");
+    command->add_option("file", flags->file, "Trace file")->required();
+    command->add_option("other", flags->other, "Trace file to compare with")->required();
+    command->footer(
         "Examples:\n"
         "  glasslog sim trace diff a.trace b.trace\n"
         "Exit codes: 0 equal, 1 different or damaged.");
-    verb->callback([flags, &action] { action = [flags] { return compare(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return compare(*flags); }; });
 }
 
-void add_import_verb(CLI::App& sim, Action& action) {
+void add_import_command(CLI::App& sim, Action& action) {
     auto flags = std::make_shared<TraceFlags>();
-    CLI::App* verb =
+    CLI::App* command =
         add_reader(sim, "import", "Draft a scenario from the traces of a real cluster", *flags);
-    verb->footer(
+    command->footer(
         "Example:\n"
         "  glasslog up --trace --data /tmp/cluster\n"
         "  glasslog sim import /tmp/cluster >my.scenario");
-    verb->callback([flags, &action] { action = [flags] { return import_scenario(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return import_scenario(*flags); }; });
 }
 
 }  // namespace glasslog::cli

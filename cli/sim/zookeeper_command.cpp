@@ -60,7 +60,7 @@ ExitCode run_sim_zookeeper(const SimZooKeeperFlags& flags) {
 
 }  // namespace
 
-void add_sim_zookeeper_verb(CLI::App& sim, Action& action) {
+void add_sim_zookeeper_command(CLI::App& sim, Action& action) {
     CLI::App* verb = sim.add_subcommand(
         "zookeeper",
         "Run only the state machines of a ZooKeeper ensemble, and check its guarantees");

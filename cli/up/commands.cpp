@@ -21,10 +21,10 @@ constexpr Duration signal_limit = Duration::seconds(10);
 constexpr Duration restart_limit = Duration::seconds(90);
 constexpr Duration stop_limit = Duration::seconds(600);
 
-const char* up_verb = "up";
+const char* up_command = "up";
 
 ExitCode fail_up(const std::string& text) {
-    fmt::print(stderr, "glasslog {}: {}\n", up_verb, text);
+    fmt::print(stderr, "glasslog {}: {}\n", up_command, text);
     return ExitCode::failed;
 }
 
@@ -221,7 +221,7 @@ ExitCode unknown_node(const UpOrder& order, const ClusterPlan& plan) {
     std::vector<std::string> ids;
     for (const NodePlan& node : plan.nodes)
         ids.push_back(fmt::format("{}", node.id));
-    return complain(up_verb,
+    return complain(up_command,
                     InputError{fmt::format("node {}", *order.node),
                                fmt::format("not in the cluster in {}", order.directory),
                                fmt::format("one of {}", fmt::join(ids, ", ")),
@@ -232,7 +232,7 @@ ExitCode unknown_node(const UpOrder& order, const ClusterPlan& plan) {
 
 ExitCode carry_out(const UpOrder& order) {
     auto plan = read_cluster(order.directory);
-    if (!plan) return complain(up_verb, plan.error());
+    if (!plan) return complain(up_command, plan.error());
     const auto record = load_record(order.directory);
     if (!record || !is_alive(record->up)) {
         const std::string last =

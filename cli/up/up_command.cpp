@@ -196,39 +196,46 @@ ExitCode run(UpFlags flags) {
     return run_cluster(flags);
 }
 
-void add_node_flags(CLI::App& verb, UpFlags& flags) {
-    auto* nodes = verb.add_option("--nodes N",
+void add_node_flags(CLI::App& command, UpFlags& flags) {
+    auto* nodes = command
+                      .add_option("--nodes N",
                                   flags.wish.nodes,
                                   "Number of nodes, each broker and controller (default: 3)")
                       ->check(CLI::Range(1, 100));
     auto* controllers =
-        verb.add_option("--controllers N",
+        command
+            .add_option("--controllers N",
                         flags.wish.controllers,
                         "Number of nodes that are only controllers; needs --brokers")
             ->check(CLI::Range(1, 100))
             ->excludes(nodes);
-    verb.add_option("--zookeeper N",
+    command
+        .add_option("--zookeeper N",
                     flags.wish.zookeeper_servers,
                     "Number of ZooKeeper servers; the brokers (default: 3) run in ZooKeeper mode")
         ->check(CLI::Range(1, 9))
         ->excludes(nodes)
         ->excludes(controllers);
-    verb.add_option("--brokers N",
+    command
+        .add_option("--brokers N",
                     flags.wish.brokers,
                     "Number of nodes that are only brokers; needs --controllers or --zookeeper")
         ->check(CLI::Range(0, 100))
         ->excludes(nodes);
-    verb.add_option(
+    command
+        .add_option(
             "--zones N",
             flags.wish.zones,
             "Spread the brokers over the racks zone-1 to zone-N (broker.rack); the replicas "
             "of a partition are on different racks")
         ->check(CLI::Range(1, 100));
-    verb.add_flag("--tiered",
+    command
+        .add_flag("--tiered",
                   flags.wish.is_tiered,
                   "Enable tiered storage, with DIR/store as the store of all brokers")
         ->excludes("--zookeeper");
-    verb.add_option("--scenario FILE",
+    command
+        .add_option("--scenario FILE",
                     flags.scenario,
                     "Start the cluster and the topics of a scenario, and play its crashes, pauses, "
                     "cuts and slow links")
@@ -236,44 +243,49 @@ void add_node_flags(CLI::App& verb, UpFlags& flags) {
         ->excludes(controllers)
         ->excludes("--zookeeper")
         ->excludes("--brokers");
-    verb.add_option("--seed N", flags.seed, "Random seed of the scenario's chaos lines");
+    command.add_option("--seed N", flags.seed, "Random seed of the scenario's chaos lines");
 }
 
-void add_start_flags(CLI::App& verb, UpFlags& flags) {
-    verb.add_option("--data DIR", flags.wish.directory, "Directory of the cluster")
+void add_start_flags(CLI::App& command, UpFlags& flags) {
+    command.add_option("--data DIR", flags.wish.directory, "Directory of the cluster")
         ->capture_default_str();
-    verb.add_option("--port PORT", flags.wish.port, "Port of node 1 for clients (default: 9092)")
+    command
+        .add_option("--port PORT", flags.wish.port, "Port of node 1 for clients (default: 9092)")
         ->check(CLI::Range(1, 65'535));
-    verb.add_option("--reactors N",
+    command
+        .add_option("--reactors N",
                     flags.reactors,
                     "Threads of each node that serve requests (default: 1)")
         ->check(CLI::Range(1, 64));
-    verb.add_option("--set KEY=VALUE",
-                    flags.properties,
-                    "Setting for every node, as in server.properties; can be repeated");
-    verb.add_flag("--trace",
-                  flags.has_trace,
-                  "Write all events of each node to DIR/node-N/trace; show them with glasslog-gui "
-                  "DIR");
-    verb.add_option("--start-timeout S",
+    command.add_option("--set KEY=VALUE",
+                       flags.properties,
+                       "Setting for every node, as in server.properties; can be repeated");
+    command.add_flag(
+        "--trace",
+        flags.has_trace,
+        "Write all events of each node to DIR/node-N/trace; show them with glasslog-gui "
+        "DIR");
+    command
+        .add_option("--start-timeout S",
                     flags.start_timeout_s,
                     "Time limit for the start of the whole cluster, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1, 3600));
-    verb.add_option("--stop-timeout S",
+    command
+        .add_option("--stop-timeout S",
                     flags.stop_timeout_s,
                     "Time limit for a node to stop before it is killed, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1, 3600));
-    verb.add_option("--program PROGRAM",
-                    flags.program,
-                    "Start each node with PROGRAM instead of this program");
-    verb.add_flag("--json", flags.is_json, "Print changes and results as JSON objects");
+    command.add_option("--program PROGRAM",
+                       flags.program,
+                       "Start each node with PROGRAM instead of this program");
+    command.add_flag("--json", flags.is_json, "Print changes and results as JSON objects");
 }
 
 // At most one of these can be used.
-void add_order_flags(CLI::App& verb, UpFlags& flags) {
-    auto* orders = verb.add_option_group("Commands for a running cluster");
+void add_order_flags(CLI::App& command, UpFlags& flags) {
+    auto* orders = command.add_option_group("Commands for a running cluster");
     orders->require_option(0, 1);
     orders->add_flag("--status", flags.wants_status, "Show the state of all nodes");
     orders->add_option("--kill ID", flags.kill, "Kill a node (SIGKILL)")
@@ -289,15 +301,15 @@ void add_order_flags(CLI::App& verb, UpFlags& flags) {
 
 }  // namespace
 
-void add_up_verb(CLI::App& app, Action& action) {
-    CLI::App* verb =
+void add_up_command(CLI::App& app, Action& action) {
+    CLI::App* command =
         app.add_subcommand("up", "Run a cluster on this machine, one process per node");
     auto flags = std::make_shared<UpFlags>();
-    add_node_flags(*verb, *flags);
-    add_start_flags(*verb, *flags);
-    add_order_flags(*verb, *flags);
-    verb->footer(up_examples);
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    add_node_flags(*command, *flags);
+    add_start_flags(*command, *flags);
+    add_order_flags(*command, *flags);
+    command->footer(up_examples);
+    command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 
 }  // namespace glasslog::cli

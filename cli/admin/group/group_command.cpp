@@ -306,35 +306,35 @@ GroupCommand::Outcome GroupCommand::remove() {
 
 // --- options ------------------------------------------------------------------------------------
 
-// Adds the common options, and connects the verb to its function.
-void finish_group_verb(CLI::App& verb,
-                       const std::shared_ptr<GroupFlags>& flags,
-                       GroupCommand::Outcome (GroupCommand::*work)(),
-                       Action& action) {
-    add_client_flags(verb, flags->client);
-    const Action chosen = [flags, work, path = fmt::format("group {}", verb.get_name())] {
+// Adds the common options, and connects the command to its function.
+void finish_group_command(CLI::App& command,
+                          const std::shared_ptr<GroupFlags>& flags,
+                          GroupCommand::Outcome (GroupCommand::*work)(),
+                          Action& action) {
+    add_client_flags(command, flags->client);
+    const Action chosen = [flags, work, path = fmt::format("group {}", command.get_name())] {
         auto config = cluster_config(flags->client);
         if (!config) return complain(path, config.error());
-        GroupCommand command(*flags, std::move(*config));
-        const GroupCommand::Outcome outcome = (command.*work)();
+        GroupCommand runner(*flags, std::move(*config));
+        const GroupCommand::Outcome outcome = (runner.*work)();
         return outcome ? *outcome : fail(path, outcome.error(), flags->client);
     };
-    verb.callback([chosen, &action] { action = chosen; });
+    command.callback([chosen, &action] { action = chosen; });
 }
 
-void add_group_name(CLI::App& verb, GroupFlags& flags) {
-    verb.add_option("group,--group", flags.group, "Name of the group (or --group NAME)")
+void add_group_name(CLI::App& command, GroupFlags& flags) {
+    command.add_option("group,--group", flags.group, "Name of the group (or --group NAME)")
         ->required();
 }
 
-void add_reset_flags(CLI::App& verb, GroupFlags& flags) {
-    add_group_name(verb, flags);
-    verb.add_option("--topic NAME",
-                    flags.topics,
-                    "Can be repeated (default: all partitions with a committed offset)");
-    verb.add_option("--partition N", flags.partitions, "Only this partition; can be repeated")
+void add_reset_flags(CLI::App& command, GroupFlags& flags) {
+    add_group_name(command, flags);
+    command.add_option("--topic NAME",
+                       flags.topics,
+                       "Can be repeated (default: all partitions with a committed offset)");
+    command.add_option("--partition N", flags.partitions, "Only this partition; can be repeated")
         ->check(CLI::NonNegativeNumber);
-    CLI::App* target = verb.add_option_group("New offset")->require_option(1, 1);
+    CLI::App* target = command.add_option_group("New offset")->require_option(1, 1);
     target->add_flag("--to-earliest", flags.is_to_earliest, "Read all records again");
     target->add_flag("--to-latest", flags.is_to_latest, "Skip all existing records");
     target->add_option("--to-offset N", flags.to_offset, "This offset, or the nearest in the log")
@@ -345,10 +345,14 @@ void add_reset_flags(CLI::App& verb, GroupFlags& flags) {
                      "The first record at or after this time, in milliseconds since 1970 UTC")
         ->check(CLI::NonNegativeNumber);
     target->add_option("--shift-by N", flags.shift, "Forwards, or backwards if N is negative");
-    verb.add_flag("--share", flags.is_share, "If the group does not exist, create a share group");
-    verb.add_flag("--execute", flags.executes, "Commit the new offsets (default: only show them)");
-    verb.add_flag("--json", flags.is_json, "Print a JSON array");
-    verb.footer(
+    command.add_flag("--share",
+                     flags.is_share,
+                     "If the group does not exist, create a share group");
+    command.add_flag("--execute",
+                     flags.executes,
+                     "Commit the new offsets (default: only show them)");
+    command.add_flag("--json", flags.is_json, "Print a JSON array");
+    command.footer(
         "Examples:\n"
         "  glasslog group reset billing --to-earliest --execute\n"
         "  glasslog group reset workers --share --topic jobs --to-earliest --execute\n"
@@ -357,7 +361,7 @@ void add_reset_flags(CLI::App& verb, GroupFlags& flags) {
 
 }  // namespace
 
-void add_group_verb(CLI::App& app, Action& action) {
+void add_group_command(CLI::App& app, Action& action) {
     CLI::App* group = app.add_subcommand("group", "List, describe, reset and delete groups");
     group->require_subcommand(1);
     group->footer(
@@ -367,32 +371,32 @@ void add_group_verb(CLI::App& app, Action& action) {
         "  glasslog group reset billing --to-earliest --execute");
     auto flags = std::make_shared<GroupFlags>();
 
-    CLI::App* verb = group->add_subcommand("list", "List groups");
-    verb->add_flag("--json", flags->is_json, "Print a JSON array");
-    verb->footer("Examples:\n  glasslog group list --json");
-    finish_group_verb(*verb, flags, &GroupCommand::list, action);
+    CLI::App* command = group->add_subcommand("list", "List groups");
+    command->add_flag("--json", flags->is_json, "Print a JSON array");
+    command->footer("Examples:\n  glasslog group list --json");
+    finish_group_command(*command, flags, &GroupCommand::list, action);
 
-    verb = group->add_subcommand("describe", "Show members, committed offsets and lag");
-    add_group_name(*verb, *flags);
-    verb->add_flag("--json", flags->is_json, "Print a JSON object");
-    verb->footer("Examples:\n  glasslog group describe billing");
-    finish_group_verb(*verb, flags, &GroupCommand::describe, action);
+    command = group->add_subcommand("describe", "Show members, committed offsets and lag");
+    add_group_name(*command, *flags);
+    command->add_flag("--json", flags->is_json, "Print a JSON object");
+    command->footer("Examples:\n  glasslog group describe billing");
+    finish_group_command(*command, flags, &GroupCommand::describe, action);
 
-    verb = group->add_subcommand("reset", "Move the offsets of a group without members");
-    add_reset_flags(*verb, *flags);
-    finish_group_verb(*verb, flags, &GroupCommand::reset, action);
+    command = group->add_subcommand("reset", "Move the offsets of a group without members");
+    add_reset_flags(*command, *flags);
+    finish_group_command(*command, flags, &GroupCommand::reset, action);
 
-    verb = group->add_subcommand("delete", "Delete a group without members, and its offsets");
-    add_group_name(*verb, *flags);
-    verb->add_option("--topic NAME",
-                     flags->topics,
-                     "Delete only the offsets for this topic; can be repeated");
-    verb->add_flag("--if-exists", flags->is_tolerant, "Succeed if the group does not exist");
-    verb->footer(
+    command = group->add_subcommand("delete", "Delete a group without members, and its offsets");
+    add_group_name(*command, *flags);
+    command->add_option("--topic NAME",
+                        flags->topics,
+                        "Delete only the offsets for this topic; can be repeated");
+    command->add_flag("--if-exists", flags->is_tolerant, "Succeed if the group does not exist");
+    command->footer(
         "Examples:\n"
         "  glasslog group delete billing\n"
         "  glasslog group delete billing --topic orders");
-    finish_group_verb(*verb, flags, &GroupCommand::remove, action);
+    finish_group_command(*command, flags, &GroupCommand::remove, action);
 }
 
 }  // namespace glasslog::cli

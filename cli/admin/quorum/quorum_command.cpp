@@ -46,7 +46,7 @@ struct QuorumFlags {
 
 // What was requested, for error messages.
 struct Asked {
-    std::string verb;
+    std::string command;
     bool is_change = false;
     bool is_by_brokers = true;
     std::string endpoints;
@@ -60,9 +60,9 @@ std::string advice_on_time(const client::ClientError& error, const Asked& asked)
                "caught up, or a majority of the voters is down. Check with glasslog quorum "
                "describe --replication, then try again";
     }
-    if (asked.is_change && asked.verb == "quorum unregister")
+    if (asked.is_change && asked.command == "quorum unregister")
         return "the leader did not confirm the change in time, but it may have been made";
-    if (asked.is_change && asked.verb == "quorum upgrade") {
+    if (asked.is_change && asked.command == "quorum upgrade") {
         return "the leader did not confirm the upgrade in time, but it may have been made: check "
                "with glasslog quorum upgrade --dry-run. A majority of the voters must be running";
     }
@@ -81,8 +81,8 @@ std::string advice_on_time(const client::ClientError& error, const Asked& asked)
 }
 
 std::string advice_on_invalid(const Asked& asked) {
-    if (asked.verb == "quorum unregister") return "stop the controller first";
-    if (asked.verb == "quorum remove")
+    if (asked.command == "quorum unregister") return "stop the controller first";
+    if (asked.command == "quorum remove")
         return "the last voter cannot be removed: add another one first, with glasslog quorum add";
     return "a voter needs an id from 0 on, a directory id, the endpoint of a controller (not the "
            "port for clients), and support for the kraft.version of the quorum";
@@ -99,9 +99,9 @@ std::string advice(const client::ClientError& error, const Asked& asked) {
     if (error.code == WireError::not_leader_or_follower || error.code == WireError::not_controller)
         return "the quorum has no leader: is a majority of the voters running?";
     if (error.code == WireError::unsupported_version) {
-        if (asked.verb == "quorum describe")
+        if (asked.command == "quorum describe")
             return "a cluster in ZooKeeper mode has no quorum; try: glasslog zk get /controller";
-        if (asked.verb == "quorum unregister")
+        if (asked.command == "quorum unregister")
             return "upgrade the cluster with: glasslog quorum upgrade --release-version 4.4";
         return "adding and removing voters needs kraft.version 1; a quorum that uses "
                "controller.quorum.voters has version 0; upgrade it with: glasslog quorum upgrade";
@@ -121,7 +121,7 @@ std::string advice(const client::ClientError& error, const Asked& asked) {
 
 ExitCode refuse(const client::ClientError& error, const Asked& asked) {
     if (error.cause == client::Cause::closed) return ExitCode::interrupted;
-    fmt::print(stderr, "glasslog {}: {}\n", asked.verb, error.text());
+    fmt::print(stderr, "glasslog {}: {}\n", asked.command, error.text());
     const std::string hint = advice(error, asked);
     if (!hint.empty()) fmt::print(stderr, "  {}\n", hint);
     return ExitCode::failed;
@@ -129,7 +129,7 @@ ExitCode refuse(const client::ClientError& error, const Asked& asked) {
 
 // Connects to the brokers or controllers, and runs `work`.
 template <typename Work>
-ExitCode with_quorum(const std::string& verb, const QuorumFlags& flags, Work work) {
+ExitCode with_quorum(const std::string& command, const QuorumFlags& flags, Work work) {
     const bool is_by_brokers = flags.controllers.empty();
     ClientFlags client_flags = flags.client;
     if (!is_by_brokers) client_flags.bootstrap = flags.controllers;
@@ -137,14 +137,16 @@ ExitCode with_quorum(const std::string& verb, const QuorumFlags& flags, Work wor
     if (!config) {
         InputError error = config.error();
         if (!is_by_brokers) error.where = "--bootstrap-controller";
-        return complain(verb, error);
+        return complain(command, error);
     }
     Session session(*config);
     QuorumAdmin admin(
         session.runtime(),
         session.config(),
         is_by_brokers ? client::BootstrapKind::brokers : client::BootstrapKind::controllers);
-    Asked asked{.verb = verb, .is_by_brokers = is_by_brokers, .endpoints = client_flags.bootstrap};
+    Asked asked{.command = command,
+                .is_by_brokers = is_by_brokers,
+                .endpoints = client_flags.bootstrap};
     const Expected<void, client::ClientError> done = work(session, admin, asked);
     return done ? ExitCode::done : refuse(done.error(), asked);
 }
@@ -434,99 +436,102 @@ ExitCode upgrade(const QuorumFlags& flags) {
 
 // --- command line -------------------------------------------------------------------------------
 
-void add_quorum_flags(CLI::App& verb, QuorumFlags& flags) {
-    add_client_flags(verb, flags.client);
-    verb.add_option("--bootstrap-controller HOST:PORT,...",
+void add_quorum_flags(CLI::App& command, QuorumFlags& flags) {
+    add_client_flags(command, flags.client);
+    command
+        .add_option("--bootstrap-controller HOST:PORT,...",
                     flags.controllers,
                     "Connect to controllers instead of brokers")
         ->excludes("--bootstrap-server");
-    verb.add_flag("--json", flags.is_json, "Print JSON");
+    command.add_flag("--json", flags.is_json, "Print JSON");
 }
 
 void add_describe(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action& action) {
-    CLI::App* verb =
+    CLI::App* command =
         quorum.add_subcommand("describe", "Show the leader, the voters and the observers");
-    verb->add_flag("--status", flags->shows_status, "Show only the summary");
-    verb->add_flag("--replication",
-                   flags->shows_replication,
-                   "Show only the state of each replica");
-    verb->add_flag("--human-readable", flags->is_readable, "Print times as \"12 ms ago\"");
-    add_quorum_flags(*verb, *flags);
-    verb->footer(
+    command->add_flag("--status", flags->shows_status, "Show only the summary");
+    command->add_flag("--replication",
+                      flags->shows_replication,
+                      "Show only the state of each replica");
+    command->add_flag("--human-readable", flags->is_readable, "Print times as \"12 ms ago\"");
+    add_quorum_flags(*command, *flags);
+    command->footer(
         "Examples:\n"
         "  glasslog quorum describe\n"
         "  glasslog quorum describe --replication --human-readable\n"
         "  glasslog quorum describe --bootstrap-controller 127.0.0.1:10092 --json");
-    verb->callback([flags, &action] { action = [flags] { return describe(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return describe(*flags); }; });
 }
 
 void add_add(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action& action) {
-    CLI::App* verb = quorum.add_subcommand("add", "Make an observer a voter");
-    auto* node = verb->add_option("id", flags->node, "node.id of the controller")
+    CLI::App* command = quorum.add_subcommand("add", "Make an observer a voter");
+    auto* node = command->add_option("id", flags->node, "node.id of the controller")
                      ->check(CLI::NonNegativeNumber);
-    verb->add_option("--config FILE",
+    command
+        ->add_option("--config FILE",
                      flags->config_file,
                      "Its server.properties; run the command on the machine of the controller")
         ->excludes(node);
-    verb->add_option("--directory-id UUID",
-                     flags->directory_id,
-                     "directory.id in its meta.properties; needed with ID");
-    verb->add_option("--endpoint NAME://HOST:PORT",
-                     flags->endpoints,
-                     "Its controller listener; needed with ID; can be repeated");
-    verb->add_flag("--dry-run", flags->is_rehearsal, "Print the change without making it");
-    add_quorum_flags(*verb, *flags);
-    verb->footer(
+    command->add_option("--directory-id UUID",
+                        flags->directory_id,
+                        "directory.id in its meta.properties; needed with ID");
+    command->add_option("--endpoint NAME://HOST:PORT",
+                        flags->endpoints,
+                        "Its controller listener; needed with ID; can be repeated");
+    command->add_flag("--dry-run", flags->is_rehearsal, "Print the change without making it");
+    add_quorum_flags(*command, *flags);
+    command->footer(
         "Examples:\n"
         "  glasslog quorum add --config /tmp/cluster/node-4/server.properties\n"
         "  glasslog quorum add 4 --directory-id JEXY6aqzQY-32P5TStzaFg \\\n"
         "      --endpoint CONTROLLER://127.0.0.1:10095 --bootstrap-controller 127.0.0.1:10092");
-    verb->callback([flags, &action] { action = [flags] { return add(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return add(*flags); }; });
 }
 
 void add_remove(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action& action) {
-    CLI::App* verb = quorum.add_subcommand("remove", "Remove a voter from the quorum");
-    verb->add_option("id", flags->node, "node.id of the voter")
+    CLI::App* command = quorum.add_subcommand("remove", "Remove a voter from the quorum");
+    command->add_option("id", flags->node, "node.id of the voter")
         ->required()
         ->check(CLI::NonNegativeNumber);
-    verb->add_option("--directory-id UUID",
-                     flags->directory_id,
-                     "Remove the voter only if it has this directory id");
-    verb->add_flag("--dry-run", flags->is_rehearsal, "Print the change without making it");
-    add_quorum_flags(*verb, *flags);
-    verb->footer(
+    command->add_option("--directory-id UUID",
+                        flags->directory_id,
+                        "Remove the voter only if it has this directory id");
+    command->add_flag("--dry-run", flags->is_rehearsal, "Print the change without making it");
+    add_quorum_flags(*command, *flags);
+    command->footer(
         "Examples:\n"
         "  glasslog quorum remove 3\n"
         "  glasslog quorum remove 3 --directory-id JEXY6aqzQY-32P5TStzaFg --dry-run");
-    verb->callback([flags, &action] { action = [flags] { return remove(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return remove(*flags); }; });
 }
 
 void add_unregister(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action& action) {
-    CLI::App* verb = quorum.add_subcommand("unregister", "Remove the registration of a controller");
-    verb->add_option("id", flags->node, "node.id of the controller")
+    CLI::App* command =
+        quorum.add_subcommand("unregister", "Remove the registration of a controller");
+    command->add_option("id", flags->node, "node.id of the controller")
         ->required()
         ->check(CLI::NonNegativeNumber);
-    add_quorum_flags(*verb, *flags);
-    verb->footer(
+    add_quorum_flags(*command, *flags);
+    command->footer(
         "A controller that was removed and stopped stays registered, and blocks upgrades to\n"
         "versions that it did not support. It registers again if it is started.\n"
         "Examples:\n"
         "  glasslog quorum unregister 3");
-    verb->callback([flags, &action] { action = [flags] { return unregister(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return unregister(*flags); }; });
 }
 
 void add_upgrade(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action& action) {
-    CLI::App* verb = quorum.add_subcommand(
+    CLI::App* command = quorum.add_subcommand(
         "upgrade",
         "Upgrade a quorum with static voters, so that voters can be added and removed");
-    verb->add_option("--release-version RELEASE",
-                     flags->release,
-                     "Upgrade the other features instead, to a Kafka release such as 4.4");
-    verb->add_flag("--dry-run",
-                   flags->is_rehearsal,
-                   "Check whether the upgrade is possible, without making it");
-    add_quorum_flags(*verb, *flags);
-    verb->footer(
+    command->add_option("--release-version RELEASE",
+                        flags->release,
+                        "Upgrade the other features instead, to a Kafka release such as 4.4");
+    command->add_flag("--dry-run",
+                      flags->is_rehearsal,
+                      "Check whether the upgrade is possible, without making it");
+    add_quorum_flags(*command, *flags);
+    command->footer(
         "Upgrades kraft.version from 0 to 1, which writes the voters to the metadata log. This\n"
         "cannot be undone. Afterwards, replace controller.quorum.voters by\n"
         "controller.quorum.bootstrap.servers in the server.properties of each node, and restart\n"
@@ -535,12 +540,12 @@ void add_upgrade(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Ac
         "  glasslog quorum upgrade --dry-run\n"
         "  glasslog quorum upgrade --release-version 4.4\n"
         "  glasslog quorum upgrade --bootstrap-controller 127.0.0.1:10092");
-    verb->callback([flags, &action] { action = [flags] { return upgrade(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return upgrade(*flags); }; });
 }
 
 }  // namespace
 
-void add_quorum_verb(CLI::App& app, Action& action) {
+void add_quorum_command(CLI::App& app, Action& action) {
     CLI::App* quorum = app.add_subcommand("quorum", "Show and change the metadata quorum");
     quorum->require_subcommand(1);
     quorum->footer(

@@ -94,31 +94,33 @@ ExitCode elect(const ElectFlags& flags) {
 
 }  // namespace
 
-void add_elect_verb(CLI::App& app, Action& action) {
-    CLI::App* verb = app.add_subcommand("elect", "Make preferred replicas the leaders again");
+void add_elect_command(CLI::App& app, Action& action) {
+    CLI::App* command = app.add_subcommand("elect", "Make preferred replicas the leaders again");
     auto flags = std::make_shared<ElectFlags>();
-    verb->add_option("partitions",
-                     flags->selection.names,
-                     "TOPIC for all its partitions, or TOPIC-N");
-    verb->add_option("--partition N",
+    command->add_option("partitions",
+                        flags->selection.names,
+                        "TOPIC for all its partitions, or TOPIC-N");
+    command
+        ->add_option("--partition N",
                      flags->selection.partitions,
                      "Only this partition of the topic; can be repeated")
         ->check(CLI::NonNegativeNumber);
-    verb->add_flag("--all", flags->selection.has_all, "All partitions of all topics");
-    verb->add_flag("--unclean",
-                   flags->is_unclean,
-                   "For partitions without a leader: accept a replica that is not in sync. Records "
-                   "that it does not have are lost");
-    verb->add_flag("--json", flags->is_json, "Print a JSON object");
-    add_client_flags(*verb, flags->client);
-    verb->footer(
+    command->add_flag("--all", flags->selection.has_all, "All partitions of all topics");
+    command->add_flag(
+        "--unclean",
+        flags->is_unclean,
+        "For partitions without a leader: accept a replica that is not in sync. Records "
+        "that it does not have are lost");
+    command->add_flag("--json", flags->is_json, "Print a JSON object");
+    add_client_flags(*command, flags->client);
+    command->footer(
         "The preferred leader is the first replica of a partition. After a broker has restarted,\n"
         "the controller moves leaders back every 5 minutes; this command does it now.\n"
         "Examples:\n"
         "  glasslog elect --all\n"
         "  glasslog elect orders payments-0\n"
         "  glasslog elect orders --partition 2 --unclean");
-    verb->callback([flags, &action] { action = [flags] { return elect(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return elect(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -29,30 +29,34 @@ ExitCode run(const ReassignFlags& flags) {
                                "or --status, --wait or --cancel for current reassignments"});
 }
 
-void add_target_flags(CLI::App& verb, ReassignFlags& flags) {
-    verb.add_option("partitions,--topic",
-                    flags.selection.names,
-                    "TOPIC for all its partitions, or TOPIC-N");
-    verb.add_option("--partition N",
+void add_target_flags(CLI::App& command, ReassignFlags& flags) {
+    command.add_option("partitions,--topic",
+                       flags.selection.names,
+                       "TOPIC for all its partitions, or TOPIC-N");
+    command
+        .add_option("--partition N",
                     flags.selection.partitions,
                     "Only this partition of the topic; can be repeated")
         ->check(CLI::NonNegativeNumber);
-    verb.add_flag("--all", flags.selection.has_all, "All partitions of all topics");
-    auto* to = verb.add_option("--to ID,...",
-                               flags.target,
-                               "The new replicas of the partition, the preferred leader first");
-    auto* brokers = verb.add_option("--brokers ID,...",
+    command.add_flag("--all", flags.selection.has_all, "All partitions of all topics");
+    auto* to = command.add_option("--to ID,...",
+                                  flags.target,
+                                  "The new replicas of the partition, the preferred leader first");
+    auto* brokers = command
+                        .add_option("--brokers ID,...",
                                     flags.brokers,
                                     "Spread replicas and leaders evenly over these brokers and "
                                     "their racks")
                         ->excludes(to);
-    auto* factor = verb.add_option("--replication-factor N",
+    auto* factor = command
+                       .add_option("--replication-factor N",
                                    flags.replication_factor,
                                    "Change the number of replicas; without --brokers, use all "
                                    "running brokers")
                        ->excludes(to)
                        ->check(CLI::Range(1, 32'767));
-    verb.add_option("--plan FILE",
+    command
+        .add_option("--plan FILE",
                     flags.plan_file,
                     "A plan in the JSON format of kafka-reassign-partitions")
         ->excludes(to)
@@ -60,41 +64,45 @@ void add_target_flags(CLI::App& verb, ReassignFlags& flags) {
         ->excludes(factor);
 }
 
-void add_run_flags(CLI::App& verb, ReassignFlags& flags) {
-    auto* dry_run = verb.add_flag("--dry-run",
-                                  flags.is_rehearsal,
-                                  "Print the changes without making them; with --json, as a plan "
-                                  "file");
-    verb.add_option("--throttle BYTES",
+void add_run_flags(CLI::App& command, ReassignFlags& flags) {
+    auto* dry_run =
+        command.add_flag("--dry-run",
+                         flags.is_rehearsal,
+                         "Print the changes without making them; with --json, as a plan "
+                         "file");
+    command
+        .add_option("--throttle BYTES",
                     flags.throttle,
                     "Copy at most this many bytes per second from and to each broker")
         ->check(CLI::PositiveNumber);
-    auto* wait = verb.add_flag("--wait",
+    auto* wait = command
+                     .add_flag("--wait",
                                flags.waits,
                                "Wait until the replicas are moved, then remove the throttle")
                      ->excludes(dry_run);
-    auto* status = verb.add_flag("--status", flags.wants_status, "Show current reassignments")
+    auto* status = command.add_flag("--status", flags.wants_status, "Show current reassignments")
                        ->excludes(wait)
                        ->excludes(dry_run);
-    verb.add_flag("--cancel",
+    command
+        .add_flag("--cancel",
                   flags.wants_cancel,
                   "Return to the previous replicas; without partitions: cancel all current "
                   "reassignments")
         ->excludes(status)
         ->excludes(wait);
-    verb.add_flag("--json", flags.is_json, "Print a JSON object");
+    command.add_flag("--json", flags.is_json, "Print a JSON object");
 }
 
 }  // namespace
 
-void add_reassign_verb(CLI::App& app, Action& action) {
-    CLI::App* verb =
+void add_reassign_command(CLI::App& app, Action& action) {
+    CLI::App* command =
         app.add_subcommand("reassign", "Move replicas to other brokers, or change their number");
     auto flags = std::make_shared<ReassignFlags>();
-    add_target_flags(*verb, *flags);
-    add_run_flags(*verb, *flags);
-    add_client_flags(*verb, flags->client);
-    verb->footer(
+    add_target_flags(*command, *flags);
+    add_run_flags(*command, *flags);
+    add_client_flags(*command, flags->client);
+    command->footer(
         "Partitions stay available while their replicas are copied.\n"
         "Examples:\n"
         "  glasslog reassign orders-0 --to 2,3,1\n"
@@ -102,7 +110,7 @@ void add_reassign_verb(CLI::App& app, Action& action) {
         "  glasslog reassign orders --replication-factor 3 --throttle 10000000 --wait\n"
         "  glasslog reassign --plan plan.json\n"
         "  glasslog reassign --status");
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -241,23 +241,23 @@ void print_json(const std::vector<TopicFacts>& all, const DescribeFlags& flags) 
 
 }  // namespace
 
-void add_describe_flags(CLI::App& verb, DescribeFlags& flags) {
-    verb.add_option("topic,--topic", flags.topic, "Name of the topic (default: all topics)");
-    verb.add_flag("--under-replicated,--under-replicated-partitions",
-                  flags.wants_under_replicated,
-                  "List only partitions with replicas that are not in sync");
-    verb.add_flag("--offline,--unavailable-partitions",
-                  flags.wants_offline,
-                  "List only partitions without a leader");
-    verb.add_flag("--under-min-isr,--under-min-isr-partitions",
-                  flags.wants_under_min_isr,
-                  "List only partitions with fewer in-sync replicas than min.insync.replicas");
-    verb.add_flag("--at-min-isr,--at-min-isr-partitions",
-                  flags.wants_at_min_isr,
-                  "List only partitions with exactly min.insync.replicas in-sync replicas");
-    verb.add_flag("--json", flags.is_json, "Print a JSON object, or an array of topics");
-    add_client_flags(verb, flags.client);
-    verb.footer(
+void add_describe_flags(CLI::App& command, DescribeFlags& flags) {
+    command.add_option("topic,--topic", flags.topic, "Name of the topic (default: all topics)");
+    command.add_flag("--under-replicated,--under-replicated-partitions",
+                     flags.wants_under_replicated,
+                     "List only partitions with replicas that are not in sync");
+    command.add_flag("--offline,--unavailable-partitions",
+                     flags.wants_offline,
+                     "List only partitions without a leader");
+    command.add_flag("--under-min-isr,--under-min-isr-partitions",
+                     flags.wants_under_min_isr,
+                     "List only partitions with fewer in-sync replicas than min.insync.replicas");
+    command.add_flag("--at-min-isr,--at-min-isr-partitions",
+                     flags.wants_at_min_isr,
+                     "List only partitions with exactly min.insync.replicas in-sync replicas");
+    command.add_flag("--json", flags.is_json, "Print a JSON object, or an array of topics");
+    add_client_flags(command, flags.client);
+    command.footer(
         "isr: in-sync replicas. elr: replicas outside the ISR that have all committed records.\n"
         "lag: followers that are behind the leader, and by how many records.\n"
         "A tiered topic has a second table, with the offsets in the store and on the disk.\n"

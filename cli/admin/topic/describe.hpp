@@ -24,7 +24,7 @@ struct DescribeFlags {
     }
 };
 
-void add_describe_flags(CLI::App& verb, DescribeFlags& flags);
+void add_describe_flags(CLI::App& command, DescribeFlags& flags);
 
 ExitCode describe_topics(const DescribeFlags& flags);
 

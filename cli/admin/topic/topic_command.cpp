@@ -38,9 +38,9 @@ struct TopicFlags {
 
 // Connects to the cluster, and runs `work`.
 template <typename Work>
-ExitCode with_admin(const std::string& verb, const TopicFlags& flags, Work work) {
+ExitCode with_admin(const std::string& command, const TopicFlags& flags, Work work) {
     auto config = cluster_config(flags.client);
-    if (!config) return complain(verb, config.error());
+    if (!config) return complain(command, config.error());
     Session session(*config);
     client::Admin admin(session.runtime(), session.config());
     return work(session, admin);
@@ -63,16 +63,16 @@ Expected<std::vector<std::vector<NodeId>>, InputError> parse_assignment(const st
 }
 
 // A change that timed out may still be made.
-ExitCode fail_change(const std::string& verb,
+ExitCode fail_change(const std::string& command,
                      const client::ClientError& error,
                      const TopicFlags& flags) {
-    const ExitCode code = fail(verb, error, flags.client);
+    const ExitCode code = fail(command, error, flags.client);
     if (error.code != protocol::WireError::request_timed_out) return code;
     fmt::print(stderr,
                "  {0} may still be {1}d: check with glasslog topic list; is a majority of the "
                "controllers running? see glasslog quorum describe\n",
                flags.topic,
-               verb.substr(verb.find(' ') + 1));
+               command.substr(command.find(' ') + 1));
     return code;
 }
 
@@ -162,8 +162,8 @@ ExitCode list(const TopicFlags& flags) {
     });
 }
 
-void add_topic_name(CLI::App& verb, TopicFlags& flags) {
-    verb.add_option("topic,--topic", flags.topic, "Name of the topic (or --topic NAME)")
+void add_topic_name(CLI::App& command, TopicFlags& flags) {
+    command.add_option("topic,--topic", flags.topic, "Name of the topic (or --topic NAME)")
         ->required();
 }
 
@@ -172,39 +172,42 @@ CLI::App* add_one(CLI::App& topic, const std::string& name, const std::string& a
 }
 
 void add_create(CLI::App& topic, const std::shared_ptr<TopicFlags>& flags, Action& action) {
-    CLI::App* verb = add_one(topic, "create", "Create a topic");
-    add_topic_name(*verb, *flags);
+    CLI::App* command = add_one(topic, "create", "Create a topic");
+    add_topic_name(*command, *flags);
     auto* partitions =
-        verb->add_option("--partitions N",
+        command
+            ->add_option("--partitions N",
                          flags->partitions,
                          "Number of partitions (default: num.partitions of the brokers)")
             ->check(CLI::Range(1, 100'000));
-    auto* factor = verb->add_option("--replication-factor N",
+    auto* factor = command
+                       ->add_option("--replication-factor N",
                                     flags->replication_factor,
                                     "Replicas of each partition (default: "
                                     "default.replication.factor of the brokers)")
                        ->check(CLI::Range(1, 32'767));
-    verb->add_option("--replica-assignment ID:ID,...",
+    command
+        ->add_option("--replica-assignment ID:ID,...",
                      flags->assignment,
                      "The brokers of each partition, the preferred leader first")
         ->excludes(partitions)
         ->excludes(factor);
-    verb->add_option("--config KEY=VALUE",
-                     flags->configs,
-                     "Topic setting, for example retention.ms=60000; can be repeated");
-    verb->add_flag("--if-not-exists", flags->is_tolerant, "Succeed if the topic already exists");
-    add_client_flags(*verb, flags->client);
-    verb->footer(
+    command->add_option("--config KEY=VALUE",
+                        flags->configs,
+                        "Topic setting, for example retention.ms=60000; can be repeated");
+    command->add_flag("--if-not-exists", flags->is_tolerant, "Succeed if the topic already exists");
+    add_client_flags(*command, flags->client);
+    command->footer(
         "Examples:\n"
         "  glasslog topic create orders --partitions 3\n"
         "  glasslog topic create events --config retention.ms=60000 --if-not-exists\n"
         "  glasslog topic create payments --replica-assignment 1:2:3,2:3:1");
-    verb->callback([flags, &action] { action = [flags] { return create(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return create(*flags); }; });
 }
 
 }  // namespace
 
-void add_topic_verb(CLI::App& app, Action& action) {
+void add_topic_command(CLI::App& app, Action& action) {
     CLI::App* topic = app.add_subcommand("topic", "Create, list, describe and delete topics");
     topic->require_subcommand(1);
     topic->footer(
@@ -216,26 +219,26 @@ void add_topic_verb(CLI::App& app, Action& action) {
 
     add_create(*topic, flags, action);
 
-    CLI::App* verb = add_one(*topic, "list", "List topics");
-    verb->add_flag("--internal", flags->shows_internal, "Include internal topics");
-    verb->add_flag("--json", flags->is_json, "Print a JSON array");
-    add_client_flags(*verb, flags->client);
-    verb->footer("Examples:\n  glasslog topic list --bootstrap-server 127.0.0.1:9092");
-    verb->callback([flags, &action] { action = [flags] { return list(*flags); }; });
+    CLI::App* command = add_one(*topic, "list", "List topics");
+    command->add_flag("--internal", flags->shows_internal, "Include internal topics");
+    command->add_flag("--json", flags->is_json, "Print a JSON array");
+    add_client_flags(*command, flags->client);
+    command->footer("Examples:\n  glasslog topic list --bootstrap-server 127.0.0.1:9092");
+    command->callback([flags, &action] { action = [flags] { return list(*flags); }; });
 
     auto describe_flags = std::make_shared<DescribeFlags>();
-    verb = add_one(*topic, "describe", "Show partitions, leaders, replicas and settings");
-    add_describe_flags(*verb, *describe_flags);
-    verb->callback([describe_flags, &action] {
+    command = add_one(*topic, "describe", "Show partitions, leaders, replicas and settings");
+    add_describe_flags(*command, *describe_flags);
+    command->callback([describe_flags, &action] {
         action = [describe_flags] { return describe_topics(*describe_flags); };
     });
 
-    verb = add_one(*topic, "delete", "Delete a topic and its records");
-    add_topic_name(*verb, *flags);
-    verb->add_flag("--if-exists", flags->is_tolerant, "Succeed if the topic does not exist");
-    add_client_flags(*verb, flags->client);
-    verb->footer("Examples:\n  glasslog topic delete orders");
-    verb->callback([flags, &action] { action = [flags] { return remove(*flags); }; });
+    command = add_one(*topic, "delete", "Delete a topic and its records");
+    add_topic_name(*command, *flags);
+    command->add_flag("--if-exists", flags->is_tolerant, "Succeed if the topic does not exist");
+    add_client_flags(*command, flags->client);
+    command->footer("Examples:\n  glasslog topic delete orders");
+    command->callback([flags, &action] { action = [flags] { return remove(*flags); }; });
 }
 
 }  // namespace glasslog::cli

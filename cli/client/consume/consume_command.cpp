@@ -135,78 +135,87 @@ ExitCode run(ConsumeFlags flags) {
                                     : read_records("consume", flags.read, print));
 }
 
-void add_output_flags(CLI::App& verb, ConsumeFlags& flags) {
-    verb.add_flag("--json",
-                  flags.is_json,
-                  "Print each record with all its fields as a JSON object");
-    verb.add_flag("--print-key", flags.prints_key, "Print the key before the value");
-    verb.add_text(
+void add_output_flags(CLI::App& command, ConsumeFlags& flags) {
+    command.add_flag("--json",
+                     flags.is_json,
+                     "Print each record with all its fields as a JSON object");
+    command.add_flag("--print-key", flags.prints_key, "Print the key before the value");
+    command.add_text(
         "--key-separator TEXT",
         [&flags](const std::string& text) {
             flags.key_separator = text;
             flags.prints_key = true;
         },
         "Text between key and value (default: tab); implies --print-key");
-    verb.add_flag("--print-timestamp",
-                  flags.prints_timestamp,
-                  "Print the timestamp, in milliseconds since 1970 UTC");
-    verb.add_flag("--print-offset", flags.prints_offset, "Print PARTITION:OFFSET");
-    verb.add_flag("--print-headers", flags.prints_headers, "Print the headers as NAME=VALUE,...");
-    verb.add_flag("--print-schema-ids",
-                  flags.prints_schema_ids,
-                  "Print [schema ID] before keys and values that have one (default on a terminal)");
-    verb.add_option("--schema-registry URL",
-                    flags.registry,
-                    "Print keys and values that have a schema id as JSON, with the Avro, JSON or "
-                    "Protobuf schemas of this registry");
+    command.add_flag("--print-timestamp",
+                     flags.prints_timestamp,
+                     "Print the timestamp, in milliseconds since 1970 UTC");
+    command.add_flag("--print-offset", flags.prints_offset, "Print PARTITION:OFFSET");
+    command.add_flag("--print-headers",
+                     flags.prints_headers,
+                     "Print the headers as NAME=VALUE,...");
+    command.add_flag(
+        "--print-schema-ids",
+        flags.prints_schema_ids,
+        "Print [schema ID] before keys and values that have one (default on a terminal)");
+    command.add_option(
+        "--schema-registry URL",
+        flags.registry,
+        "Print keys and values that have a schema id as JSON, with the Avro, JSON or "
+        "Protobuf schemas of this registry");
 }
 
 }  // namespace
 
-void add_consume_verb(CLI::App& app, Action& action) {
-    CLI::App* verb = app.add_subcommand("consume", "Print the records of a topic");
+void add_consume_command(CLI::App& app, Action& action) {
+    CLI::App* command = app.add_subcommand("consume", "Print the records of a topic");
     auto flags = std::make_shared<ConsumeFlags>();
-    verb->add_option("topic,--topic", flags->read.topic, "Name of the topic (or --topic NAME)")
+    command->add_option("topic,--topic", flags->read.topic, "Name of the topic (or --topic NAME)")
         ->required();
-    verb->add_option("--partition N",
+    command
+        ->add_option("--partition N",
                      flags->read.partitions,
                      "Only this partition; can be repeated")
         ->check(CLI::NonNegativeNumber);
-    auto* begin = verb->add_flag("--from-beginning",
-                                 flags->read.is_from_beginning,
-                                 "Start at the first record (default: only new records); with "
-                                 "--group, only where the group has no committed offset");
+    auto* begin = command->add_flag("--from-beginning",
+                                    flags->read.is_from_beginning,
+                                    "Start at the first record (default: only new records); with "
+                                    "--group, only where the group has no committed offset");
     auto* offset =
-        verb->add_option("--offset N|earliest|latest", flags->read.offset, "Start at this offset")
+        command
+            ->add_option("--offset N|earliest|latest", flags->read.offset, "Start at this offset")
             ->excludes(begin);
-    verb->add_option("--from-time MS",
+    command
+        ->add_option("--from-time MS",
                      flags->read.from_time_ms,
                      "Start at the first record at or after this time, in milliseconds since 1970 "
                      "UTC")
         ->excludes(begin)
         ->excludes(offset);
-    verb->add_option("--max-messages,-n N", flags->read.messages_max, "Exit after N records")
+    command->add_option("--max-messages,-n N", flags->read.messages_max, "Exit after N records")
         ->check(CLI::PositiveNumber);
-    verb->add_option("--timeout,--timeout-ms MS",
+    command
+        ->add_option("--timeout,--timeout-ms MS",
                      flags->read.timeout_ms,
                      "Exit after this many milliseconds without a new record; with --max-messages, "
                      "fail if fewer records arrived")
         ->check(CLI::PositiveNumber);
-    verb->add_flag("--exit-at-end,-e",
-                   flags->read.stops_at_end,
-                   "Exit after the last record that existed when the command started; with "
-                   "--group, of the assigned partitions");
-    verb->add_option("--isolation-level LEVEL",
+    command->add_flag("--exit-at-end,-e",
+                      flags->read.stops_at_end,
+                      "Exit after the last record that existed when the command started; with "
+                      "--group, of the assigned partitions");
+    command
+        ->add_option("--isolation-level LEVEL",
                      flags->read.isolation,
                      "read_uncommitted: all records. read_committed: skip aborted records, and "
                      "stop at the first open transaction")
         ->capture_default_str()
         ->check(CLI::IsMember({"read_uncommitted", "read_committed"}));
-    add_member_flags(*verb, flags->read.member);
-    add_share_flags(*verb, flags->share);
-    add_output_flags(*verb, *flags);
-    add_client_flags(*verb, flags->read.client);
-    verb->footer(
+    add_member_flags(*command, flags->read.member);
+    add_share_flags(*command, flags->share);
+    add_output_flags(*command, *flags);
+    add_client_flags(*command, flags->read.client);
+    command->footer(
         "Examples:\n"
         "  glasslog consume orders --from-beginning --exit-at-end\n"
         "  glasslog consume orders --partition 0 --offset 100 --max-messages 10 --json\n"
@@ -216,7 +225,7 @@ void add_consume_verb(CLI::App& app, Action& action) {
         "  glasslog consume orders --from-beginning --isolation-level read_committed\n"
         "  glasslog consume orders --schema-registry http://localhost:8081\n"
         "  glasslog consume orders --print-timestamp --key-separator :");
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 
 }  // namespace glasslog::cli

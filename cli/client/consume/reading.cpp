@@ -66,19 +66,22 @@ class Consumption {
 public:
     using Records = std::vector<client::ConsumedRecord>;
 
-    Consumption(Session& session, std::string verb, const ReadFlags& flags, const RecordSink& sink)
-        : session_(session), verb_(std::move(verb)), flags_(flags), sink_(sink) {}
+    Consumption(Session& session,
+                std::string command,
+                const ReadFlags& flags,
+                const RecordSink& sink)
+        : session_(session), command_(std::move(command)), flags_(flags), sink_(sink) {}
 
     ExitCode run_alone(const client::StartAt& start) {
         const auto partitions = prepare();
-        if (!partitions) return fail(verb_, partitions.error(), flags_.client);
+        if (!partitions) return fail(command_, partitions.error(), flags_.client);
         client::ConsumerConfig config;
         config.isolation = isolation_of(flags_);
         if (std::holds_alternative<Offset>(start)) config.out_of_range = client::OutOfRange::fail;
         alone_.emplace(session_.runtime(), session_.config(), config);
         for (const client::TopicPartition& partition : *partitions) {
             if (const auto inside = check_start(partition, start); !inside)
-                return fail(verb_, inside.error(), flags_.client);
+                return fail(command_, inside.error(), flags_.client);
             if (!unavailable_.contains(partition)) alone_->add({partition, start});
         }
         started_at_ = refreshed_at_ = now();
@@ -87,7 +90,8 @@ public:
     }
 
     ExitCode run_in_group(const client::GroupConfig& config) {
-        if (const auto ready = prepare(); !ready) return fail(verb_, ready.error(), flags_.client);
+        if (const auto ready = prepare(); !ready)
+            return fail(command_, ready.error(), flags_.client);
         member_.emplace(
             session_.runtime(),
             session_.config(),
@@ -103,8 +107,8 @@ public:
         if (closed) return code;
         fmt::print(stderr,
                    "glasslog {}: the last commit failed; the group may read records again\n",
-                   verb_);
-        return fail(verb_, closed.error(), flags_.client);
+                   command_);
+        return fail(command_, closed.error(), flags_.client);
     }
 
 private:
@@ -243,11 +247,11 @@ private:
                 if (member_) return member_->poll(records_wanted(), poll_wait, std::move(done));
                 alone_->poll(records_wanted(), poll_wait, std::move(done));
             });
-            if (!records) return fail(verb_, records.error(), flags_.client);
+            if (!records) return fail(command_, records.error(), flags_.client);
             report_resets();
             if (!deliver(*records)) return ExitCode::failed;
             follow_added_partitions();
-            if (alone_) throttle_notice_.check(verb_, alone_->cluster());
+            if (alone_) throttle_notice_.check(command_, alone_->cluster());
             const std::int64_t idle_ms = (now() - progress_at_).milliseconds();
             if (idle_ms >= flags_.timeout_ms.value_or(INT64_MAX)) return give_up();
             report_outage(notice_delay);
@@ -276,10 +280,10 @@ private:
         if (unread.empty()) return ExitCode::done;
         fmt::print(stderr,
                    "glasslog {}: not read to the end: {}\n",
-                   verb_,
+                   command_,
                    partition_set_text(unread));
         if (unavailable_.empty()) return ExitCode::failed;
-        return fail(verb_, *unavailable_error_, flags_.client);
+        return fail(command_, *unavailable_error_, flags_.client);
     }
 
     void explain_open_transactions() const {
@@ -293,7 +297,7 @@ private:
         fmt::print(stderr,
                    "glasslog {}: an open transaction hides the last records of {}\n"
                    "  see: glasslog txn describe --topic {}\n",
-                   verb_,
+                   command_,
                    partition_set_text(hidden),
                    flags_.topic);
     }
@@ -319,12 +323,15 @@ private:
         if (!outage) {
             outage_since_ = Instant::never();
             if (std::exchange(has_reported_outage_, false))
-                fmt::print(stderr, "glasslog {}: reading continues\n", verb_);
+                fmt::print(stderr, "glasslog {}: reading continues\n", command_);
             return;
         }
         outage_since_ = std::min(outage_since_, now());
         if (now() - outage_since_ < delay || std::exchange(has_reported_outage_, true)) return;
-        fmt::print(stderr, "glasslog {}: {}\n  restart the nodes that are down\n", verb_, *outage);
+        fmt::print(stderr,
+                   "glasslog {}: {}\n  restart the nodes that are down\n",
+                   command_,
+                   *outage);
     }
 
     // The consumer retries this error without a limit.
@@ -335,7 +342,7 @@ private:
         fmt::print(stderr,
                    "glasslog {}: {}\n  its leader could not read its disk, or the store of a "
                    "tiered topic; the log of that broker has the cause\n",
-                   verb_,
+                   command_,
                    error->text());
     }
 
@@ -347,7 +354,7 @@ private:
             stderr,
             "glasslog {}: the next offset of a partition is not in the log; records were "
             "deleted or lost\n  reading continues at its {}\n",
-            verb_,
+            command_,
             skips ? "end; with --from-beginning it would be its first record" : "first record");
     }
 
@@ -358,7 +365,7 @@ private:
         fmt::print(stderr,
                    "glasslog {}: joining group {}; an empty group first waits for more members "
                    "(group.initial.rebalance.delay.ms, 3 s by default)\n",
-                   verb_,
+                   command_,
                    *flags_.member.group);
     }
 
@@ -369,14 +376,14 @@ private:
         fmt::print(stderr,
                    "glasslog {}: only new records are read; for the existing ones, add "
                    "--from-beginning\n",
-                   verb_);
+                   command_);
     }
 
     void explain_static_member() const {
         fmt::print(stderr,
                    "glasslog {}: static member {} keeps its partitions until its session expires; "
                    "no other member reads them before that\n",
-                   verb_,
+                   command_,
                    *flags_.member.instance_id);
     }
 
@@ -388,7 +395,7 @@ private:
             "glasslog {0}: has not joined group {1} yet{2}\n"
             "  a rebalance waits for all members, also for crashed ones until their sessions "
             "expire; see: glasslog group describe {1}\n",
-            verb_,
+            command_,
             *flags_.member.group,
             error ? "; last error: " + error->text() : "");
     }
@@ -403,7 +410,7 @@ private:
             return consumer().outage() ? ExitCode::failed : ExitCode::done;
         fmt::print(stderr,
                    "glasslog {}: received {} of {} records, then none for {} ms (--timeout)\n",
-                   verb_,
+                   command_,
                    count_,
                    *flags_.messages_max,
                    *flags_.timeout_ms);
@@ -411,7 +418,7 @@ private:
     }
 
     Session& session_;
-    std::string verb_;
+    std::string command_;
     const ReadFlags& flags_;
     const RecordSink& sink_;
     std::optional<client::Consumer> alone_;  // one of these two
@@ -438,35 +445,39 @@ private:
 
 }  // namespace
 
-void add_member_flags(CLI::App& verb, MemberFlags& flags) {
-    verb.add_option("--group,-g NAME",
-                    flags.group,
-                    "Share the partitions with the other members of this consumer group, and "
-                    "continue at its committed offsets");
-    add_protocol_flags(verb, flags);
-    verb.add_flag("--regex",
-                  flags.is_regex,
-                  "With --group: read all topics whose whole name matches the given expression");
-    verb.add_flag("--no-commit", flags.skips_commits, "Do not commit offsets for the group");
-    verb.add_flag("--print-rebalances",
-                  flags.prints_rebalances,
-                  "Print assigned, revoked and lost partitions to standard error");
+void add_member_flags(CLI::App& command, MemberFlags& flags) {
+    command.add_option("--group,-g NAME",
+                       flags.group,
+                       "Share the partitions with the other members of this consumer group, and "
+                       "continue at its committed offsets");
+    add_protocol_flags(command, flags);
+    command.add_flag("--regex",
+                     flags.is_regex,
+                     "With --group: read all topics whose whole name matches the given expression");
+    command.add_flag("--no-commit", flags.skips_commits, "Do not commit offsets for the group");
+    command.add_flag("--print-rebalances",
+                     flags.prints_rebalances,
+                     "Print assigned, revoked and lost partitions to standard error");
 }
 
-void add_protocol_flags(CLI::App& verb, MemberFlags& flags) {
-    verb.add_option("--group-protocol NAME",
+void add_protocol_flags(CLI::App& command, MemberFlags& flags) {
+    command
+        .add_option("--group-protocol NAME",
                     flags.protocol,
                     "classic (default) or consumer (KIP-848)")
         ->check(CLI::IsMember({"classic", "consumer"}));
-    verb.add_option("--assignor NAME",
-                    flags.assignor,
-                    "Classic protocol: range (default), roundrobin, sticky or cooperative-sticky. "
-                    "Consumer protocol: uniform or range");
-    verb.add_option("--instance-id NAME",
-                    flags.instance_id,
-                    "Be a static member, which can restart without a rebalance: after its exit it "
-                    "keeps its partitions for the session timeout");
-    verb.add_option("--session-timeout MS",
+    command.add_option(
+        "--assignor NAME",
+        flags.assignor,
+        "Classic protocol: range (default), roundrobin, sticky or cooperative-sticky. "
+        "Consumer protocol: uniform or range");
+    command.add_option(
+        "--instance-id NAME",
+        flags.instance_id,
+        "Be a static member, which can restart without a rebalance: after its exit it "
+        "keeps its partitions for the session timeout");
+    command
+        .add_option("--session-timeout MS",
                     flags.session_timeout_ms,
                     "Time without heartbeats after which a classic group removes the member "
                     "(default: 45000)")
@@ -500,18 +511,18 @@ Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags) 
     return config;
 }
 
-ExitCode read_records(const std::string& verb, const ReadFlags& flags, const RecordSink& sink) {
+ExitCode read_records(const std::string& command, const ReadFlags& flags, const RecordSink& sink) {
     auto cluster = cluster_config(flags.client);
-    if (!cluster) return complain(verb, cluster.error());
+    if (!cluster) return complain(command, cluster.error());
     const auto start = start_of(flags);
-    if (!start) return complain(verb, start.error());
+    if (!start) return complain(command, start.error());
     const auto group = member_config(flags);
-    if (!group) return complain(verb, group.error());
+    if (!group) return complain(command, group.error());
     cluster->client_id = flags.client.client_id.value_or("console-consumer");
     // Only the consumer protocol finds new topics and partitions without the metadata.
     cluster->metadata_age_max = Duration::seconds(10);
     Session session(*cluster);
-    Consumption consumption(session, verb, flags, sink);
+    Consumption consumption(session, command, flags, sink);
     return flags.member.group ? consumption.run_in_group(*group) : consumption.run_alone(*start);
 }
 

@@ -44,10 +44,10 @@ struct ReadFlags {
 };
 
 // --group and the options that depend on it.
-void add_member_flags(CLI::App& verb, MemberFlags& flags);
+void add_member_flags(CLI::App& command, MemberFlags& flags);
 
 // Those of them that select the protocol, the assignor and the session.
-void add_protocol_flags(CLI::App& verb, MemberFlags& flags);
+void add_protocol_flags(CLI::App& command, MemberFlags& flags);
 
 Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags);
 
@@ -56,6 +56,6 @@ Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags);
 using RecordSink = std::function<bool(const std::vector<client::ConsumedRecord>&, Duration)>;
 
 // Runs until a limit of `flags` or a signal, and prints errors.
-ExitCode read_records(const std::string& verb, const ReadFlags& flags, const RecordSink& sink);
+ExitCode read_records(const std::string& command, const ReadFlags& flags, const RecordSink& sink);
 
 }  // namespace glasslog::cli

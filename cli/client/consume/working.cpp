@@ -153,12 +153,13 @@ private:
 
 }  // namespace
 
-void add_share_flags(CLI::App& verb, ShareFlags& flags) {
-    verb.add_option(
+void add_share_flags(CLI::App& command, ShareFlags& flags) {
+    command.add_option(
         "--share GROUP",
         flags.group,
         "Read the topic as a queue: each record goes to one member of this share group");
-    verb.add_option("--acknowledge TYPE",
+    command
+        .add_option("--acknowledge TYPE",
                     flags.acknowledge,
                     "With --share: accept each record (default), release it for another delivery, "
                     "or reject it")

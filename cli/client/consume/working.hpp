@@ -12,7 +12,7 @@ struct ShareFlags {
 };
 
 // --share and the options that depend on it.
-void add_share_flags(CLI::App& verb, ShareFlags& flags);
+void add_share_flags(CLI::App& command, ShareFlags& flags);
 
 // Receives the records of one poll, and the delivery count of each. Returns false to stop with a
 // failure.

@@ -225,70 +225,75 @@ ExitCode measure_consumer(DrainFlags flags) {
 }
 
 void add_perf_produce(CLI::App& perf, Action& action) {
-    CLI::App* verb = perf.add_subcommand("produce", "Send records of random letters");
+    CLI::App* command = perf.add_subcommand("produce", "Send records of random letters");
     auto flags = std::make_shared<LoadFlags>();
-    verb->add_option("topic,--topic", flags->topic, "Name of the topic (or --topic NAME)")
+    command->add_option("topic,--topic", flags->topic, "Name of the topic (or --topic NAME)")
         ->required();
-    verb->add_option("--records,-n N", flags->record_count, "Number of records")
+    command->add_option("--records,-n N", flags->record_count, "Number of records")
         ->capture_default_str()
         ->check(CLI::Range(1, 9'000'000'000));
-    verb->add_option("--record-bytes N", flags->record_bytes, "Size of each value")
+    command->add_option("--record-bytes N", flags->record_bytes, "Size of each value")
         ->capture_default_str()
         ->check(CLI::Range(1, 1'000'000));
-    verb->add_option("--rate N",
+    command
+        ->add_option("--rate N",
                      flags->rate,
                      "Records per second (default: as many as possible; the latency is then mostly "
                      "time in the client's buffer)")
         ->check(CLI::PositiveNumber);
-    verb->add_option("--acks all|1|0", flags->acks, "Acknowledgement to wait for")
+    command->add_option("--acks all|1|0", flags->acks, "Acknowledgement to wait for")
         ->capture_default_str()
         ->check(CLI::IsMember({"all", "-1", "1", "0"}));
-    verb->add_option("--compression,-z CODEC",
+    command
+        ->add_option("--compression,-z CODEC",
                      flags->compression,
                      "none, gzip, snappy, lz4 or zstd")
         ->capture_default_str()
         ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}));
-    verb->add_option("--batch-bytes N", flags->batch_bytes, "Largest batch, before compression")
+    command->add_option("--batch-bytes N", flags->batch_bytes, "Largest batch, before compression")
         ->capture_default_str()
         ->check(CLI::Range(1, 1'000'000));
-    verb->add_option("--linger MS", flags->linger_ms, "Time that a batch waits for more records")
+    command->add_option("--linger MS", flags->linger_ms, "Time that a batch waits for more records")
         ->capture_default_str()
         ->check(CLI::Range(0, 60'000));
-    verb->add_flag("--json", flags->is_json, "Print a JSON object");
-    add_client_flags(*verb, flags->client);
-    verb->footer(
+    command->add_flag("--json", flags->is_json, "Print a JSON object");
+    add_client_flags(*command, flags->client);
+    command->footer(
         "Examples:\n"
         "  glasslog perf produce orders --records 1000000 --batch-bytes 262144\n"
         "  glasslog perf produce orders --rate 5000 --linger 0 --json");
-    verb->callback([flags, &action] { action = [flags] { return measure_producer(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return measure_producer(*flags); }; });
 }
 
 void add_perf_consume(CLI::App& perf, Action& action) {
-    CLI::App* verb = perf.add_subcommand("consume", "Read a topic from its beginning to its end");
+    CLI::App* command =
+        perf.add_subcommand("consume", "Read a topic from its beginning to its end");
     auto flags = std::make_shared<DrainFlags>();
-    verb->add_option("topic,--topic", flags->read.topic, "Name of the topic (or --topic NAME)")
+    command->add_option("topic,--topic", flags->read.topic, "Name of the topic (or --topic NAME)")
         ->required();
-    verb->add_option("--records,--max-messages,-n N",
+    command
+        ->add_option("--records,--max-messages,-n N",
                      flags->read.messages_max,
                      "Read N records, and wait for them if necessary")
         ->check(CLI::PositiveNumber);
-    verb->add_option("--timeout MS",
+    command
+        ->add_option("--timeout MS",
                      flags->read.timeout_ms,
                      "Read until no record has arrived for this many milliseconds")
         ->check(CLI::PositiveNumber);
-    add_member_flags(*verb, flags->read.member);
-    verb->add_flag("--json", flags->is_json, "Print a JSON object");
-    add_client_flags(*verb, flags->read.client);
-    verb->footer(
+    add_member_flags(*command, flags->read.member);
+    command->add_flag("--json", flags->is_json, "Print a JSON object");
+    add_client_flags(*command, flags->read.client);
+    command->footer(
         "Examples:\n"
         "  glasslog perf consume orders\n"
         "  glasslog perf consume orders --group load --records 1000000 --json");
-    verb->callback([flags, &action] { action = [flags] { return measure_consumer(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return measure_consumer(*flags); }; });
 }
 
 }  // namespace
 
-void add_perf_verb(CLI::App& app, Action& action) {
+void add_perf_command(CLI::App& app, Action& action) {
     CLI::App* perf = app.add_subcommand("perf", "Measure throughput and latency of a cluster");
     perf->require_subcommand(1);
     perf->footer(

@@ -102,10 +102,10 @@ schema::Result<RecordDecoder::Outcome> RecordDecoder::decode(const client::Consu
     return Outcome{.id = id, .error = decoded.error().what};
 }
 
-void print_schema_error(const char* verb,
+void print_schema_error(const char* command,
                         std::string_view context,
                         const schema::SchemaError& error) {
-    fmt::print(stderr, "glasslog {}: {}: {}\n", verb, context, error.what);
+    fmt::print(stderr, "glasslog {}: {}: {}\n", command, context, error.what);
     if (!error.fix.empty()) fmt::print(stderr, "  {}\n", error.fix);
 }
 

@@ -50,7 +50,7 @@ private:
 };
 
 // Prints "glasslog VERB: CONTEXT: cause", and the fix in a second line.
-void print_schema_error(const char* verb,
+void print_schema_error(const char* command,
                         std::string_view context,
                         const schema::SchemaError& error);
 

@@ -18,21 +18,21 @@ std::string schema_type_of(std::string_view path) {
 
 }  // namespace
 
-void add_schema_flags(CLI::App& verb, SchemaFlags& flags) {
-    verb.add_option("--schema-registry URL",
-                    flags.registry,
-                    "Values are JSON; encode them with a schema of this registry");
-    verb.add_option(
+void add_schema_flags(CLI::App& command, SchemaFlags& flags) {
+    command.add_option("--schema-registry URL",
+                       flags.registry,
+                       "Values are JSON; encode them with a schema of this registry");
+    command.add_option(
         "--value-schema FILE|ID|latest|none",
         flags.value,
         "A file (.avsc, .proto, or .json for JSON Schema) to register under the subject "
         "TOPIC-value, a schema id, or the latest version of that subject (default)");
-    verb.add_option("--key-schema FILE|ID|latest|none",
-                    flags.key,
-                    "The same for keys and the subject TOPIC-key (default: none)");
-    verb.add_option("--proto-message NAME",
-                    flags.message,
-                    "The Protobuf message of values (default: the first one of the schema)");
+    command.add_option("--key-schema FILE|ID|latest|none",
+                       flags.key,
+                       "The same for keys and the subject TOPIC-key (default: none)");
+    command.add_option("--proto-message NAME",
+                       flags.message,
+                       "The Protobuf message of values (default: the first one of the schema)");
 }
 
 Expected<void, InputError> RecordEncoder::configure(const SchemaFlags& flags, Duration timeout) {

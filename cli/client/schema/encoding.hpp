@@ -23,7 +23,7 @@ struct SchemaFlags {
 };
 
 // --schema-registry and the options that depend on it.
-void add_schema_flags(CLI::App& verb, SchemaFlags& flags);
+void add_schema_flags(CLI::App& command, SchemaFlags& flags);
 
 // The subjects are TOPIC-key and TOPIC-value, as with the default of Kafka's serializers. Without a
 // registry it changes nothing. The calls that return false have printed the error.

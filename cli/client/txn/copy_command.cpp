@@ -19,7 +19,7 @@ namespace {
 using client::ClientError;
 using Records = std::vector<client::ConsumedRecord>;
 
-constexpr const char* copy_verb = "txn copy";
+constexpr const char* copy_command = "txn copy";
 constexpr std::uint64_t default_transaction_records = 1000;
 constexpr Duration copy_poll_wait = Duration::milliseconds(200);
 constexpr Duration join_notice_delay = Duration::seconds(5);
@@ -141,7 +141,7 @@ void Copy::explain_wait() {
                "glasslog {0}: has no partitions yet\n"
                "  a crashed member keeps its partitions until its session expires "
                "(--session-timeout, by default 45 s)\n  see: glasslog group describe {1}\n",
-               copy_verb,
+               copy_command,
                config_.group.group_id);
 }
 
@@ -151,7 +151,7 @@ void Copy::report_resets() {
     fmt::print(stderr,
                "glasslog {}: the next records of {} were deleted, or the topic was created again; "
                "continuing at its earliest record\n",
-               copy_verb,
+               copy_command,
                flags_.source.topic);
 }
 
@@ -182,7 +182,7 @@ Expected<void, ClientError> Copy::loop() {
             return copied;
         const std::string failure = copied.error().text();
         if (std::exchange(last_failure, failure) != failure)
-            fmt::print(stderr, "glasslog {}: {}; retrying\n", copy_verb, failure);
+            fmt::print(stderr, "glasslog {}: {}; retrying\n", copy_command, failure);
         session_.pause(failure_backoff);
     }
     return {};
@@ -203,14 +203,14 @@ void Copy::report() const {
 
 ExitCode Copy::run() {
     if (const auto ready = prepare(); !ready)
-        return fail(copy_verb, ready.error(), flags_.source.client);
+        return fail(copy_command, ready.error(), flags_.source.client);
     session_.node().on_terminate([this] { is_interrupted_ = true; });
     const auto result = loop();
     ignore(session_.wait<void>([this](auto done) { processor_.close(std::move(done)); }),
            "the coordinator aborts a transaction that stays open");
     report();
     std::fflush(stdout);
-    if (!result) return fail(copy_verb, result.error(), flags_.source.client);
+    if (!result) return fail(copy_command, result.error(), flags_.source.client);
     return is_interrupted_ ? ExitCode::interrupted : ExitCode::done;
 }
 
@@ -230,9 +230,9 @@ Expected<client::ProcessorConfig, InputError> processor_config(const CopyFlags& 
 
 ExitCode run_copy(const CopyFlags& flags) {
     auto cluster = cluster_config(flags.source.client);
-    if (!cluster) return complain(copy_verb, cluster.error());
+    if (!cluster) return complain(copy_command, cluster.error());
     const auto config = processor_config(flags);
-    if (!config) return complain(copy_verb, config.error());
+    if (!config) return complain(copy_command, config.error());
     // A member of a classic group finds new partitions only in the metadata.
     cluster->metadata_age_max = Duration::seconds(10);
     Session session(*cluster);
@@ -241,44 +241,47 @@ ExitCode run_copy(const CopyFlags& flags) {
 
 }  // namespace
 
-void add_copy_verb(CLI::App& txn, Action& action) {
-    CLI::App* verb =
+void add_copy_command(CLI::App& txn, Action& action) {
+    CLI::App* command =
         txn.add_subcommand("copy", "Copy the committed records of a topic exactly once");
     auto flags = std::make_shared<CopyFlags>();
     flags->source.is_from_beginning = true;
-    verb->add_option("--from TOPIC", flags->source.topic, "The topic to read")->required();
-    verb->add_option("--to TOPIC",
+    command->add_option("--from TOPIC", flags->source.topic, "The topic to read")->required();
+    command
+        ->add_option("--to TOPIC",
                      flags->target,
                      "The topic to write. If it has as many partitions, records keep theirs; "
                      "otherwise the key selects it")
         ->required();
-    verb->add_option("--group,-g NAME",
+    command
+        ->add_option("--group,-g NAME",
                      flags->source.member.group,
                      "The consumer group that stores the progress; its members share the work, "
                      "each with its own transactional id")
         ->required();
-    add_transaction_flags(*verb,
+    add_transaction_flags(*command,
                           flags->transaction,
                           "The most records in one transaction (default: 1000)")
         ->required();
-    verb->add_flag("--exit-at-end,-e",
-                   flags->source.stops_at_end,
-                   "Exit after the records of the assigned partitions that were committed when "
-                   "the command started");
-    verb->add_option("--compression,-z CODEC",
+    command->add_flag("--exit-at-end,-e",
+                      flags->source.stops_at_end,
+                      "Exit after the records of the assigned partitions that were committed when "
+                      "the command started");
+    command
+        ->add_option("--compression,-z CODEC",
                      flags->compression,
                      "Compression of the copies: none, gzip, snappy, lz4 or zstd")
         ->capture_default_str()
         ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}));
-    add_protocol_flags(*verb, flags->source.member);
-    verb->add_flag("--json", flags->is_json, "Print the summary as a JSON object");
-    add_client_flags(*verb, flags->source.client);
-    verb->footer(
+    add_protocol_flags(*command, flags->source.member);
+    command->add_flag("--json", flags->is_json, "Print the summary as a JSON object");
+    add_client_flags(*command, flags->source.client);
+    command->footer(
         "Each transaction has the copies and the offsets of the group. After a crash, run\n"
         "the same command again. Read the copy with --isolation-level read_committed.\n"
         "Examples:\n"
         "  glasslog txn copy --from orders --to archive -g copy --transactional-id c1 -e");
-    verb->callback([flags, &action] { action = [flags] { return run_copy(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_copy(*flags); }; });
 }
 
 }  // namespace glasslog::cli

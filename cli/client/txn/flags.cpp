@@ -6,19 +6,20 @@
 
 namespace glasslog::cli {
 
-CLI::Option* add_transaction_flags(CLI::App& verb,
+CLI::Option* add_transaction_flags(CLI::App& command,
                                    TransactionFlags& flags,
                                    const std::string& about_records) {
     CLI::Option* const id =
-        verb.add_option("--transactional-id ID",
-                        flags.id,
-                        "Write in transactions; fences an earlier process with this id, and "
-                        "aborts its open transaction");
-    verb.add_option("--transaction-timeout MS",
+        command.add_option("--transactional-id ID",
+                           flags.id,
+                           "Write in transactions; fences an earlier process with this id, and "
+                           "aborts its open transaction");
+    command
+        .add_option("--transaction-timeout MS",
                     flags.timeout_ms,
                     "Time after which the coordinator aborts an open transaction (default: 60000)")
         ->check(CLI::Range(1, INT32_MAX));
-    verb.add_option("--transaction-records N", flags.records_max, about_records)
+    command.add_option("--transaction-records N", flags.records_max, about_records)
         ->check(CLI::Range(1, INT32_MAX));
     return id;
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// The options of the verbs that write in transactions.
+// The options of the commands that write in transactions.
 
 #include "cli/common/session.hpp"
 #include "core/client/producer/producer.hpp"
@@ -18,7 +18,7 @@ struct TransactionFlags {
 };
 
 // --transactional-id, which it returns, --transaction-timeout and --transaction-records.
-CLI::Option* add_transaction_flags(CLI::App& verb,
+CLI::Option* add_transaction_flags(CLI::App& command,
                                    TransactionFlags& flags,
                                    const std::string& about_records);
 

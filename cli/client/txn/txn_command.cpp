@@ -382,16 +382,16 @@ TxnCommand::Outcome TxnCommand::abort_hanging() {
 
 // --- options ------------------------------------------------------------------------------------
 
-// Adds the common options, and connects the verb to its function.
-void finish_txn_verb(CLI::App& verb,
-                     const std::shared_ptr<TxnFlags>& flags,
-                     TxnCommand::Outcome (TxnCommand::*work)(),
-                     Action& action) {
-    verb.add_option("--partition N", flags->partition, "Only this partition of --topic")
+// Adds the common options, and connects the command to its function.
+void finish_txn_command(CLI::App& command,
+                        const std::shared_ptr<TxnFlags>& flags,
+                        TxnCommand::Outcome (TxnCommand::*work)(),
+                        Action& action) {
+    command.add_option("--partition N", flags->partition, "Only this partition of --topic")
         ->check(CLI::NonNegativeNumber);
-    verb.add_flag("--json", flags->is_json, "Print JSON");
-    add_client_flags(verb, flags->client);
-    const Action chosen = [flags, work, path = fmt::format("txn {}", verb.get_name())] {
+    command.add_flag("--json", flags->is_json, "Print JSON");
+    add_client_flags(command, flags->client);
+    const Action chosen = [flags, work, path = fmt::format("txn {}", command.get_name())] {
         if (flags->partition && !flags->topic) return complain(path, "--partition needs --topic");
         if (work != &TxnCommand::list && !flags->id && !flags->topic)
             return complain(path, "give a transactional id, or --topic NAME");
@@ -399,22 +399,23 @@ void finish_txn_verb(CLI::App& verb,
             return complain(path, valid.error());
         auto config = cluster_config(flags->client);
         if (!config) return complain(path, config.error());
-        TxnCommand command(*flags, std::move(*config));
-        const TxnCommand::Outcome outcome = (command.*work)();
+        TxnCommand runner(*flags, std::move(*config));
+        const TxnCommand::Outcome outcome = (runner.*work)();
         return outcome ? *outcome : fail(path, outcome.error(), flags->client);
     };
-    verb.callback([chosen, &action] { action = chosen; });
+    command.callback([chosen, &action] { action = chosen; });
 }
 
-void add_subject(CLI::App& verb, TxnFlags& flags, const std::string& about_topic) {
-    auto* id = verb.add_option("id,--transactional-id",
-                               flags.id,
-                               "The transactional id (or --transactional-id ID)");
-    verb.add_option("--topic NAME", flags.topic, about_topic)->excludes(id);
+void add_subject(CLI::App& command, TxnFlags& flags, const std::string& about_topic) {
+    auto* id = command.add_option("id,--transactional-id",
+                                  flags.id,
+                                  "The transactional id (or --transactional-id ID)");
+    command.add_option("--topic NAME", flags.topic, about_topic)->excludes(id);
 }
 
-void add_age_flag(CLI::App& verb, TxnFlags& flags) {
-    verb.add_option("--min-age MS",
+void add_age_flag(CLI::App& command, TxnFlags& flags) {
+    command
+        .add_option("--min-age MS",
                     flags.age_ms_min,
                     "A transaction with a newer record does not count as hanging. Below the "
                     "timeout of its producer, a live one may be taken for it")
@@ -422,21 +423,22 @@ void add_age_flag(CLI::App& verb, TxnFlags& flags) {
         ->check(CLI::Range(std::int64_t{0}, std::int64_t{INT32_MAX}));
 }
 
-void add_list_flags(CLI::App& verb, TxnFlags& flags) {
-    auto* state = verb.add_option("--state NAME",
-                                  flags.state,
-                                  "Only ids in this state: Empty, Ongoing, PrepareCommit, "
-                                  "PrepareAbort, CompleteCommit or CompleteAbort");
+void add_list_flags(CLI::App& command, TxnFlags& flags) {
+    auto* state = command.add_option("--state NAME",
+                                     flags.state,
+                                     "Only ids in this state: Empty, Ongoing, PrepareCommit, "
+                                     "PrepareAbort, CompleteCommit or CompleteAbort");
     state->check(CLI::IsMember(
         {"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"}));
-    verb.add_flag("--hanging",
+    command
+        .add_flag("--hanging",
                   flags.is_hanging,
                   "List the transactions that are open in a partition, but that no coordinator "
                   "will end; they block read_committed consumers")
         ->excludes(state);
-    verb.add_option("--topic NAME", flags.topic, "With --hanging: only in this topic");
-    add_age_flag(verb, flags);
-    verb.footer(
+    command.add_option("--topic NAME", flags.topic, "With --hanging: only in this topic");
+    add_age_flag(command, flags);
+    command.footer(
         "Examples:\n"
         "  glasslog txn list --state Ongoing\n"
         "  glasslog txn list --hanging");
@@ -444,7 +446,7 @@ void add_list_flags(CLI::App& verb, TxnFlags& flags) {
 
 }  // namespace
 
-void add_txn_verb(CLI::App& app, Action& action) {
+void add_txn_command(CLI::App& app, Action& action) {
     CLI::App* txn =
         app.add_subcommand("txn", "List, describe and abort transactions; copy exactly once");
     txn->require_subcommand(1);
@@ -456,29 +458,31 @@ void add_txn_verb(CLI::App& app, Action& action) {
         "  glasslog txn abort shop");
     auto flags = std::make_shared<TxnFlags>();
 
-    CLI::App* verb = txn->add_subcommand("list", "List transactional ids, or hanging transactions");
-    add_list_flags(*verb, *flags);
-    finish_txn_verb(*verb, flags, &TxnCommand::list, action);
+    CLI::App* command =
+        txn->add_subcommand("list", "List transactional ids, or hanging transactions");
+    add_list_flags(*command, *flags);
+    finish_txn_command(*command, flags, &TxnCommand::list, action);
 
-    verb = txn->add_subcommand("describe", "Show a transactional id, or the producers of a topic");
-    add_subject(*verb, *flags, "Show the producers of this topic, and their open transactions");
-    verb->footer(
+    command =
+        txn->add_subcommand("describe", "Show a transactional id, or the producers of a topic");
+    add_subject(*command, *flags, "Show the producers of this topic, and their open transactions");
+    command->footer(
         "Examples:\n"
         "  glasslog txn describe shop\n"
         "  glasslog txn describe --topic orders --partition 0");
-    finish_txn_verb(*verb, flags, &TxnCommand::describe, action);
+    finish_txn_command(*command, flags, &TxnCommand::describe, action);
 
-    verb = txn->add_subcommand("abort", "Abort an open transaction, and fence its producer");
-    add_subject(*verb, *flags, "Abort the hanging transactions of this topic, and no others");
-    add_age_flag(*verb, *flags);
-    verb->footer(
+    command = txn->add_subcommand("abort", "Abort an open transaction, and fence its producer");
+    add_subject(*command, *flags, "Abort the hanging transactions of this topic, and no others");
+    add_age_flag(*command, *flags);
+    command->footer(
         "Exits with 1 if there is nothing to abort.\n"
         "Examples:\n"
         "  glasslog txn abort shop\n"
         "  glasslog txn abort --topic orders --partition 0");
-    finish_txn_verb(*verb, flags, &TxnCommand::abort, action);
+    finish_txn_command(*command, flags, &TxnCommand::abort, action);
 
-    add_copy_verb(*txn, action);
+    add_copy_command(*txn, action);
 }
 
 }  // namespace glasslog::cli

@@ -394,28 +394,29 @@ ExitCode run_temporary(BrokerFlags flags) {
 
 }  // namespace
 
-void add_broker_verb(CLI::App& app, Action& action) {
-    CLI::App* verb =
+void add_broker_command(CLI::App& app, Action& action) {
+    CLI::App* command =
         app.add_subcommand("broker", "Run a broker, a controller, or both in one process");
     auto flags = std::make_shared<BrokerFlags>();
-    add_node_flags(*verb, flags->node);
-    verb->add_flag("--log-json",
-                   flags->logs_json,
-                   "Print each log line as a JSON object (glasslog.log.json)");
-    verb->add_option("--trace FILE|ring:SIZE",
-                     flags->trace,
-                     "Write all events to FILE; or keep the newest in memory, for example "
-                     "ring:64MiB, and write them to glasslog.trace at exit");
-    verb->add_flag("--temporary",
-                   flags->is_temporary,
-                   "For tests: use a free port and print the address, stop when the parent process "
-                   "ends, and delete the data at exit");
-    verb->add_flag("--require-logins",
-                   flags->requires_logins,
-                   "Do not start if other machines could use a listener without a login, unless "
-                   "glasslog.anonymous.listeners names it");
-    verb->footer(broker_examples);
-    verb->callback([flags, &action] {
+    add_node_flags(*command, flags->node);
+    command->add_flag("--log-json",
+                      flags->logs_json,
+                      "Print each log line as a JSON object (glasslog.log.json)");
+    command->add_option("--trace FILE|ring:SIZE",
+                        flags->trace,
+                        "Write all events to FILE; or keep the newest in memory, for example "
+                        "ring:64MiB, and write them to glasslog.trace at exit");
+    command->add_flag(
+        "--temporary",
+        flags->is_temporary,
+        "For tests: use a free port and print the address, stop when the parent process "
+        "ends, and delete the data at exit");
+    command->add_flag("--require-logins",
+                      flags->requires_logins,
+                      "Do not start if other machines could use a listener without a login, unless "
+                      "glasslog.anonymous.listeners names it");
+    command->footer(broker_examples);
+    command->callback([flags, &action] {
         action = [flags] {
             return flags->is_temporary ? run_temporary(*flags) : run(*flags, std::nullopt);
         };

@@ -122,30 +122,32 @@ Expected<void, InputError> check_has_directory(const broker::Properties& propert
 
 }  // namespace
 
-void add_node_flags(options::App& verb, NodeFlags& flags) {
-    auto* file = verb.add_option("file", flags.config_file, "The same as --config FILE");
-    verb.add_option("--config FILE",
+void add_node_flags(options::App& command, NodeFlags& flags) {
+    auto* file = command.add_option("file", flags.config_file, "The same as --config FILE");
+    command
+        .add_option("--config FILE",
                     flags.config_file,
                     "Configuration file, in the format of Kafka's server.properties")
         ->excludes(file);
-    verb.add_option("--data DIR", flags.data, "Data directory (log.dirs); the node creates it");
-    verb.add_option("--listen [NAME://]HOST:PORT",
-                    flags.listen,
-                    "Address for clients (listeners); port 0 chooses a free port (default: "
-                    "127.0.0.1:9092)");
-    verb.add_option(
+    command.add_option("--data DIR", flags.data, "Data directory (log.dirs); the node creates it");
+    command.add_option("--listen [NAME://]HOST:PORT",
+                       flags.listen,
+                       "Address for clients (listeners); port 0 chooses a free port (default: "
+                       "127.0.0.1:9092)");
+    command
+        .add_option(
             "--coordination kraft|zookeeper",
             flags.coordination,
             "With zookeeper: use the ensemble of zookeeper.connect (default: 127.0.0.1:2181)")
         ->check(CLI::IsMember({"kraft", "zookeeper"}));
-    verb.add_option("--reactors N", flags.reactors, "Threads that serve requests (default: 1)")
+    command.add_option("--reactors N", flags.reactors, "Threads that serve requests (default: 1)")
         ->check(CLI::Range(1, 64));
-    verb.add_option("--metrics HOST:PORT",
-                    flags.metrics,
-                    "Address for /metrics and /health over HTTP (glasslog.metrics.listener)");
-    verb.add_option("--set,--override KEY=VALUE",
-                    flags.properties,
-                    "Setting, as in server.properties; can be repeated");
+    command.add_option("--metrics HOST:PORT",
+                       flags.metrics,
+                       "Address for /metrics and /health over HTTP (glasslog.metrics.listener)");
+    command.add_option("--set,--override KEY=VALUE",
+                       flags.properties,
+                       "Setting, as in server.properties; can be repeated");
 }
 
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {

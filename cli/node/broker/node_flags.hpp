@@ -24,7 +24,7 @@ struct NodeFlags {
     std::string where() const { return config_file.empty() ? "command line" : config_file; }
 };
 
-void add_node_flags(options::App& verb, NodeFlags& flags);
+void add_node_flags(options::App& command, NodeFlags& flags);
 
 // Options override the configuration file, which overrides the defaults. In ZooKeeper mode without
 // an id, node_id is no_node: see checks/broker_id.hpp.

@@ -107,13 +107,14 @@ ExitCode run_doctor(DoctorFlags flags) {
 
 }  // namespace
 
-void add_doctor_verb(CLI::App& app, Action& action) {
-    CLI::App* verb = app.add_subcommand("doctor", "Check ports, limits, disk and clock for a node");
+void add_doctor_command(CLI::App& app, Action& action) {
+    CLI::App* command =
+        app.add_subcommand("doctor", "Check ports, limits, disk and clock for a node");
     auto flags = std::make_shared<DoctorFlags>();
-    add_node_flags(*verb, flags->node);
-    verb->add_flag("--json", flags->is_json, "Print a JSON array");
-    verb->footer(doctor_examples);
-    verb->callback([flags, &action] { action = [flags] { return run_doctor(*flags); }; });
+    add_node_flags(*command, flags->node);
+    command->add_flag("--json", flags->is_json, "Print a JSON array");
+    command->footer(doctor_examples);
+    command->callback([flags, &action] { action = [flags] { return run_doctor(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -31,7 +31,7 @@
 namespace glasslog::cli {
 namespace {
 
-constexpr const char* verb_name = "storage";
+constexpr const char* command_name = "storage";
 constexpr std::size_t config_bytes_max = 1U << 20;
 constexpr std::size_t small_file_bytes_max = 16U << 20;
 
@@ -376,41 +376,44 @@ ExitCode random_uuid() {
 
 // ------------------------------------------------------------------------------------ command line
 
-void add_config(CLI::App& verb, StorageFlags& flags) {
-    verb.add_option("-c,--config FILE", flags.config_file, "Configuration file (server.properties)")
+void add_config(CLI::App& command, StorageFlags& flags) {
+    command
+        .add_option("-c,--config FILE", flags.config_file, "Configuration file (server.properties)")
         ->required();
 }
 
 void add_format(CLI::App& storage, const std::shared_ptr<StorageFlags>& flags, Action& action) {
-    CLI::App* verb = storage.add_subcommand("format", "Format the data directories (log.dirs)");
-    add_config(*verb, *flags);
-    verb->add_option("-t,--cluster-id ID",
+    CLI::App* command = storage.add_subcommand("format", "Format the data directories (log.dirs)");
+    add_config(*command, *flags);
+    command
+        ->add_option("-t,--cluster-id ID",
                      flags->cluster_id,
                      "Cluster id; the same for every node of a cluster")
         ->required();
-    verb->add_flag("-s,--standalone",
-                   flags->is_standalone,
-                   "Create a quorum of this controller alone; others can be added later");
-    verb->add_option("-I,--initial-controllers LIST",
-                     flags->initial_controllers,
-                     "First voters: ID@HOST:PORT:DIRECTORY-ID,...; the same for every controller");
-    verb->add_flag("-N,--no-initial-controllers",
-                   flags->has_no_controllers,
-                   "Join an existing quorum without being a first voter");
-    verb->add_flag("-g,--ignore-formatted",
-                   flags->ignores_formatted,
-                   "Skip directories that are already formatted");
-    verb->add_option("-r,--release-version VERSION",
-                     flags->release,
-                     "Metadata version, 3.3-IV3 to 4.4-IV2, or a release such as 4.1 (default: "
-                     "4.3-IV0)");
-    verb->add_option("-f,--feature NAME=LEVEL",
-                     flags->features,
-                     "Initial level of a feature; can be repeated");
-    verb->add_option("-S,--add-scram CREDENTIAL",
-                     flags->scram,
-                     "SCRAM credential: MECHANISM=[name=USER,password=SECRET]; can be repeated");
-    verb->footer(
+    command->add_flag("-s,--standalone",
+                      flags->is_standalone,
+                      "Create a quorum of this controller alone; others can be added later");
+    command->add_option(
+        "-I,--initial-controllers LIST",
+        flags->initial_controllers,
+        "First voters: ID@HOST:PORT:DIRECTORY-ID,...; the same for every controller");
+    command->add_flag("-N,--no-initial-controllers",
+                      flags->has_no_controllers,
+                      "Join an existing quorum without being a first voter");
+    command->add_flag("-g,--ignore-formatted",
+                      flags->ignores_formatted,
+                      "Skip directories that are already formatted");
+    command->add_option("-r,--release-version VERSION",
+                        flags->release,
+                        "Metadata version, 3.3-IV3 to 4.4-IV2, or a release such as 4.1 (default: "
+                        "4.3-IV0)");
+    command->add_option("-f,--feature NAME=LEVEL",
+                        flags->features,
+                        "Initial level of a feature; can be repeated");
+    command->add_option("-S,--add-scram CREDENTIAL",
+                        flags->scram,
+                        "SCRAM credential: MECHANISM=[name=USER,password=SECRET]; can be repeated");
+    command->footer(
         "Examples:\n"
         "  glasslog storage format -c server.properties -t $(glasslog storage random-uuid) "
         "--standalone\n"
@@ -419,14 +422,14 @@ void add_format(CLI::App& storage, const std::shared_ptr<StorageFlags>& flags, A
         "      --initial-controllers 1@127.0.0.1:9093:JEXY6aqzQY-32P5TStzaFg\n"
         "Exit codes: 0 success, 1 a directory is already formatted or cannot be written,\n"
         "2 invalid options.");
-    verb->callback([flags, &action] { action = [flags] { return format(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return format(*flags); }; });
 }
 
 }  // namespace
 
-void add_storage_verb(CLI::App& app, Action& action) {
+void add_storage_command(CLI::App& app, Action& action) {
     CLI::App* storage =
-        app.add_subcommand(verb_name, "Format the data directories of a node, and inspect them");
+        app.add_subcommand(command_name, "Format the data directories of a node, and inspect them");
     storage->require_subcommand(1);
     storage->footer(
         "Examples:\n"
@@ -436,22 +439,22 @@ void add_storage_verb(CLI::App& app, Action& action) {
     auto flags = std::make_shared<StorageFlags>();
     add_format(*storage, flags, action);
 
-    CLI::App* verb =
+    CLI::App* command =
         storage->add_subcommand("info",
                                 "Show the ids, voters and problems of the data directories");
-    add_config(*verb, *flags);
-    verb->add_flag("--json", flags->is_json, "Print a JSON object");
-    verb->footer(
+    add_config(*command, *flags);
+    command->add_flag("--json", flags->is_json, "Print a JSON object");
+    command->footer(
         "Examples:\n"
         "  glasslog storage info -c server.properties\n"
         "  glasslog storage info -c server.properties --json\n"
         "Exit codes: 0 no problem found, 1 a problem was found, 2 invalid options.");
-    verb->callback([flags, &action] { action = [flags] { return info(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return info(*flags); }; });
 
-    verb =
+    command =
         storage->add_subcommand("random-uuid", "Create a random id for a cluster or a directory");
-    verb->footer("Examples:\n  glasslog storage random-uuid");
-    verb->callback([&action] { action = [] { return random_uuid(); }; });
+    command->footer("Examples:\n  glasslog storage random-uuid");
+    command->callback([&action] { action = [] { return random_uuid(); }; });
 }
 
 }  // namespace glasslog::cli

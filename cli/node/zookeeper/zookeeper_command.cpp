@@ -245,24 +245,26 @@ ExitCode run(const ZooKeeperFlags& flags) {
 
 }  // namespace
 
-void add_zookeeper_verb(CLI::App& app, Action& action) {
-    CLI::App* verb =
+void add_zookeeper_command(CLI::App& app, Action& action) {
+    CLI::App* command =
         app.add_subcommand("zookeeper", "Run a ZooKeeper server, alone or in an ensemble");
     auto flags = std::make_shared<ZooKeeperFlags>();
     auto* file =
-        verb->add_option("file", flags->file, "The settings: zoo.cfg or zookeeper.properties");
-    verb->add_option("--config FILE", flags->file, "The same as the argument FILE")->excludes(file);
-    verb->add_option("--set,-D KEY=VALUE",
+        command->add_option("file", flags->file, "The settings: zoo.cfg or zookeeper.properties");
+    command->add_option("--config FILE", flags->file, "The same as the argument FILE")
+        ->excludes(file);
+    command
+        ->add_option("--set,-D KEY=VALUE",
                      flags->properties,
                      "A setting, or a Java system property; overrides the file")
         ->one_value_each();
-    verb->add_flag("--log-json", flags->logs_json, "Print each log line as a JSON object");
-    verb->add_option("--trace FILE|ring:SIZE",
-                     flags->trace,
-                     "Write all events to FILE; or keep the newest in memory, and write them to "
-                     "glasslog.trace at exit");
-    verb->footer(zookeeper_examples);
-    verb->callback([flags, &action] { action = [flags] { return run(*flags); }; });
+    command->add_flag("--log-json", flags->logs_json, "Print each log line as a JSON object");
+    command->add_option("--trace FILE|ring:SIZE",
+                        flags->trace,
+                        "Write all events to FILE; or keep the newest in memory, and write them to "
+                        "glasslog.trace at exit");
+    command->footer(zookeeper_examples);
+    command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -60,21 +60,22 @@ ExitCode run_bench(const BenchFlags& flags) {
 
 }  // namespace
 
-void add_bench_verb(CLI::App& sim, Action& action) {
-    CLI::App* verb = sim.add_subcommand("bench", "Measure the speed of the simulator");
+void add_bench_command(CLI::App& sim, Action& action) {
+    CLI::App* command = sim.add_subcommand("bench", "Measure the speed of the simulator");
     auto flags = std::make_shared<BenchFlags>();
-    verb->add_option("--only NAME",
-                     flags->only,
-                     "Run one benchmark, by the name in the first column");
-    verb->add_option("--seconds S",
+    command->add_option("--only NAME",
+                        flags->only,
+                        "Run one benchmark, by the name in the first column");
+    command
+        ->add_option("--seconds S",
                      flags->seconds,
                      "CPU time of each benchmark of speed (default: 2)")
         ->check(CLI::Range(1, 600));
-    verb->add_flag("--json", flags->is_json, "Print a JSON object for each benchmark");
-    verb->footer(
+    command->add_flag("--json", flags->is_json, "Print a JSON object for each benchmark");
+    command->footer(
         "Example: glasslog sim bench --json --only direct-election\n"
         "All of them take about two minutes. Exit codes: 0 all goals are met, 1 one is missed.");
-    verb->callback([flags, &action] { action = [flags] { return run_bench(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_bench(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -171,20 +171,21 @@ ExitCode grade_answers(const GradeFlags& flags) {
 
 }  // namespace
 
-void add_grade_verb(CLI::App& sim, Action& action) {
+void add_grade_command(CLI::App& sim, Action& action) {
     auto flags = std::make_shared<GradeFlags>();
-    CLI::App* verb =
+    CLI::App* command =
         sim.add_subcommand("grade", "Judge answers to exercises, and print a CSV table");
-    verb->add_option("directory",
+    command
+        ->add_option("directory",
                      flags->directory,
                      "Directory of answers; all files in it and below it are judged")
         ->required();
-    verb->add_option("--out FILE", flags->out, "Write the table to FILE");
-    verb->add_flag("--json", flags->is_json, "Write a JSON array instead");
-    verb->add_option("--exercises DIR",
-                     flags->exercises,
-                     "Directory of the exercises (default: those of this program)");
-    verb->footer(
+    command->add_option("--out FILE", flags->out, "Write the table to FILE");
+    command->add_flag("--json", flags->is_json, "Write a JSON array instead");
+    command->add_option("--exercises DIR",
+                        flags->exercises,
+                        "Directory of the exercises (default: those of this program)");
+    command->footer(
         "An answer is a file with links from the page, a scenario saved by the window, or:\n"
         "  from exercises/one-copy\n"
         "  change orders partitions 3\n"
@@ -192,7 +193,7 @@ void add_grade_verb(CLI::App& sim, Action& action) {
         "  glasslog sim grade answers --out grades.csv\n"
         "  glasslog sim grade answers --exercises my-exercises --json\n"
         "Exit codes: 0 the table was written, 2 invalid directory or exercise.");
-    verb->callback([flags, &action] { action = [flags] { return grade_answers(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return grade_answers(*flags); }; });
 }
 
 }  // namespace glasslog::cli

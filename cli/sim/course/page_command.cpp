@@ -176,23 +176,25 @@ ExitCode write_page(const PageFlags& flags) {
 
 }  // namespace
 
-void add_page_verb(CLI::App& sim, Action& action) {
+void add_page_command(CLI::App& sim, Action& action) {
     auto flags = std::make_shared<PageFlags>();
-    CLI::App* verb = sim.add_subcommand("page", "Write one HTML file that plays lessons");
-    verb->add_option("lesson",
-                     flags->lessons,
-                     "Name of a lesson, a .scenario file, or the word exercises; a lesson brings "
-                     "its twin (default: all lessons and exercises)");
-    verb->add_option("--out FILE", flags->out, "The HTML file; - is standard output")->required();
-    verb->add_option("--template FILE",
-                     flags->template_path,
-                     "The page without scenarios (default: that of this program)");
-    verb->footer(
+    CLI::App* command = sim.add_subcommand("page", "Write one HTML file that plays lessons");
+    command->add_option(
+        "lesson",
+        flags->lessons,
+        "Name of a lesson, a .scenario file, or the word exercises; a lesson brings "
+        "its twin (default: all lessons and exercises)");
+    command->add_option("--out FILE", flags->out, "The HTML file; - is standard output")
+        ->required();
+    command->add_option("--template FILE",
+                        flags->template_path,
+                        "The page without scenarios (default: that of this program)");
+    command->footer(
         "Examples:\n"
         "  glasslog sim page --out course.html\n"
         "  glasslog sim page acks leader-crash exercises/one-copy --out week-5.html\n"
         "  glasslog sim page my.scenario exercises --out homework.html");
-    verb->callback([flags, &action] { action = [flags] { return write_page(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return write_page(*flags); }; });
 }
 
 }  // namespace glasslog::cli

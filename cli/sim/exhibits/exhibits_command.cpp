@@ -211,12 +211,14 @@ Outcome perform(ExhibitFlags flags, ExhibitCommand command) {
     return Unexpected{InputError{flags.directory, "the catalogue is empty", {}, {}}};
 }
 
-CLI::App* add_command(CLI::App* verb,
+CLI::App* add_command(CLI::App* command,
                       const SharedExhibitFlags& flags,
                       Action& action,
                       ExhibitCommand call) {
-    verb->add_option("--exhibits DIR", flags->directory, "Another directory with a catalogue.json");
-    return verb->callback([=, &action] {
+    command->add_option("--exhibits DIR",
+                        flags->directory,
+                        "Another directory with a catalogue.json");
+    return command->callback([=, &action] {
         action = [=] {
             const Outcome outcome = perform(*flags, call);
             return outcome ? *outcome : complain("sim exhibits", outcome.error());
@@ -225,18 +227,19 @@ CLI::App* add_command(CLI::App* verb,
 }
 
 void add_exhibit_run(CLI::App& exhibits, const SharedExhibitFlags& flags, Action& action) {
-    CLI::App* verb =
+    CLI::App* command =
         exhibits.add_subcommand("run", "Show the steps of an exhibit, and what breaks");
-    verb->add_option("name", flags->name, "From glasslog sim exhibits list")->required();
-    verb->add_flag("--corrected", flags->is_corrected, "Run the same steps without the bug");
-    verb->add_flag("--window", flags->has_window, "Play it in glasslog-gui");
-    verb->add_option("--trace FILE", flags->trace, "Write its events to FILE");
-    verb->add_option("--print WHAT",
+    command->add_option("name", flags->name, "From glasslog sim exhibits list")->required();
+    command->add_flag("--corrected", flags->is_corrected, "Run the same steps without the bug");
+    command->add_flag("--window", flags->has_window, "Play it in glasslog-gui");
+    command->add_option("--trace FILE", flags->trace, "Write its events to FILE");
+    command
+        ->add_option("--print WHAT",
                      flags->printed,
                      "Only print its file, or its search: the scenario with random faults")
         ->check(CLI::IsMember({"file", "search"}));
-    verb->add_flag("--json", flags->is_json, "Print the result as JSON");
-    add_command(verb, flags, action, run_exhibit)
+    command->add_flag("--json", flags->is_json, "Print the result as JSON");
+    add_command(command, flags, action, run_exhibit)
         ->footer(
             "Examples:\n"
             "  glasslog sim exhibits run raft-figure-8 --window\n"
@@ -246,7 +249,7 @@ void add_exhibit_run(CLI::App& exhibits, const SharedExhibitFlags& flags, Action
 
 }  // namespace
 
-void add_exhibits_verb(CLI::App& sim, Action& action) {
+void add_exhibits_command(CLI::App& sim, Action& action) {
     CLI::App* exhibits = sim.add_subcommand("exhibits", "List, run and search for known bugs");
     exhibits->require_subcommand(1)->footer(
         "Examples:\n"
@@ -255,34 +258,37 @@ void add_exhibits_verb(CLI::App& sim, Action& action) {
         "  glasslog sim exhibits check");
     auto flags = std::make_shared<ExhibitFlags>();
 
-    CLI::App* verb = exhibits->add_subcommand("list", "Print the names of all exhibits");
-    auto* json = verb->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
-    verb->add_flag("--markdown", flags->is_markdown, "Print docs/reference/exhibits.md")
+    CLI::App* command = exhibits->add_subcommand("list", "Print the names of all exhibits");
+    auto* json =
+        command->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
+    command->add_flag("--markdown", flags->is_markdown, "Print docs/reference/exhibits.md")
         ->excludes(json);
-    add_command(verb, flags, action, list_exhibits)
+    add_command(command, flags, action, list_exhibits)
         ->footer("Example: glasslog sim exhibits list --json");
 
     add_exhibit_run(*exhibits, flags, action);
 
-    verb = exhibits->add_subcommand("check", "Check that each fails with its bug, and only so");
-    verb->add_option("names", flags->names, "Exhibits (default: all)");
-    verb->add_option("--seeds N", flags->seed_count, "Random runs of each without its bug")
+    command = exhibits->add_subcommand("check", "Check that each fails with its bug, and only so");
+    command->add_option("names", flags->names, "Exhibits (default: all)");
+    command->add_option("--seeds N", flags->seed_count, "Random runs of each without its bug")
         ->check(CLI::Range(0, 1'000'000));
-    verb->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
+    command->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
         ->check(CLI::Range(1, 256));
-    verb->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
-    add_command(verb, flags, action, check_exhibits)
+    command->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
+    add_command(command, flags, action, check_exhibits)
         ->footer("Example: glasslog sim exhibits check --seeds 20");
 
-    verb = exhibits->add_subcommand("matrix", "Measure how fast each strategy finds each exhibit");
-    verb->add_option("names", flags->names, "Exhibits (default: all)");
-    verb->add_option("--out FILE", flags->out, "Has a JSON line for each cell; these are skipped")
+    command =
+        exhibits->add_subcommand("matrix", "Measure how fast each strategy finds each exhibit");
+    command->add_option("names", flags->names, "Exhibits (default: all)");
+    command
+        ->add_option("--out FILE", flags->out, "Has a JSON line for each cell; these are skipped")
         ->required();
-    verb->add_option("--seconds S", flags->seconds, "CPU time of a cell at most (default: 60)")
+    command->add_option("--seconds S", flags->seconds, "CPU time of a cell at most (default: 60)")
         ->check(CLI::Range(1, 1'000));
-    verb->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
+    command->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
         ->check(CLI::Range(1, 256));
-    add_command(verb, flags, action, measure_exhibits)
+    add_command(command, flags, action, measure_exhibits)
         ->footer(
             "Example: glasslog sim exhibits matrix --out matrix.jsonl\n"
             "A cell shows the medians of three searches: seeds / CPU seconds / shrunk length.");

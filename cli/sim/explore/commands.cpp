@@ -11,14 +11,14 @@
 
 namespace glasslog::cli {
 
-void add_testing_verbs(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
-    add_run_verb(sim, action, extensions);
-    add_explore_verb(sim, action, extensions);
-    add_report_verb(sim, action);
-    add_shrink_verb(sim, action, extensions);
-    add_replay_verb(sim, action, extensions);
-    add_selfcheck_verb(sim, action, extensions);
-    add_serve_verb(sim, action, extensions);
+void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    add_run_command(sim, action, extensions);
+    add_explore_command(sim, action, extensions);
+    add_report_command(sim, action);
+    add_shrink_command(sim, action, extensions);
+    add_replay_command(sim, action, extensions);
+    add_selfcheck_command(sim, action, extensions);
+    add_serve_command(sim, action, extensions);
 }
 
 Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
@@ -73,8 +73,10 @@ ExitCode exit_of(const sim::RunReport& report) {
     return static_cast<ExitCode>(report.code);
 }
 
-CLI::Option* add_strategy_option(CLI::App& verb, std::string& strategy, const std::string& about) {
-    return verb.add_option("--strategy NAME", strategy, about)
+CLI::Option* add_strategy_option(CLI::App& command,
+                                 std::string& strategy,
+                                 const std::string& about) {
+    return command.add_option("--strategy NAME", strategy, about)
         ->check(CLI::IsMember({"portfolio",
                                "uniform",
                                "swarm",

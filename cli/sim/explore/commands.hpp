@@ -1,6 +1,6 @@
 #pragma once
 
-// The verbs of `glasslog sim` that test a scenario, which a program with extensions has, too
+// The commands of `glasslog sim` that test a scenario, which a program with extensions has, too
 // (cli/sim/program.hpp).
 
 #include "cli/common/commands.hpp"
@@ -13,17 +13,19 @@
 namespace glasslog::cli {
 
 // All of those below.
-void add_testing_verbs(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 
-void add_run_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
-void add_explore_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
-void add_report_verb(CLI::App& sim, Action& action);
-void add_shrink_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
-void add_replay_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
-void add_selfcheck_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
-void add_serve_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_report_command(CLI::App& sim, Action& action);
+void add_shrink_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_replay_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_selfcheck_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
+void add_serve_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 
-CLI::Option* add_strategy_option(CLI::App& verb, std::string& strategy, const std::string& about);
+CLI::Option* add_strategy_option(CLI::App& command,
+                                 std::string& strategy,
+                                 const std::string& about);
 
 // Fails if a `use` line names no extension of these.
 Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,

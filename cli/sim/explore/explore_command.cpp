@@ -249,55 +249,59 @@ ExitCode run_report(const std::vector<std::string>& directories, bool is_json) {
 
 }  // namespace
 
-void add_explore_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
-    CLI::App* verb = sim.add_subcommand("explore", "Search for failing runs of scenarios");
+void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    CLI::App* command = sim.add_subcommand("explore", "Search for failing runs of scenarios");
     auto flags = std::make_shared<ExploreFlags>(ExploreFlags{.extensions = extensions});
-    verb->add_option("path",
+    command
+        ->add_option("path",
                      flags->path,
                      "Scenario file, or a directory of scenarios with chaos lines")
         ->required();
-    verb->add_option(
+    command
+        ->add_option(
             "--seeds N",
             flags->seed_count,
             "Seeds of each scenario (default: 1000; no limit with --minutes or exhaustive)")
         ->check(CLI::Range(1, explored_seeds_max));
-    verb->add_option("--first-seed N", flags->first_seed, "The first of these seeds (default: 1)")
+    command
+        ->add_option("--first-seed N", flags->first_seed, "The first of these seeds (default: 1)")
         ->check(CLI::Range(1, INT64_MAX - explored_seeds_max));
-    verb->add_option("--minutes M", flags->minutes, "Stop after this time")
+    command->add_option("--minutes M", flags->minutes, "Stop after this time")
         ->check(CLI::Range(1, 1'000'000));
-    verb->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
+    command->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
         ->check(CLI::Range(1, 256));
-    add_strategy_option(*verb,
+    add_strategy_option(*command,
                         flags->strategy,
                         "portfolio (default), uniform, swarm, paired, triggered, priority, "
                         "random-order or exhaustive");
-    verb->add_option("--part I/N", flags->part, "Run only part I of N, for one of N machines");
-    verb->add_option("--out DIR",
-                     flags->out,
-                     "Store the results in DIR, and skip the runs that it has");
-    verb->add_flag("--first-failure", flags->stops_at_failure, "Stop at the first failure");
-    verb->add_flag("--json", flags->is_json, "Print the summary as JSON");
-    verb->footer(
+    command->add_option("--part I/N", flags->part, "Run only part I of N, for one of N machines");
+    command->add_option("--out DIR",
+                        flags->out,
+                        "Store the results in DIR, and skip the runs that it has");
+    command->add_flag("--first-failure", flags->stops_at_failure, "Stop at the first failure");
+    command->add_flag("--json", flags->is_json, "Print the summary as JSON");
+    command->footer(
         "Examples:\n"
         "  glasslog sim explore my.scenario --seeds 200\n"
         "  glasslog sim explore scenarios/regressions --minutes 60 --out results\n"
         "  glasslog sim explore my.scenario --seeds 100000 --part 2/5 --out results\n"
         "Exit codes: 0 no failure, 1 a failure, 2 invalid input, 4 a fault had no effect\n"
         "in any run or a sometimes mark was never reached, 130 interrupted.");
-    verb->callback([flags, &action] { action = [flags] { return run_explore(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_explore(*flags); }; });
 }
 
-void add_report_verb(CLI::App& sim, Action& action) {
-    CLI::App* verb = sim.add_subcommand("report", "Merge and summarize the results of explore");
+void add_report_command(CLI::App& sim, Action& action) {
+    CLI::App* command = sim.add_subcommand("report", "Merge and summarize the results of explore");
     auto directories = std::make_shared<std::vector<std::string>>();
     auto is_json = std::make_shared<bool>();
-    verb->add_option("directories", *directories, "Directories of glasslog sim explore --out")
+    command->add_option("directories", *directories, "Directories of glasslog sim explore --out")
         ->required();
-    verb->add_flag("--json", *is_json, "Print the summary as JSON");
-    verb->footer(
+    command->add_flag("--json", *is_json, "Print the summary as JSON");
+    command->footer(
         "Example: glasslog sim report results other-machine/results\n"
         "Exit codes: those of glasslog sim explore; 3 two results of one run differ.");
-    verb->callback([=, &action] { action = [=] { return run_report(*directories, *is_json); }; });
+    command->callback(
+        [=, &action] { action = [=] { return run_report(*directories, *is_json); }; });
 }
 
 }  // namespace glasslog::cli

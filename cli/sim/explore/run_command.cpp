@@ -152,63 +152,70 @@ ExitCode serve(const SimFlags& flags) {
 
 using Flags = std::shared_ptr<SimFlags>;
 
-void add_action(CLI::App& verb,
+void add_action(CLI::App& command,
                 const Flags& flags,
                 Action& action,
                 ExitCode (*perform)(const SimFlags&)) {
-    verb.callback(
+    command.callback(
         [flags, &action, perform] { action = [flags, perform] { return perform(*flags); }; });
 }
 
 }  // namespace
 
-void add_run_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
     auto flags = std::make_shared<SimFlags>(SimFlags{.extensions = extensions});
-    CLI::App* verb = sim.add_subcommand("run", "Run a scenario and check what it expects");
-    verb->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")->required();
-    auto* seed =
-        verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    CLI::App* command = sim.add_subcommand("run", "Run a scenario and check what it expects");
+    command->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")
+        ->required();
+    auto* seed = command->add_option("--seed N",
+                                     flags->seed,
+                                     "Random seed (default: the one in the scenario)");
     auto* seeds =
-        verb->add_option("--seeds A..B",
+        command
+            ->add_option("--seeds A..B",
                          flags->seeds,
                          "Run all seeds from A to B, and list the findings: the seeds that fail")
             ->excludes(seed);
-    add_strategy_option(*verb, flags->strategy, "Repeat a run of glasslog sim explore")
+    add_strategy_option(*command, flags->strategy, "Repeat a run of glasslog sim explore")
         ->excludes(seeds);
-    verb->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")
+    command->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")
         ->check(CLI::Range(1, 256));
-    auto* trace = verb->add_option("--trace FILE", flags->trace, "Write all events to FILE");
+    auto* trace = command->add_option("--trace FILE", flags->trace, "Write all events to FILE");
     auto* tape =
-        verb->add_option("--tape FILE",
+        command
+            ->add_option("--tape FILE",
                          flags->tape,
                          "Write all events and random choices to FILE, for glasslog sim replay")
             ->excludes(seeds)
             ->excludes(trace);
-    verb->add_option("--lang LANGUAGE", flags->language, "Language of the narration: en or pt_BR")
+    command
+        ->add_option("--lang LANGUAGE", flags->language, "Language of the narration: en or pt_BR")
         ->check(CLI::IsMember({"en", "pt_BR"}));
-    verb->add_flag("--json", flags->is_json, "Print a JSON object for each run");
-    verb->add_flag("--check-determinism",
+    command->add_flag("--json", flags->is_json, "Print a JSON object for each run");
+    command
+        ->add_flag("--check-determinism",
                    flags->is_checked,
                    "Run the seed twice, and compare all events")
         ->excludes(seeds)
         ->excludes(trace)
         ->excludes(tape);
-    verb->footer(run_examples);
-    add_action(*verb, flags, action, run);
+    command->footer(run_examples);
+    add_action(*command, flags, action, run);
 }
 
-void add_serve_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+void add_serve_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
     auto flags = std::make_shared<SimFlags>(SimFlags{.extensions = extensions});
-    CLI::App* verb = sim.add_subcommand(
+    CLI::App* command = sim.add_subcommand(
         "serve",
         "Control a run by commands on standard input; write the trace to standard output");
-    verb->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")->required();
-    verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
-    verb->footer(
+    command->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")
+        ->required();
+    command->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    command->footer(
         "Commands: run until 3s | run for 20ms | crash b1 | at 3.2s crash b1 | end\n"
         "Example: printf 'run until 3s\\ncrash b1\\nend\\n' | glasslog sim serve my.scenario "
         ">my.trace");
-    add_action(*verb, flags, action, serve);
+    add_action(*command, flags, action, serve);
 }
 
 }  // namespace glasslog::cli

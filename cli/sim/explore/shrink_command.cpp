@@ -164,27 +164,28 @@ ExitCode run_shrink(const ShrinkFlags& flags) {
 
 }  // namespace
 
-void add_shrink_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
-    CLI::App* verb =
+void add_shrink_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    CLI::App* command =
         sim.add_subcommand("shrink", "Reduce a failing run to a small scenario, and explain it");
     auto flags = std::make_shared<ShrinkFlags>(ShrinkFlags{.extensions = extensions});
-    verb->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")->required();
-    verb->add_option("--seed N",
-                     flags->seed,
-                     "The failing seed (default: the one in the scenario)");
-    add_strategy_option(*verb, flags->strategy, "The strategy with which explore has found it");
-    verb->add_option("--out FILE",
-                     flags->out,
-                     "Write the scenario to FILE, not to standard output");
-    verb->add_option("--seconds S", flags->seconds, "Stop after this time (default: 300)")
+    command->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")
+        ->required();
+    command->add_option("--seed N",
+                        flags->seed,
+                        "The failing seed (default: the one in the scenario)");
+    add_strategy_option(*command, flags->strategy, "The strategy with which explore has found it");
+    command->add_option("--out FILE",
+                        flags->out,
+                        "Write the scenario to FILE, not to standard output");
+    command->add_option("--seconds S", flags->seconds, "Stop after this time (default: 300)")
         ->check(CLI::Range(1, 1'000'000));
-    verb->add_flag("--json", flags->is_json, "Print the result as JSON");
-    verb->footer(
+    command->add_flag("--json", flags->is_json, "Print the result as JSON");
+    command->footer(
         "Examples:\n"
         "  glasslog sim shrink my.scenario --seed 10\n"
         "  glasslog sim shrink my.scenario --strategy paired --seed 7 --out small.scenario\n"
         "Exit codes: 0 shrunk, 1 the run does not fail, 2 invalid input.");
-    verb->callback([flags, &action] { action = [flags] { return run_shrink(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_shrink(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -149,27 +149,30 @@ ExitCode run_play(const PlayFlags& flags) {
 
 }  // namespace
 
-void add_play_verb(CLI::App& sim, Action& action) {
-    CLI::App* verb =
+void add_play_command(CLI::App& sim, Action& action) {
+    CLI::App* command =
         sim.add_subcommand("play", "Show a run as a timeline, with a column for each node");
     auto flags = std::make_shared<PlayFlags>();
-    verb->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")->required();
-    verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
-    verb->add_option("--lang LANGUAGE", flags->language, "Language: en or pt_BR")
+    command->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")
+        ->required();
+    command->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    command->add_option("--lang LANGUAGE", flags->language, "Language: en or pt_BR")
         ->check(CLI::IsMember({"en", "pt_BR"}));
-    verb->add_flag("--quiz", flags->is_quiz, "Wait for your answer to each question");
-    verb->add_option("--color WHEN",
+    command->add_flag("--quiz", flags->is_quiz, "Wait for your answer to each question");
+    command
+        ->add_option("--color WHEN",
                      flags->colour,
                      "auto (default: on a terminal), always or never")
         ->check(CLI::IsMember({"auto", "always", "never"}));
-    verb->add_option("--width N", flags->width, "Columns (default: those of the terminal, or 100)")
+    command
+        ->add_option("--width N", flags->width, "Columns (default: those of the terminal, or 100)")
         ->check(CLI::Range(40, 1'000));
-    verb->footer(
+    command->footer(
         "Examples:\n"
         "  glasslog sim play leader-crash --quiz\n"
         "  glasslog sim play acks --lang pt_BR --color always | less -R\n"
         "Exit codes: those of glasslog sim run.");
-    verb->callback([flags, &action] { action = [flags] { return run_play(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_play(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -159,20 +159,20 @@ ExitCode check_history_file(const HistoryFlags& flags) {
 
 }  // namespace
 
-void add_history_verb(CLI::App& sim, Action& action) {
-    CLI::App* verb =
+void add_history_command(CLI::App& sim, Action& action) {
+    CLI::App* command =
         sim.add_subcommand("history", "Check the history of the clients of a real cluster");
     auto flags = std::make_shared<HistoryFlags>();
-    verb->add_option("file", flags->file, "History file")->required();
-    verb->add_flag(
+    command->add_option("file", flags->file, "History file")->required();
+    command->add_flag(
         "--jepsen",
         flags->is_jepsen,
         "It is a history of Jepsen's Kafka workload, as is a file *.edn; - is standard input");
-    verb->add_flag("--write-order",
-                   flags->infers_write_order,
-                   "Also count cycles of writes, which Kafka allows");
-    verb->add_flag("--json", flags->is_json, "Print the anomalies and statistics as JSON");
-    verb->footer(
+    command->add_flag("--write-order",
+                      flags->infers_write_order,
+                      "Also count cycles of writes, which Kafka allows");
+    command->add_flag("--json", flags->is_json, "Print the anomalies and statistics as JSON");
+    command->footer(
         "Example: glasslog sim history store/latest/history.edn\n"
         "Other files have one entry per line; a value begins with PRODUCER/NUMBER and\n"
         "a blank:\n"
@@ -189,7 +189,8 @@ void add_history_verb(CLI::App& sim, Action& action) {
         "  visible TOPIC PARTITION OFFSET VALUE      like log, but read with read_committed\n"
         "Exit codes: 0 all promises hold, 1 one is violated, 2 invalid file,\n"
         "4 a history of Jepsen has no value that is ok.");
-    verb->callback([flags, &action] { action = [flags] { return check_history_file(*flags); }; });
+    command->callback(
+        [flags, &action] { action = [flags] { return check_history_file(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -89,27 +89,29 @@ ExitCode run_replay(const ReplayFlags& flags) {
 
 }  // namespace
 
-void add_replay_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
-    CLI::App* verb =
+void add_replay_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    CLI::App* command =
         sim.add_subcommand("replay", "Repeat a recorded run, and report its first difference");
     auto flags = std::make_shared<ReplayFlags>(ReplayFlags{.extensions = extensions});
-    verb->add_option("file", flags->file, "A tape from sim run --tape; or a trace, with its seed")
+    command
+        ->add_option("file", flags->file, "A tape from sim run --tape; or a trace, with its seed")
         ->required();
-    verb->add_flag("--onward",
-                   flags->is_onward,
-                   "Continue after a difference, as needed for changed code");
-    verb->add_option("--scenario FILE",
-                     flags->scenario,
-                     "Run this scenario with the recorded choices, in place of the recorded one");
-    verb->add_option("--trace FILE", flags->trace, "Write the events of the replay to FILE");
-    verb->add_flag("--json", flags->is_json, "Print the result as JSON");
-    verb->footer(
+    command->add_flag("--onward",
+                      flags->is_onward,
+                      "Continue after a difference, as needed for changed code");
+    command->add_option(
+        "--scenario FILE",
+        flags->scenario,
+        "Run this scenario with the recorded choices, in place of the recorded one");
+    command->add_option("--trace FILE", flags->trace, "Write the events of the replay to FILE");
+    command->add_flag("--json", flags->is_json, "Print the result as JSON");
+    command->footer(
         "Examples:\n"
         "  glasslog sim run my.scenario --seed 7 --tape run.tape\n"
         "  glasslog sim replay run.tape\n"
         "  glasslog sim replay run.tape --scenario mended.scenario --onward\n"
         "Exit codes: those of glasslog sim run; 3 the replay differs, unless --onward.");
-    verb->callback([flags, &action] { action = [flags] { return run_replay(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_replay(*flags); }; });
 }
 
 }  // namespace glasslog::cli

@@ -76,24 +76,26 @@ ExitCode run_selfcheck(const SelfcheckFlags& flags) {
 
 }  // namespace
 
-void add_selfcheck_verb(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
-    CLI::App* verb = sim.add_subcommand("selfcheck", "Check that only the seed determines a run");
+void add_selfcheck_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
+    CLI::App* command =
+        sim.add_subcommand("selfcheck", "Check that only the seed determines a run");
     auto flags = std::make_shared<SelfcheckFlags>(SelfcheckFlags{.extensions = extensions});
-    verb->add_option("scenario",
-                     flags->file,
-                     "Scenario file, or the name of a lesson (default: one with most features)");
-    verb->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
-    verb->add_option("--against PROGRAM",
+    command->add_option("scenario",
+                        flags->file,
+                        "Scenario file, or the name of a lesson (default: one with most features)");
+    command->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
+    command
+        ->add_option("--against PROGRAM",
                      flags->other_builds,
                      "Also compare with another build of this program; can be repeated")
         ->one_value_each();
-    verb->add_flag("--json", flags->is_json, "Print a JSON object for each detector");
-    verb->footer(
+    command->add_flag("--json", flags->is_json, "Print a JSON object for each detector");
+    command->footer(
         "Examples:\n"
         "  glasslog sim selfcheck\n"
         "  glasslog sim selfcheck my.scenario --seed 7 --against build/clang/bin/glasslog\n"
         "Exit codes: 0 no leak, 2 invalid input, 3 a leak, 4 a detector could not run.");
-    verb->callback([flags, &action] { action = [flags] { return run_selfcheck(*flags); }; });
+    command->callback([flags, &action] { action = [flags] { return run_selfcheck(*flags); }; });
 }
 
 }  // namespace glasslog::cli
