@@ -88,23 +88,6 @@ metadata::Image image_of(const zookeeper::Tree& tree) {
 
 }  // namespace
 
-Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario,
-                                                        const std::string& name,
-                                                        const std::string& where) {
-    zookeeper::Properties properties{{"tickTime", "500"}, {"maxSessionTimeout", "3600000"}};
-    for (const auto& [key, value] : scenario.ensemble_configs)
-        properties[key] = value;
-    properties["dataDir"] = "data";
-    properties["clientPortAddress"] = name;
-    properties["clientPort"] = std::to_string(ensemble_port);
-    for (const std::string& one : scenario.ensemble)
-        properties[fmt::format("server.{}", ensemble_node(scenario, one))] = one + ":2888:3888";
-    auto config = TRY(zookeeper::config_from(properties, ensemble_node(scenario, name), where));
-    for (const std::string& warning : zookeeper::config_warnings(config))
-        return Unexpected{InputError{where, warning, "a key of zoo.cfg, such as tickTime", {}}};
-    return config;
-}
-
 ScenarioEnsemble::ScenarioEnsemble(const Scenario& scenario, World& world, EnsembleHistory& history)
     : scenario_(scenario), world_(world), history_(history) {
     for (const std::string& name : scenario.ensemble)

@@ -20,11 +20,6 @@ namespace glasslog::sim {
 // Of the log, on the disk of each server.
 inline const std::string ensemble_log_folder = "data/glasslog/__cluster_metadata-0";
 
-// The defaults of the simulator, overridden by the scenario. The myid is the number of the node.
-Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario,
-                                                        const std::string& name,
-                                                        const std::string& where);
-
 // The mistakes that a scenario can plant in servers and in the programs of clients.
 struct EnsembleRules {
     zookeeper::Rules member;

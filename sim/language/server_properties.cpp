@@ -99,4 +99,21 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     return properties;
 }
 
+Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario,
+                                                        const std::string& name,
+                                                        const std::string& where) {
+    zookeeper::Properties properties{{"tickTime", "500"}, {"maxSessionTimeout", "3600000"}};
+    for (const auto& [key, value] : scenario.ensemble_configs)
+        properties[key] = value;
+    properties["dataDir"] = "data";
+    properties["clientPortAddress"] = name;
+    properties["clientPort"] = std::to_string(ensemble_port);
+    for (const std::string& one : scenario.ensemble)
+        properties[fmt::format("server.{}", ensemble_node(scenario, one))] = one + ":2888:3888";
+    auto config = TRY(zookeeper::config_from(properties, ensemble_node(scenario, name), where));
+    for (const std::string& warning : zookeeper::config_warnings(config))
+        return Unexpected{InputError{where, warning, "a key of zoo.cfg, such as tickTime", {}}};
+    return config;
+}
+
 }  // namespace glasslog::sim

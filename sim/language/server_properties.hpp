@@ -3,6 +3,7 @@
 // The addresses and the server.properties of the servers that a scenario declares.
 
 #include "core/broker/config/config.hpp"
+#include "core/zookeeper/server/config.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <cstdint>
@@ -27,5 +28,11 @@ std::string connection_string(const std::vector<std::string>& servers);
 // The configuration of a broker or controller: defaults of the simulator, overridden by the
 // settings of the scenario. Its node.id is its number in the world.
 broker::Properties server_properties(const Scenario& scenario, const std::string& name);
+
+// Returns the zoo.cfg of a server: the defaults of the simulator, overridden by the scenario. The
+// myid is the number of the node.
+Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario,
+                                                        const std::string& name,
+                                                        const std::string& where);
 
 }  // namespace glasslog::sim

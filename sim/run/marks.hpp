@@ -5,6 +5,7 @@
 
 #include "sim/checkers/replica_checks.hpp"
 #include "sim/language/event_words.hpp"
+#include "sim/run/run.hpp"
 #include "sim/run/step_runner.hpp"
 
 namespace glasslog::sim {

@@ -2,6 +2,7 @@
 // segment is written when the segment is sealed or closed. Recovery reads it, and replaces it if it
 // scans the segment.
 
+#include "core/storage/atomic_file.hpp"
 #include "core/storage/recovery/recovery_job.hpp"
 
 #include <algorithm>

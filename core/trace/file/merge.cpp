@@ -11,18 +11,19 @@ namespace glasslog::trace {
 namespace {
 
 // Two decimal digits, so that the reader of an id sees its file.
-constexpr std::int64_t stride = 100;
+constexpr std::int64_t id_stride = 100;
 
-static_assert(merged_files_max < stride);
+static_assert(merged_files_max < id_stride);
 
 EventId numbered(EventId id, std::size_t file) {
     if (id == no_event) return no_event;
-    return EventId(id.value() * stride + file);
+    return EventId(id.value() * id_stride + file);
 }
 
 // A damaged file may hold any number: one that is too large wraps around.
 std::int64_t numbered(std::int64_t connection, std::size_t file) {
-    const auto wide = static_cast<std::uint64_t>(connection) * static_cast<std::uint64_t>(stride);
+    const auto wide =
+        static_cast<std::uint64_t>(connection) * static_cast<std::uint64_t>(id_stride);
     return static_cast<std::int64_t>(wide + file);
 }
 
