@@ -107,6 +107,8 @@ int run(int argc, char** argv) {
     glasslog::cli::add_storage_command(app, action);
     glasslog::cli::add_wire_command(app, action);
     glasslog::cli::add_sim_command(app, action);
+    glasslog::cli::add_reference_command(app, action);
+    glasslog::cli::add_completion_command(app, action);
     const std::span<char*> words(argv, static_cast<std::size_t>(argc));
     std::string help_flag = "--help";
     if (words.size() > 1 && words[1] == std::string("help")) {  // means: glasslog COMMAND --help

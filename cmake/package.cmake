@@ -17,6 +17,31 @@ install(DIRECTORY docs/ TYPE DOC USE_SOURCE_PERMISSIONS COMPONENT Server
     REGEX "/docs/examples/.*/(secrets|\\.venv|lib|node_modules|target|__pycache__)$" EXCLUDE)
 install(FILES LICENSE TYPE DOC RENAME copyright COMPONENT Server)
 
+# install_output(FILE COMPONENT PROGRAM ARGUMENT…): installs what the program prints as FILE, below the data directory.
+function(install_output file component program)
+    set(output ${PROJECT_BINARY_DIR}/share/${file})
+    cmake_path(GET output PARENT_PATH output_folder)
+    cmake_path(GET file PARENT_PATH folder)
+    list(JOIN ARGN " " arguments)
+    install(CODE "
+        file(MAKE_DIRECTORY \"${output_folder}\")
+        execute_process(COMMAND \"$<TARGET_FILE:${program}>\" ${arguments} OUTPUT_FILE \"${output}\"
+            COMMAND_ERROR_IS_FATAL ANY)" COMPONENT ${component})
+    install(FILES ${output} DESTINATION ${CMAKE_INSTALL_DATADIR}/${folder} COMPONENT ${component})
+endfunction()
+
+# install_completion(COMPONENT PROGRAM ARGUMENT): PROGRAM ARGUMENT SHELL prints the script for a shell.
+function(install_completion component program argument)
+    install_output(bash-completion/completions/${program} ${component} ${program} ${argument} bash)
+    install_output(zsh/vendor-completions/_${program} ${component} ${program} ${argument} zsh)
+    install_output(fish/vendor_completions.d/${program}.fish ${component} ${program} ${argument} fish)
+endfunction()
+
+install_completion(Server glasslog completion)
+install(CODE "execute_process(COMMAND \"$<TARGET_FILE:glasslog>\" reference --man \"${PROJECT_BINARY_DIR}/man1\"
+    COMMAND_ERROR_IS_FATAL ANY)" COMPONENT Server)
+install(DIRECTORY ${PROJECT_BINARY_DIR}/man1 TYPE MAN COMPONENT Server)
+
 # The unit names the program, so it is written when the prefix is final: `cmake --install` can change it.
 install(CODE "
     get_filename_component(prefix \"\${CMAKE_INSTALL_PREFIX}\" ABSOLUTE)
@@ -33,6 +58,8 @@ set(CPACK_COMPONENTS_ALL Server Settings)
 if(GLASSLOG_GUI)
     list(APPEND CPACK_COMPONENTS_ALL Window)
     install(TARGETS glasslog-gui COMPONENT Window)
+    install_completion(Window glasslog-gui --completion)
+    install_output(man/man1/glasslog-gui.1 Window glasslog-gui --man)
     install(FILES gui/window/desktop/glasslog.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications COMPONENT Window)
     install(FILES gui/window/desktop/glasslog.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps
         COMPONENT Window)

@@ -1,6 +1,6 @@
 # The libraries of core are listed in cmake/rows.txt. This file adds the libraries of others, and exceptions.
 if(GLASSLOG_WASM)
-    glasslog_row(core WITHOUT "os|schema")
+    glasslog_row(core WITHOUT "manual|os|schema")
 elseif(NOT GLASSLOG_SERDE)
     glasslog_row(core WITHOUT "schema/serde")
 else()

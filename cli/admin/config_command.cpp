@@ -4,6 +4,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/key_values.hpp"
 #include "cli/common/session.hpp"
+#include "cli/common/table.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/quotas.hpp"
 

@@ -37,6 +37,8 @@ void add_dump_command(CLI::App& app, Action& action);
 void add_storage_command(CLI::App& app, Action& action);
 void add_wire_command(CLI::App& app, Action& action);
 void add_sim_command(CLI::App& app, Action& action);
+void add_reference_command(CLI::App& app, Action& action);
+void add_completion_command(CLI::App& app, Action& action);
 
 // A command of `glasslog txn`.
 void add_copy_command(CLI::App& txn, Action& action);

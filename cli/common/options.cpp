@@ -69,6 +69,53 @@ std::string upper(std::string text) {
     return text;
 }
 
+std::string about_with_default(const ::CLI::Option& option) {
+    if (option.get_default_str().empty()) return option.get_description();
+    return fmt::format("{} (default: {})", option.get_description(), option.get_default_str());
+}
+
+// Option::check() keeps the words that an option allows as the name of its type.
+std::vector<std::string> choices_of(const ::CLI::Option& option) {
+    std::vector<std::string> words = ::CLI::detail::split(option.get_type_name(), '|');
+    if (words.size() < 2) words.clear();
+    return words;
+}
+
+manual::Option described_option(const ::CLI::Option& option) {
+    manual::Option described{.value = option.get_option_text(),
+                             .about = about_with_default(option),
+                             .choices = choices_of(option)};
+    if (option.get_positional()) {
+        const std::string name = upper(option.get_name(true, false));
+        described.value = option.get_required() ? name : "[" + name + "]";
+        if (option.get_items_expected_max() > 1) described.value += "...";
+        return described;
+    }
+    described.names = ::CLI::detail::split(option.get_name(false, true), ',');
+    if (described.value.empty() && option.get_items_expected_max() > 0) described.value = "VALUE";
+    return described;
+}
+
+// CLI11 keeps a group of options as a command without a name.
+manual::Command described_command(const ::CLI::App& app, const std::string& path) {
+    manual::Command command{.path = path,
+                            .about = app.get_description(),
+                            .notes = app.get_footer()};
+    for (const ::CLI::Option* option : app.get_options())
+        command.options.push_back(described_option(*option));
+    for (const ::CLI::App* below : app.get_subcommands([](const ::CLI::App*) { return true; })) {
+        if (!below->get_name().empty()) {
+            command.commands.push_back(described_command(*below, path + " " + below->get_name()));
+            continue;
+        }
+        for (const ::CLI::Option* option : below->get_options()) {
+            if (option != below->get_help_ptr())
+                command.options.push_back(described_option(*option));
+        }
+    }
+    return command;
+}
+
 class HelpFormatter final : public ::CLI::Formatter {
 public:
     HelpFormatter() {
@@ -83,10 +130,8 @@ public:
     // An option that is also an argument is listed as an argument only.
     std::string make_option(const ::CLI::Option* option, bool is_positional) const override {
         if (!is_positional && option->get_positional()) return {};
-        std::string text = option->get_description();
-        if (!option->get_default_str().empty())
-            text += fmt::format(" (default: {})", option->get_default_str());
-        return entry(make_option_name(option, is_positional) + make_option_opts(option), text);
+        return entry(make_option_name(option, is_positional) + make_option_opts(option),
+                     about_with_default(*option));
     }
 
     std::string make_option_name(const ::CLI::Option* option, bool is_positional) const override {
@@ -139,9 +184,9 @@ std::string with_dashes(std::string text) {
 std::string option_with_value(const ::CLI::App* command, const std::string& word) {
     const std::string bare = word.substr(std::min(word.find_first_not_of('-'), word.size()));
     for (const ::CLI::Option* one : command->get_options()) {
-        const std::vector<std::string> values = ::CLI::detail::split(one->get_type_name(), '|');
+        const std::vector<std::string> values = choices_of(*one);
         const auto found = std::ranges::find(values, with_dashes(bare), with_dashes);
-        if (values.size() > 1 && found != values.end() && !one->get_lnames().empty())
+        if (found != values.end() && !one->get_lnames().empty())
             return fmt::format("--{} {}", one->get_lnames().front(), *found);
     }
     return {};
@@ -253,7 +298,7 @@ Option* Option::excludes(const std::string& name) {
 
 Option* Option::check(const Check& check) {
     real_->check([check](const std::string& text) { return problem(check, text); });
-    // For option_with_value(); the help does not show the names of types.
+    // This is for choices_of(). The help does not show the names of types.
     if (!check.words.empty()) real_->type_name(fmt::format("{}", fmt::join(check.words, "|")));
     return this;
 }
@@ -350,6 +395,10 @@ std::vector<const App*> App::commands() const {
     for (const auto& command : commands_)
         all.push_back(command.get());
     return all;
+}
+
+manual::Command App::describe() const {
+    return described_command(*real_, get_name());
 }
 
 std::pair<bool, int> App::parse(int argc, char** argv) {

@@ -4,6 +4,8 @@
 // Only options.cpp includes CLI11 itself, because every file that does takes six seconds to
 // compile. Help texts are wrapped at 80 columns and end with the default value, if there is one.
 
+#include "core/manual/manual.hpp"
+
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
@@ -93,6 +95,9 @@ public:
 
     std::string get_name() const;
     std::vector<const App*> commands() const;
+
+    // Returns all that --help prints about this program and its commands, as values.
+    manual::Command describe() const;
 
     // {true, 0}: the callback of the chosen command has run. Otherwise help (0) or an error was
     // printed, and the second value is CLI11's exit code.

@@ -3,6 +3,7 @@
 
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/manual/manual.hpp"
 #include "core/os/network/network_interfaces.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/window/appearance.hpp"
@@ -26,8 +27,10 @@ namespace {
 
 constexpr int exit_unusable = 2;
 
-constexpr const char* description =
-    "Plays a lesson or a scenario in the simulator, shows traces, or follows a running cluster.\n"
+constexpr const char* summary =
+    "Plays a lesson or a scenario in the simulator, shows traces, or follows a running cluster.";
+
+constexpr const char* notes =
     "Without arguments it opens the course. In the window, ? lists the keys.\n\n"
     "Examples:\n"
     "  glasslog-gui --lesson leader-crash --lang pt_BR\n"
@@ -50,43 +53,81 @@ const QStringList layout_names{"teach", "debug", "present", "print"};
 
 using Outcome = Expected<void, QString>;
 
-void add_options(QCommandLineParser& parser) {
-    parser.setApplicationDescription(description);
-    parser.addHelpOption();
-    parser.addOptions({
-        {"lesson", "Play this lesson or exercise; glasslog sim lessons lists them.", "name"},
-        {"attach", "Follow a running cluster; the address of any broker.", "host:port"},
-        {"zookeeper",
+std::vector<std::string> words_of(const QStringList& names) {
+    std::vector<std::string> words;
+    for (const QString& name : names)
+        words.push_back(name.toStdString());
+    return words;
+}
+
+// The parser, --help, the manual page and shell completion all follow from this.
+manual::Command command_line() {
+    std::vector<manual::Option> options{
+        {{"--lesson"}, "NAME", "Play this lesson or exercise; glasslog sim lessons lists them."},
+        {{"--attach"}, "HOST:PORT", "Follow a running cluster; the address of any broker."},
+        {{"--zookeeper"},
+         "",
          "With --attach: the address lists ZooKeeper servers. Not needed for port 2181."},
-        {"schema-registry",
-         "With --attach: decode records with the schemas of this registry.",
-         "url"},
-        {"seed", "Run the scenario with this seed.", "number"},
-        {"lang", "Language: en or pt_BR (default: the last one, or from LANG).", "language"},
-        {"theme", "Colours: light, dark, projector or print.", "theme"},
-        {"layout", "Panes: teach, debug, present or print.", "layout"},
-        {"size", "Size of the picture or the window (1920x1080).", "size"},
-        {"no-stops", "Do not pause at the stops of a lesson."},
-        {"class", "Let phones take part, and print the address that they open."},
-        {"class-port", "The port for --class (default: 8092, or else any free one).", "port"},
-        {"at", "Show this time of the run (3s, 250ms).", "time"},
-        {"stop", "Show this stop of the lesson, counted from 1.", "number"},
-        {"do", "Branch there with this step of a scenario; can be repeated.", "step"},
-        {"select", "Select an object: node:1, log:orders-0, group:billing.", "id"},
-        {"press", "Then run these commands of the menus, such as end,compare.", "names"},
-        {"screenshot", "Write a picture of the window, and exit; needs no display.", "file"},
-        {"export",
+        {{"--schema-registry"},
+         "URL",
+         "With --attach: decode records with the schemas of this registry."},
+        {{"--seed"}, "NUMBER", "Run the scenario with this seed."},
+        {{"--lang"},
+         "LANGUAGE",
+         "Language: en or pt_BR (default: the last one, or from LANG).",
+         {"en", "pt_BR"}},
+        {{"--theme"}, "THEME", "Colours: light, dark, projector or print.", words_of(theme_names)},
+        {{"--layout"}, "LAYOUT", "Panes: teach, debug, present or print.", words_of(layout_names)},
+        {{"--size"}, "SIZE", "Size of the picture or the window (1920x1080)."},
+        {{"--no-stops"}, "", "Do not pause at the stops of a lesson."},
+        {{"--class"}, "", "Let phones take part, and print the address that they open."},
+        {{"--class-port"}, "PORT", "The port for --class (default: 8092, or else any free one)."},
+        {{"--at"}, "TIME", "Show this time of the run (3s, 250ms)."},
+        {{"--stop"}, "NUMBER", "Show this stop of the lesson, counted from 1."},
+        {{"--do"}, "STEP", "Branch there with this step of a scenario; can be repeated."},
+        {{"--select"}, "ID", "Select an object: node:1, log:orders-0, group:billing."},
+        {{"--press"}, "NAMES", "Then run these commands of the menus, such as end,compare."},
+        {{"--screenshot"}, "FILE", "Write a picture of the window, and exit; needs no display."},
+        {{"--export"},
+         "FILE",
          "Write a picture (.png, .svg), a hand-out (.pdf), a part of the trace (.trace) or a "
-         "directory of frames (name/), and exit; needs no display.",
-         "file"},
-        {"from", "The beginning of the exported trace or frames.", "time"},
-        {"to", "Their end.", "time"},
-        {"frames", "The number of frames (default: 100).", "count"},
-    });
-    parser.addPositionalArgument(
-        "input",
-        "A .scenario file, a link from the page, traces, or a directory of traces.",
-        "[input...]");
+         "directory of frames (name/), and exit; needs no display."},
+        {{"--from"}, "TIME", "The beginning of the exported trace or frames."},
+        {{"--to"}, "TIME", "Their end."},
+        {{"--frames"}, "COUNT", "The number of frames (default: 100)."},
+        {{"--man"}, "", "Print the manual page, and exit."},
+        {{"--completion"},
+         "SHELL",
+         "Print a script that completes the options in bash, zsh or fish, and exit.",
+         manual::shell_names()},
+        {{"--version"}, "", "Print the version, and exit."},
+        {{},
+         "[INPUT...]",
+         "A .scenario file, a link from the page, traces, or a directory of traces."}};
+    return {"glasslog-gui", summary, notes, std::move(options)};
+}
+
+void add_options(QCommandLineParser& parser, const manual::Command& command) {
+    parser.setApplicationDescription(shown(command.about + "\n" + command.notes));
+    parser.addHelpOption();
+    for (const manual::Option& option : command.options) {
+        const QString value = shown(option.value).toLower();
+        if (option.names.empty())
+            parser.addPositionalArgument("input", shown(option.about), value);
+        else
+            parser.addOption({shown(option.names.front().substr(2)), shown(option.about), value});
+    }
+}
+
+// Returns what the options ask about the program itself, or "" if they ask nothing.
+Expected<std::string, QString> self_description(const QCommandLineParser& parser) {
+    if (parser.isSet("version")) return std::string("glasslog-gui " GLASSLOG_VERSION "\n");
+    if (parser.isSet("man")) return manual::man_page(command_line(), GLASSLOG_VERSION);
+    if (!parser.isSet("completion")) return std::string();
+    const QString shell = parser.value("completion");
+    const auto script = manual::completion_script(command_line(), shell.toStdString());
+    if (script) return *script;
+    return Unexpected{QString("--completion '%1': expected bash, zsh or fish").arg(shell)};
 }
 
 // Reads the values of options. The first invalid one is kept.
@@ -311,9 +352,13 @@ Outcome start_class(MainWindow& window, std::optional<std::uint16_t> port) {
 
 Outcome run(bool has_display) {
     QCommandLineParser parser;
-    add_options(parser);
+    add_options(parser, command_line());
     if (!parser.parse(QApplication::arguments())) return Unexpected{parser.errorText()};
     parser.process(QApplication::arguments());  // --help
+    if (const std::string text = TRY(self_description(parser)); !text.empty()) {
+        std::fputs(text.c_str(), stdout);
+        return {};
+    }
     QSettings settings("glasslog", "glasslog-gui");
     Request request = TRY(read_request(parser, settings));
     const Simulator simulator = find_simulator();

@@ -14,30 +14,7 @@ std::optional<Offset> consumer_lag(const PartitionProgress& progress) {
     return Offset(*progress.end - *progress.committed);
 }
 
-std::string printable_cell(std::string cell) {
-    std::ranges::replace_if(
-        cell,
-        [](char c) { return static_cast<unsigned char>(c) < ' '; },
-        '?');
-    return cell.empty() ? "-" : cell;
-}
-
 }  // namespace
-
-std::string aligned_text(const TextRows& rows) {
-    std::map<std::size_t, std::size_t> widths;
-    for (const auto& row : rows) {
-        for (std::size_t i = 0; i + 1 < row.size(); ++i)
-            widths[i] = std::max(widths[i], row[i].size() + 2);
-    }
-    std::string text;
-    for (const auto& row : rows) {
-        for (std::size_t i = 0; i < row.size(); ++i)
-            text += fmt::format("{:<{}}", printable_cell(row[i]), widths[i]);
-        text += '\n';
-    }
-    return text;
-}
 
 std::string partition_set_text(const client::PartitionSet& partitions) {
     std::map<std::string, std::vector<std::int32_t>> by_topic;

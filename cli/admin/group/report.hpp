@@ -3,6 +3,7 @@
 // What `glasslog group` prints, and where `glasslog group reset` moves an offset.
 
 #include "cli/common/json.hpp"
+#include "cli/common/table.hpp"
 #include "core/client/admin/group_admin.hpp"
 
 #include <cstdint>
@@ -11,12 +12,6 @@
 #include <vector>
 
 namespace glasslog::cli {
-
-using TextRows = std::vector<std::vector<std::string>>;
-
-// Left-aligned columns, a line for each row. An empty cell is shown as "-", and a control character
-// as "?", because other clients choose the names of groups and members.
-std::string aligned_text(const TextRows& rows);
 
 // "orders:0,1 payments:2"
 std::string partition_set_text(const client::PartitionSet& partitions);

@@ -1,10 +1,11 @@
 #include "cli/admin/quorum/describe_text.hpp"
 
+#include "cli/common/table.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <optional>
 
 namespace glasslog::cli {
@@ -78,8 +79,6 @@ std::vector<Member> members_of(const QuorumView& view) {
     return members;
 }
 
-using Row = std::array<std::string, 7>;
-
 }  // namespace
 
 FollowerLag follower_lag(const QuorumView& view) {
@@ -108,13 +107,13 @@ std::vector<std::string> status_text(const QuorumView& view, std::string_view cl
 }
 
 std::vector<std::string> replication_text(const QuorumView& view, TimeForm form) {
-    std::vector<Row> rows{{"NodeId",
-                           "DirectoryId",
-                           "LogEndOffset",
-                           "Lag",
-                           "LastFetchTimestamp",
-                           "LastCaughtUpTimestamp",
-                           "Status"}};
+    TextRows rows{{"NodeId",
+                   "DirectoryId",
+                   "LogEndOffset",
+                   "Lag",
+                   "LastFetchTimestamp",
+                   "LastCaughtUpTimestamp",
+                   "Status"}};
     for (const Member& member : members_of(view)) {
         const QuorumReplica& replica = *member.replica;
         rows.push_back({fmt::format("{}", replica.id),
@@ -125,19 +124,7 @@ std::vector<std::string> replication_text(const QuorumView& view, TimeForm form)
                         time_text(view, replica.last_caught_up, form),
                         std::string(member.status)});
     }
-    std::array<std::size_t, 7> widths{};
-    for (const Row& row : rows) {
-        for (std::size_t i = 0; i < row.size(); ++i)
-            widths[i] = std::max(widths[i], row[i].size());
-    }
-    std::vector<std::string> lines;
-    for (const Row& row : rows) {
-        std::string line;
-        for (std::size_t i = 0; i + 1 < row.size(); ++i)
-            line += fmt::format("{:<{}}  ", row[i], widths[i]);
-        lines.push_back(line + row.back());
-    }
-    return lines;
+    return aligned_lines(rows);
 }
 
 Json json_of(const QuorumView& view, std::string_view cluster_id) {

@@ -1,19 +1,16 @@
 #include "cli/admin/topic/describe_text.hpp"
 
 #include "cli/admin/replicas/selection.hpp"
+#include "cli/common/table.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace glasslog::cli {
 namespace {
-
-constexpr std::size_t column_count = 8;
-using TableRow = std::array<std::string, column_count>;
 
 std::string list_text(const std::vector<NodeId>& nodes) {
     return nodes.empty() ? "-" : nodes_text(nodes);
@@ -47,7 +44,7 @@ std::string state_text(const PartitionFacts& facts) {
     return fmt::format("{}", fmt::join(states, ", "));
 }
 
-TableRow row_of(const PartitionFacts& facts, PartitionLabel label) {
+std::vector<std::string> row_of(const PartitionFacts& facts, PartitionLabel label) {
     const std::string leader =
         facts.view.leader == no_node ? "none" : fmt::format("{}", facts.view.leader);
     return {label == PartitionLabel::index ? fmt::format("{}", facts.partition.partition)
@@ -79,23 +76,6 @@ std::string offset_range_text(std::pair<Offset, Offset> range) {
     return fmt::format("{}-{}", range.first, range.second.value() - 1);
 }
 
-std::vector<std::string> aligned_lines(const std::vector<TableRow>& rows) {
-    std::array<std::size_t, column_count> widths{};
-    for (const TableRow& row : rows) {
-        for (std::size_t i = 0; i < column_count; ++i)
-            widths[i] = std::max(widths[i], row[i].size());
-    }
-    std::vector<std::string> lines;
-    for (const TableRow& row : rows) {
-        std::string line;
-        for (std::size_t i = 0; i < column_count; ++i)
-            line += fmt::format("{:<{}}  ", row[i], widths[i]);
-        line.erase(line.find_last_not_of(' ') + 1);
-        lines.push_back(std::move(line));
-    }
-    return lines;
-}
-
 }  // namespace
 
 bool is_under_replicated(const PartitionFacts& facts) {
@@ -118,15 +98,14 @@ bool is_at_min_isr(const PartitionFacts& facts) {
 
 std::vector<std::string> partition_table(const std::vector<PartitionFacts>& partitions,
                                          PartitionLabel label) {
-    std::vector<TableRow> rows{
-        {"partition", "leader", "epoch", "replicas", "isr", "elr", "lag", ""}};
+    TextRows rows{{"partition", "leader", "epoch", "replicas", "isr", "elr", "lag", ""}};
     for (const PartitionFacts& facts : partitions)
         rows.push_back(row_of(facts, label));
     return aligned_lines(rows);
 }
 
 std::vector<std::string> tier_table(const std::vector<PartitionFacts>& partitions) {
-    std::vector<TableRow> rows{{"partition", "in the store", "on the leader's disk"}};
+    TextRows rows{{"partition", "in the store", "on the leader's disk"}};
     for (const PartitionFacts& facts : partitions) {
         if (!facts.tiers) continue;
         const TierOffsets& tiers = *facts.tiers;

@@ -4,6 +4,7 @@
 #include "cli/client/txn/flags.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/session.hpp"
+#include "cli/common/table.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/transaction/transaction_admin.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"

@@ -8,30 +8,37 @@
 namespace glasslog::broker {
 namespace {
 
+// What has been written so far.
+struct Exposition {
+    std::string text;
+    std::vector<MetricDeclaration> metrics;
+};
+
 // Writes metrics whose names have one prefix. Labels are names of topics, APIs and states, which
 // have no characters that must be escaped.
 class MetricWriter {
 public:
-    MetricWriter(std::string& text, std::string_view prefix) : text_(text), prefix_(prefix) {}
+    MetricWriter(Exposition& to, std::string_view prefix) : to_(to), prefix_(prefix) {}
 
     // Begins a metric. It is a counter if its name ends in "_total", a histogram if it ends in
     // "_seconds", and otherwise a gauge.
-    MetricWriter& metric(std::string_view name, std::string_view help) {
+    MetricWriter& metric(std::string_view name, const char* help, const char* labels = "") {
         name_ = fmt::format("{}{}", prefix_, name);
         const char* type = name.ends_with("_total") ? "counter" : "gauge";
         if (name.ends_with("_seconds")) type = "histogram";
-        text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, help, type);
+        to_.text += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, help, type);
+        to_.metrics.push_back({name_, type, labels, help});
         return *this;
     }
 
     // labels: all that stands between the name and the number.
     template <typename Number>
     void value(const Number& number, std::string_view labels = "") {
-        fmt::format_to(std::back_inserter(text_), "{}{} {}\n", name_, labels, number);
+        fmt::format_to(std::back_inserter(to_.text), "{}{} {}\n", name_, labels, number);
     }
 
 private:
-    std::string& text_;
+    Exposition& to_;
     std::string prefix_;
     std::string name_;
 };
@@ -48,10 +55,10 @@ std::string decimal_seconds(std::int64_t microseconds) {
     return text;
 }
 
-void write_topic_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "kafka_server_brokertopicmetrics_");
+void write_topic_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "kafka_server_brokertopicmetrics_");
     const auto write = [&](const char* name, std::int64_t TopicTraffic::*member, const char* help) {
-        out.metric(name, help).value(sample.activity.all_topics.*member);
+        out.metric(name, help, "topic").value(sample.activity.all_topics.*member);
         for (const auto& [id, traffic] : sample.activity.topics) {
             const metadata::Topic* const topic = sample.image->find_topic(id);
             if (topic != nullptr) out.value(traffic.*member, one_label("topic", topic->name));
@@ -68,8 +75,8 @@ void write_topic_metrics(const NodeSample& sample, std::string& text) {
         .value(sample.activity.replicated_bytes);
 }
 
-void write_replica_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "kafka_server_replicamanager_");
+void write_replica_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "kafka_server_replicamanager_");
     const auto count = [&](bool (*is_counted)(const ReplicaSample&)) {
         return std::ranges::count_if(sample.replicas, is_counted);
     };
@@ -92,11 +99,11 @@ void write_replica_metrics(const NodeSample& sample, std::string& text) {
         .value(sample.activity.isr_expand_count);
 }
 
-void write_partition_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "kafka_");
+void write_partition_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "kafka_");
     const auto write =
         [&](const char* name, std::int64_t ReplicaSample::*member, const char* help) {
-            out.metric(name, help);
+            out.metric(name, help, "topic, partition");
             for (const ReplicaSample& one : sample.replicas) {
                 out.value(one.*member,
                           fmt::format("{{topic=\"{}\",partition=\"{}\"}}", one.topic, one.index));
@@ -113,18 +120,22 @@ void write_partition_metrics(const NodeSample& sample, std::string& text) {
           "Size of the ISR; 0 on a follower");
 }
 
-void write_fetch_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "kafka_server_");
+void write_fetch_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "kafka_server_");
     std::int64_t lag = 0;
     for (const ReplicaSample& replica : sample.replicas)
         lag = std::max(lag, replica.follower_lag);
-    out.metric("replicafetchermanager_maxlag", "Largest lag of a follower here, in records")
+    out.metric("replicafetchermanager_maxlag",
+               "Largest lag of a follower here, in records",
+               "clientId")
         .value(lag, one_label("clientId", "Replica"));
-    out.metric("delayedoperationpurgatory_purgatorysize", "Parts of requests that wait");
+    out.metric("delayedoperationpurgatory_purgatorysize",
+               "Parts of requests that wait",
+               "delayedOperation");
     out.value(sample.waiting_produce_count, one_label("delayedOperation", "Produce"));
     out.value(sample.waiting_fetch_count, one_label("delayedOperation", "Fetch"));
 
-    MetricWriter cache(text, "kafka_server_fetchsessioncache_");
+    MetricWriter cache(to, "kafka_server_fetchsessioncache_");
     cache.metric("numincrementalfetchsessions", "Fetch sessions of consumers")
         .value(sample.session_count);
     cache.metric("numincrementalfetchpartitionscached", "Partitions in these sessions")
@@ -142,9 +153,9 @@ std::int64_t groups_in(const GroupCounts& counts, std::string_view state = "") {
     return sum;
 }
 
-void write_group_metrics(const NodeSample& sample, std::string& text) {
+void write_group_metrics(const NodeSample& sample, Exposition& to) {
     const GroupCounts& classic = sample.classic_groups;
-    MetricWriter old(text, "kafka_coordinator_group_groupmetadatamanager_");
+    MetricWriter old(to, "kafka_coordinator_group_groupmetadatamanager_");
     old.metric("numgroups", "Classic groups").value(groups_in(classic));
     old.metric("numgroupsempty", "Classic groups without members")
         .value(groups_in(classic, "Empty"));
@@ -155,18 +166,18 @@ void write_group_metrics(const NodeSample& sample, std::string& text) {
     old.metric("numgroupsstable", "Stable classic groups").value(groups_in(classic, "Stable"));
 
     const GroupCounts& consumer = sample.consumer_groups;
-    MetricWriter out(text, "kafka_server_group_coordinator_metrics_");
-    out.metric("group_count", "Groups that this broker coordinates");
+    MetricWriter out(to, "kafka_server_group_coordinator_metrics_");
+    out.metric("group_count", "Groups that this broker coordinates", "protocol");
     out.value(groups_in(classic), one_label("protocol", "classic"));
     out.value(groups_in(consumer), one_label("protocol", "consumer"));
     out.value(groups_in(sample.share_groups), one_label("protocol", "share"));
     out.value(groups_in(sample.streams_groups), one_label("protocol", "streams"));
-    out.metric("consumer_group_count", "Groups of the consumer protocol");
+    out.metric("consumer_group_count", "Groups of the consumer protocol", "state");
     for (const char* state : {"Empty", "Assigning", "Reconciling", "Stable"})
         out.value(groups_in(consumer, state), one_label("state", state));
 }
 
-void write_controller_metrics(const NodeSample& sample, std::string& text) {
+void write_controller_metrics(const NodeSample& sample, Exposition& to) {
     const metadata::Image& image = *sample.image;
     std::size_t fenced = 0;
     image.brokers.for_each([&](NodeId, const metadata::BrokerPtr& one) {
@@ -182,7 +193,7 @@ void write_controller_metrics(const NodeSample& sample, std::string& text) {
             if (!one.replicas.empty() && one.leader != one.replicas.front()) ++imbalanced;
         }
     });
-    MetricWriter out(text, "kafka_controller_kafkacontroller_");
+    MetricWriter out(to, "kafka_controller_kafkacontroller_");
     out.metric("activecontrollercount", "1 on the active controller")
         .value(sample.quorum.is_active_controller ? 1 : 0);
     out.metric("activebrokercount", "Unfenced brokers").value(image.brokers.size() - fenced);
@@ -194,9 +205,9 @@ void write_controller_metrics(const NodeSample& sample, std::string& text) {
         .value(imbalanced);
 }
 
-void write_quorum_metrics(const QuorumSample& quorum, std::string& text) {
-    MetricWriter out(text, "kafka_server_raftmetrics_");
-    out.metric("current_state", "Role in the metadata quorum")
+void write_quorum_metrics(const QuorumSample& quorum, Exposition& to) {
+    MetricWriter out(to, "kafka_server_raftmetrics_");
+    out.metric("current_state", "Role in the metadata quorum", "current_state")
         .value(1, one_label("current_state", quorum.role));
     out.metric("current_leader", "Leader of the quorum; -1 if unknown").value(quorum.leader);
     out.metric("current_epoch", "Epoch of the quorum").value(quorum.epoch);
@@ -204,13 +215,15 @@ void write_quorum_metrics(const QuorumSample& quorum, std::string& text) {
     out.metric("log_end_offset", "End of the metadata log").value(quorum.log_end);
 }
 
-void write_request_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "");
-    out.metric("kafka_network_requestmetrics_requests_total", "Completed requests");
+void write_request_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "");
+    out.metric("kafka_network_requestmetrics_requests_total", "Completed requests", "request");
     for (const auto& [key, times] : sample.requests)
         out.value(times.count, one_label("request", protocol::api_name(key)));
 
-    out.metric("glasslog_request_duration_seconds", "Time from a request to its response");
+    out.metric("glasslog_request_duration_seconds",
+               "Time from a request to its response",
+               "request");
     for (const auto& [key, times] : sample.requests) {
         const std::string api = protocol::api_name(key);
         const auto bucket = [&api](std::string_view bound) {
@@ -228,51 +241,63 @@ void write_request_metrics(const NodeSample& sample, std::string& text) {
     }
 }
 
-void write_socket_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "kafka_server_socket_server_metrics_");
+void write_socket_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "kafka_server_socket_server_metrics_");
     out.metric("connection_count", "Open connections").value(sample.connection_count);
     out.metric("connection_creation_total", "Accepted connections").value(sample.accepted_count);
     out.metric("incoming_byte_total", "Bytes received on listeners").value(sample.received_bytes);
     out.metric("outgoing_byte_total", "Bytes sent on listeners").value(sample.sent_bytes);
 }
 
-void write_process_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "process_");
+void write_process_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "process_");
     out.metric("cpu_seconds_total", "CPU time of all threads")
         .value(decimal_seconds(sample.cpu_time.nanoseconds() / 1'000));
     out.metric("resident_memory_bytes", "Resident memory").value(sample.resident_bytes);
 }
 
-void write_own_metrics(const NodeSample& sample, std::string& text) {
-    MetricWriter out(text, "glasslog_");
+void write_own_metrics(const NodeSample& sample, Exposition& to) {
+    MetricWriter out(to, "glasslog_");
     out.metric("ready", "1 if /health reports ready").value(sample.is_ready ? 1 : 0);
     out.metric("request_memory_bytes", "Unanswered requests and unsent responses")
         .value(sample.request_memory_bytes);
     out.metric("rejected_connections_total", "Connections over max.connections or a quota")
         .value(sample.rejected_count);
-    out.metric("quota_violations_total", "Times that a client exceeded its quota");
+    out.metric("quota_violations_total", "Times that a client exceeded its quota", "quota");
     for (const auto& [quota, count] : sample.quota_violation_counts)
         out.value(count, one_label("quota", quota));
+}
+
+Exposition exposition_of(const NodeSample& sample) {
+    Exposition to;
+    if (sample.is_broker) {
+        write_topic_metrics(sample, to);
+        write_replica_metrics(sample, to);
+        write_partition_metrics(sample, to);
+        write_fetch_metrics(sample, to);
+        write_group_metrics(sample, to);
+    }
+    if (sample.is_controller) write_controller_metrics(sample, to);
+    write_quorum_metrics(sample.quorum, to);
+    write_socket_metrics(sample, to);
+    write_request_metrics(sample, to);
+    write_process_metrics(sample, to);
+    write_own_metrics(sample, to);
+    return to;
 }
 
 }  // namespace
 
 std::string prometheus_text(const NodeSample& sample) {
-    std::string text;
-    if (sample.is_broker) {
-        write_topic_metrics(sample, text);
-        write_replica_metrics(sample, text);
-        write_partition_metrics(sample, text);
-        write_fetch_metrics(sample, text);
-        write_group_metrics(sample, text);
-    }
-    if (sample.is_controller) write_controller_metrics(sample, text);
-    write_quorum_metrics(sample.quorum, text);
-    write_socket_metrics(sample, text);
-    write_request_metrics(sample, text);
-    write_process_metrics(sample, text);
-    write_own_metrics(sample, text);
-    return text;
+    return exposition_of(sample).text;
+}
+
+std::vector<MetricDeclaration> metric_declarations() {
+    NodeSample sample;
+    sample.is_broker = true;
+    sample.is_controller = true;
+    sample.image = std::make_shared<const metadata::Image>();
+    return exposition_of(sample).metrics;
 }
 
 }  // namespace glasslog::broker

@@ -6,10 +6,22 @@
 #include "core/broker/metrics/sample.hpp"
 
 #include <string>
+#include <vector>
 
 namespace glasslog::broker {
 
-// sample: of all reactors. Can be called in any thread.
+// A metric as the reference page lists it.
+struct MetricDeclaration {
+    std::string name;
+    const char* type;    // "counter", "gauge" or "histogram"
+    const char* labels;  // their names, separated by commas
+    const char* help;
+};
+
+// Returns the metrics of a node that is both a broker and a controller.
+std::vector<MetricDeclaration> metric_declarations();
+
+// Returns the body of /metrics for the sample of all reactors. Any thread can call it.
 std::string prometheus_text(const NodeSample& sample);
 
 }  // namespace glasslog::broker

@@ -1,0 +1,20 @@
+#pragma once
+
+// Tables for the terminal.
+
+#include <string>
+#include <vector>
+
+namespace glasslog::cli {
+
+// The rows of a table, with its head if it has one. Rows may differ in length.
+using TextRows = std::vector<std::vector<std::string>>;
+
+// Returns a line for each row, with left-aligned columns two spaces apart and no trailing spaces.
+// A control character becomes "?", because other clients choose the names of groups and members.
+std::vector<std::string> aligned_lines(const TextRows& rows);
+
+// Returns these lines as one text. An empty cell becomes "-", so that awk finds every column.
+std::string aligned_text(TextRows rows);
+
+}  // namespace glasslog::cli
