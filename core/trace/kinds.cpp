@@ -16,6 +16,7 @@
 #include "core/trace/kinds/wire.hpp"
 #include "core/trace/kinds/worker.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "core/trace/upgrade.hpp"
 
 #include <fmt/format.h>
 
@@ -230,7 +231,9 @@ Bytes encode_fields(const KindType& type, const void* fields) {
 bool decode_fields(const KindType& type, const Bytes& bytes, void* fields) {
     protocol::Reader reader(bytes, only_version, is_flexible);
     reader.structure(type.table(), fields);
-    return reader.ok() && has_plausible_offsets(type.table(), fields);
+    if (!reader.ok() || !has_plausible_offsets(type.table(), fields)) return false;
+    upgrade_old_event(type.facts.number, fields);
+    return true;
 }
 
 AnyKind decode_kind(std::uint16_t number, const Bytes& bytes) {

@@ -1,0 +1,15 @@
+#pragma once
+
+// Older versions of Glasslog wrote some facts only as part of a sentence. This is the one place
+// that reads such sentences. Everything else sees the fields of the current version.
+
+#include <cstdint>
+
+namespace glasslog::trace {
+
+// Fills the fields that an event of an older trace lacks, and leaves a current event unchanged.
+// `fields` points to the decoded struct of the kind with this number. decode_fields() calls it, so
+// the bytes of the event, and the hash of its trace, stay as they were written.
+void upgrade_old_event(std::uint16_t number, void* fields);
+
+}  // namespace glasslog::trace
