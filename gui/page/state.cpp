@@ -181,10 +181,21 @@ std::string state_json(Session& session, Activity activity) {
 }
 
 std::string portuguese_json() {
+    const auto all = gui::catalogs();
+    const auto catalog = std::ranges::find(all, gui::Language::portuguese, &gui::Catalog::language);
     std::vector<std::string> members;
-    for (const auto& [english, portuguese] : gui::portuguese_texts())
-        members.push_back(json_string(english) + ":" + json_string(portuguese));
-    return "{" + gui::join(members, ",") + "}";
+    for (const gui::Translation& one : catalog->texts) {
+        const std::string key =
+            one.form == -1 ? one.english : fmt::format("{}:{}", one.form, one.english);
+        members.push_back(json_string(key) + ":" + json_string(one.text));
+    }
+    std::vector<std::string> forms;
+    for (std::uint64_t count = 0; count < 200; ++count)
+        forms.push_back(std::to_string(catalog->plural_form(count)));
+    return JsonObject()
+        .json("texts", "{" + gui::join(members, ",") + "}")
+        .json("forms", json_array(forms))
+        .done();
 }
 
 }  // namespace glasslog::page

@@ -32,7 +32,8 @@ struct Activity {
 //              members of Activity
 std::string state_json(gui::Session& session, Activity activity);
 
-// The table of translations: {"English": "Portuguese", …}.
+// Returns {"texts": {"English": "Portuguese", "FORM:English": "Portuguese", …}, "forms": […]}.
+// `forms` has the plural form of each count below 200. From 100 on, the forms repeat.
 std::string portuguese_json();
 
 }  // namespace glasslog::page

@@ -141,7 +141,8 @@ std::string GroupBox::partitions_text(const MemberPicture& member) const {
 }
 
 std::string GroupBox::count_text(const MemberPicture& member) const {
-    if (group_.protocol != "streams") return view_.tr("%1 partitions", member.partitions.size());
+    if (group_.protocol != "streams")
+        return view_.tr(plural("%1 partition", "%1 partitions", member.partitions.size()));
     const auto standby = std::ranges::count_if(member.partitions, [](const std::string& task) {
         return task.ends_with(" (standby)");
     });

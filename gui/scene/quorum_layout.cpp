@@ -215,7 +215,10 @@ std::string QuorumLayout::head_text() const {
     text += is_known ? view_.tr(" · committed below %1", committed.value())
                      : view_.tr(" · committed offset unknown");
     const auto majority = ssize(electing_) / 2 + 1;
-    text += view_.tr(" · %1 of %2 voters running", running, electing_.size());
+    text += view_.tr(plural(" · %2 of %1 voter running",
+                            " · %2 of %1 voters running",
+                            electing_.size(),
+                            running));
     if (running < majority) text += view_.tr(": a majority needs %1", majority);
     return text;
 }

@@ -99,7 +99,7 @@ std::string client_note(const View& view, NodeId client) {
     if (view.effects.fenced.contains(client)) return view.tr("⊘ fenced");
     const auto found = view.effects.aborted_reads.find(client);
     if (found == view.effects.aborted_reads.end()) return {};
-    return found->second == 1 ? view.tr("1 aborted") : view.tr("%1 aborted", found->second);
+    return view.tr(plural("%1 aborted", "%1 aborted", found->second));
 }
 
 Box draw_coordinator_label(Scene& scene, const View& view, NodeId broker, Box box) {

@@ -77,8 +77,7 @@ bool Branch::take_batch() {
             origin_ = origin_of(scenario_of(*batch.header));
     }
     const bool is_over = is_live_ && !waiting_.empty();  // a cluster can be reached again
-    if (!batch.problem.empty() || is_over)
-        problem_ = {batch.problem, Translator(Language::portuguese)(batch.problem)};
+    if (!batch.problem.empty() || is_over) problem_ = tr_both(batch.problem.c_str());
     run_.is_sampled = batch.is_sampled;
     is_ended_ = batch.is_ended;
     if (is_ended_) source_.reset();
@@ -94,9 +93,8 @@ bool Branch::receive(std::chrono::milliseconds budget) {
         waiting_at_ += count;
         has_changed = true;
         if (!run_.append({begin, begin + std::ptrdiff_t(count)})) {
-            const char* const text =
-                tr_later("The trace has too many events for this window; its end is not shown.");
-            problem_ = {text, in_portuguese(text)};
+            problem_ =
+                tr_both("The trace has too many events for this window; its end is not shown.");
             is_ended_ = true;
             waiting_at_ = waiting_.size();
             source_.reset();

@@ -106,10 +106,9 @@ void Session::finish_branching() {
     }
     const std::size_t parent = *made.origin().parent;
     if (made.run().hash_before(from) != branches_[parent].run().hash_before(from)) {
-        const char* const text = tr_later(
+        problem_ = tr_both(
             "The past of this branch differs from the run that it began in. "
             "Was that recorded by another version of Glasslog?");
-        problem_ = {text, in_portuguese(text)};
     }
     // A fault can end the story before the step that starts a node.
     branches_[index].expect_nodes_of(branches_[root_of(index)]);

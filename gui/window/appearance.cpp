@@ -22,10 +22,10 @@ static void load_resources() {
 namespace glasslog::gui {
 namespace {
 
-// Our table, and for all other texts Qt's own translation, if it is installed.
-class Portuguese final : public QTranslator {
+// Looks a text up in gui/locale, and then in Qt's own translation, if that is installed.
+class CatalogTranslator final : public QTranslator {
 public:
-    using QTranslator::QTranslator;
+    CatalogTranslator(Language chosen, QObject* parent) : QTranslator(parent), language_(chosen) {}
 
     bool isEmpty() const override { return false; }
 
@@ -33,10 +33,13 @@ public:
                       const char* text,
                       const char* comment,
                       int count) const override {
-        const char* const found = in_portuguese(text);
+        const char* const found = find_translation(language_, text, std::uint64_t(std::abs(count)));
         return found == nullptr ? QTranslator::translate(context, text, comment, count)
                                 : QString::fromUtf8(found);
     }
+
+private:
+    Language language_;
 };
 
 // Fusion, whose check boxes have no visible outline on dark colours.
@@ -67,9 +70,9 @@ void use_style() {
 void use_language(Language language) {
     delete qApp->findChild<QTranslator*>();
     if (language == Language::english) return;
-    auto* const translator = new Portuguese(qApp);
-    static_cast<void>(
-        translator->load("qtbase_pt_BR", QLibraryInfo::path(QLibraryInfo::TranslationsPath)));
+    auto* const translator = new CatalogTranslator(language, qApp);
+    const QString file = QString::fromStdString(fmt::format("qtbase_{}", language.code));
+    static_cast<void>(translator->load(file, QLibraryInfo::path(QLibraryInfo::TranslationsPath)));
     QCoreApplication::installTranslator(translator);
 }
 

@@ -302,8 +302,7 @@ Command theme_command(const char* name, const char* text, const char* keys, Them
 }
 
 void toggle_language(MainWindow& w) {
-    const bool is_english = w.session().tr.language() == Language::english;
-    w.set_language(is_english ? Language::portuguese : Language::english);
+    w.set_language(next_language(w.session().tr.language()));
 }
 
 Menu view_menu() {

@@ -193,7 +193,7 @@ Preferences stored_preferences(const QSettings& settings, Preferences usual) {
 
 void store_preferences(QSettings& settings, const MainWindow& window) {
     const Preferences& chosen = window.preferences();
-    settings.setValue("language", chosen.language == Language::english ? "en" : "pt_BR");
+    settings.setValue("language", QString::fromStdString(std::string(chosen.language.code)));
     settings.setValue("theme", theme_names[int(chosen.theme)]);
     settings.setValue("layout", layout_names[chosen.layout == Layout::debug ? 1 : 0]);
     settings.setValue("stops", chosen.has_stops);

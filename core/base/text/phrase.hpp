@@ -1,10 +1,11 @@
 #pragma once
 
-// Texts for people that can be translated. xgettext extracts the literal first argument of phrase()
-// and tr_later() into the files of gui/locale.
+// Texts for people that can be translated. xgettext extracts the literal patterns of phrase(),
+// plural() and tr_later() into the files of gui/locale.
 
 #include <fmt/core.h>
 
+#include <concepts>
 #include <span>
 #include <string>
 #include <string_view>
@@ -43,6 +44,16 @@ struct Phrase {
 template <typename... Arguments>
 Phrase phrase(std::string_view pattern, const Arguments&... arguments) {
     return {std::string(pattern), {fmt::format("{}", arguments)...}};
+}
+
+// A phrase whose words depend on a count, which is its %1. Further arguments are %2, %3 and so on:
+// plural("%2 has lost %1 record", "%2 has lost %1 records", count, node)
+template <std::integral Count, typename... Arguments>
+Phrase plural(std::string_view one,
+              std::string_view many,
+              Count count,
+              const Arguments&... arguments) {
+    return phrase(count == 1 ? one : many, count, arguments...);
 }
 
 }  // namespace glasslog

@@ -24,7 +24,7 @@ using QuotaEntity = decltype(QuotaName::entity);
 // and those of negative values, infinity and NaN are above them.
 constexpr protocol::Float64 int32_max_as_float{0x41DF'FFFF'FFC0'0000};
 constexpr protocol::Float64 int64_max_as_float{0x43E0'0000'0000'0000};
-constexpr protocol::Float64 float64_max{0x7FEF'FFFF'FFFF'FFFF};
+constexpr protocol::Float64 float64_max{0x7FEFFFFFFFFFFFFF};
 
 struct QuotaDefinition {
     std::string_view key;

@@ -1,44 +1,71 @@
 #include "gui/model/text/language.hpp"
 
+#include "core/base/text/parse.hpp"
+
 #include <algorithm>
+#include <map>
 
 namespace glasslog::gui {
+namespace {
 
-std::optional<Language> parse_language(std::string_view name) {
-    const std::string_view language = name.substr(0, name.find_first_of("_.-"));
-    if (language == "en") return Language::english;
-    if (language == "pt") return Language::portuguese;
-    return std::nullopt;
+using TranslationIndex = std::multimap<std::string_view, const Translation*>;
+
+// Returns one index for each catalog, because an editor may leave a file in any order.
+std::vector<TranslationIndex> index_catalogs() {
+    std::vector<TranslationIndex> indexes;
+    for (const Catalog& catalog : catalogs()) {
+        TranslationIndex& index = indexes.emplace_back();
+        for (const Translation& translation : catalog.texts)
+            index.emplace(translation.english, &translation);
+    }
+    return indexes;
 }
 
-const char* in_portuguese(std::string_view english) {
-    const auto texts = portuguese_texts();
-    const auto found = std::ranges::lower_bound(texts, english, {}, [](const auto& entry) {
-        return std::string_view(entry.first);
-    });
-    return found != texts.end() && found->first == english ? found->second : nullptr;
+std::string_view without_country(std::string_view code) {
+    return code.substr(0, code.find_first_of("_.-"));
+}
+
+}  // namespace
+
+std::optional<Language> parse_language(std::string_view name) {
+    if (without_country(name) == Language::english.code) return Language::english;
+    std::optional<Language> related;
+    for (const Catalog& catalog : catalogs()) {
+        const Language language = catalog.language;
+        if (language.code == name.substr(0, name.find('.'))) return language;
+        if (without_country(language.code) == without_country(name)) related = language;
+    }
+    return related;
+}
+
+Language next_language(Language language) {
+    Language previous = Language::english;
+    for (const Catalog& catalog : catalogs()) {
+        if (previous == language) return catalog.language;
+        previous = catalog.language;
+    }
+    return Language::english;
+}
+
+const char* find_translation(Language language, std::string_view english, std::uint64_t count) {
+    const std::span<const Catalog> all = catalogs();
+    const auto catalog = std::ranges::find(all, language, &Catalog::language);
+    if (catalog == all.end()) return nullptr;
+    static const std::vector<TranslationIndex> indexes = index_catalogs();
+    const auto [first, last] = indexes[std::size_t(catalog - all.begin())].equal_range(english);
+    for (auto entry = first; entry != last; ++entry) {
+        const Translation& found = *entry->second;
+        if (found.form == -1 || found.form == catalog->plural_form(count)) return found.text;
+    }
+    return nullptr;
 }
 
 std::string Translator::translate(std::string_view english,
                                   const std::vector<std::string>& arguments) const {
-    const char* const found = language_ == Language::portuguese ? in_portuguese(english) : nullptr;
+    // A phrase that plural() has made has its count as the first argument.
+    const auto count = arguments.empty() ? std::nullopt : parse_number<std::uint64_t>(arguments[0]);
+    const char* const found = find_translation(language_, english, count.value_or(1));
     return fill_pattern(found == nullptr ? english : found, arguments);
-}
-
-std::span<const std::pair<const char*, const char*>> portuguese_texts() {
-    static const auto all = [] {
-        std::vector<std::pair<const char*, const char*>> texts;
-        for (const auto part : {portuguese_texts_before_a(), portuguese_texts_from_a()})
-            texts.insert(texts.end(), part.begin(), part.end());
-        for (const auto added : {portuguese_texts_of_zookeeper(), portuguese_texts_of_security()}) {
-            const auto middle = texts.insert(texts.end(), added.begin(), added.end());
-            std::ranges::inplace_merge(texts, middle, {}, [](const auto& entry) {
-                return std::string_view(entry.first);
-            });
-        }
-        return texts;
-    }();
-    return all;
 }
 
 std::string join(const std::vector<std::string>& parts, std::string_view separator) {

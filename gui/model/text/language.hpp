@@ -1,7 +1,7 @@
 #pragma once
 
-// The texts of pictures and of the window: in English, or in Brazilian Portuguese from
-// portuguese_table.cpp.
+// Translates the texts of pictures, of the window and of the page. The sources have them in
+// English, and each gettext file in gui/locale adds a language.
 
 #include "core/base/text/phrase.hpp"
 
@@ -12,27 +12,49 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace glasslog::gui {
 
-enum class Language : std::uint8_t { english, portuguese };
+// `code` is "en", or the name of a file in gui/locale without ".po".
+struct Language {
+    std::string_view code;
 
-// "en", "pt" or "pt_BR", also "pt_BR.UTF-8". Empty for another language.
+    // Lessons are narrated in these two.
+    static const Language english;
+    static const Language portuguese;
+
+    friend bool operator==(Language, Language) = default;
+};
+
+inline constexpr Language Language::english{"en"};
+inline constexpr Language Language::portuguese{"pt_BR"};
+
+// Accepts "pt_BR", "pt_BR.UTF-8" and "pt". Returns nothing for a language without a translation.
 std::optional<Language> parse_language(std::string_view name);
 
-// English and Portuguese, sorted by the English text.
-std::span<const std::pair<const char*, const char*>> portuguese_texts();
+// Cycles through English and the languages of catalogs().
+Language next_language(Language language);
 
-// Its parts.
-std::span<const std::pair<const char*, const char*>> portuguese_texts_before_a();
-std::span<const std::pair<const char*, const char*>> portuguese_texts_from_a();
-std::span<const std::pair<const char*, const char*>> portuguese_texts_of_zookeeper();
-std::span<const std::pair<const char*, const char*>> portuguese_texts_of_security();
+// A text with plurals has one of these for each of its two English texts and each translated form.
+struct Translation {
+    const char* english = nullptr;
+    const char* text = nullptr;
+    int form = -1;  // the index of its msgstr, or -1 for a text without plurals
+};
 
-// Null if the table does not have the text.
-const char* in_portuguese(std::string_view english);
+// The translations of one .po file, without those that are fuzzy or empty.
+struct Catalog {
+    Language language;
+    std::span<const Translation> texts;
+    int (*plural_form)(std::uint64_t count) = nullptr;
+};
+
+// The build generates this function with gui/locale/compile.cmake.
+std::span<const Catalog> catalogs();
+
+// Returns null if the language does not translate the text. `count` chooses among plural forms.
+const char* find_translation(Language language, std::string_view english, std::uint64_t count = 1);
 
 // A text in both languages, such as the narration of a lesson. pt may be empty.
 struct Bilingual {
@@ -40,7 +62,8 @@ struct Bilingual {
     std::string pt;
 };
 
-// Translates a text, and replaces %1 to %9 by the arguments: tr("end %1", offset).
+// Translates a text, and replaces %1 to %9 by the arguments: tr("end %1", offset). For a text
+// that counts something, write tr(plural("%1 record", "%1 records", count)).
 class Translator {
 public:
     constexpr Translator(Language language = Language::english) : language_(language) {}

@@ -128,6 +128,18 @@ const std::map<std::string_view, const char*> sentences = {
     {"time_reached", tr_later("simulated up to here")},
     {"log_line", tr_later("{text}")}};
 
+// These words come from traces and lessons, so no other source marks them for translation.
+[[maybe_unused]] constexpr const char* words_of_traces[]{
+    tr_later("advanced"),    tr_later("assigned"),   tr_later("beginner"),
+    tr_later("candidate"),   tr_later("client"),     tr_later("clogged"),
+    tr_later("closed"),      tr_later("connector"),  tr_later("consumer"),
+    tr_later("cut"),         tr_later("dead"),       tr_later("dead-directory"),
+    tr_later("full"),        tr_later("healthy"),    tr_later("intermediate"),
+    tr_later("job"),         tr_later("open"),       tr_later("producer"),
+    tr_later("prospective"), tr_later("recovering"), tr_later("registry"),
+    tr_later("revoked"),     tr_later("slow"),       tr_later("stalled"),
+    tr_later("unattached"),  tr_later("up"),         tr_later("voted")};
+
 // A server of ZooKeeper reports its log under the name of Kafka's metadata log.
 std::string about_transaction_log(std::string_view kind, std::string text, Translator tr) {
     constexpr std::string_view log = "{topic}-{partition}";

@@ -172,7 +172,8 @@ std::string notification_text(const trace::NotificationPicture& notification,
         receivers.push_back(std::move(name));
     }
     std::ranges::sort(receivers);
-    if (receivers.size() > named_receivers_max) receivers = {tr("%1 clients", receivers.size())};
+    if (receivers.size() > named_receivers_max)
+        receivers = {tr(plural("%1 client", "%1 clients", receivers.size()))};
     return tr("watch: %1 %2 → %3", notification.type, notification.path, join(receivers, ", "));
 }
 

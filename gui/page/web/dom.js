@@ -3,12 +3,21 @@
 // A tablet or a computer, not a phone. style.css has the same query.
 export const roomyScreen = matchMedia("(min-width: 700px) and (min-height: 560px)");
 
-export const language = { code: "en", portuguese: {} };
+// `portuguese` is the result of portuguese_json() in state.hpp.
+export const language = { code: "en", portuguese: { texts: {}, forms: [] } };
 
-// As gui::Translator: %1 to %9 are replaced by the arguments. The table is that of the window.
-export function tr(english, ...args) {
-    const text = language.code === "pt" ? language.portuguese[english] ?? english : english;
+function translate(key, english, args) {
+    const text = language.code === "pt" ? language.portuguese.texts[key] ?? english : english;
     return text.replace(/%([1-9])/g, (_, number) => args[number - 1]);
+}
+
+// Translates a text as gui::Translator does, and replaces %1 to %9 by the arguments.
+export const tr = (english, ...args) => translate(english, english, args);
+
+// Translates a text whose words depend on a count, which is its %1.
+export function plural(one, many, count, ...args) {
+    const form = language.portuguese.forms[count < 100 ? count : 100 + count % 100];
+    return translate(`${form}:${one}`, count === 1 ? one : many, [count, ...args]);
 }
 
 // el("p", {class: "note", onclick}, "text", child). Attributes that are false or null, and such

@@ -1,6 +1,6 @@
 // The text of the scenario, and beside it the settings of the sandbox.
 
-import { button, el, fill, set, shortError, tr } from "./dom.js";
+import { button, el, fill, set, shortError, plural, tr } from "./dom.js";
 import { expand, shorten } from "./library.js";
 import { isSandbox, settings, withChaos } from "./sandbox.js";
 import { Search, otherSeeds } from "./search.js";
@@ -58,7 +58,8 @@ export class Editor {
         set(this.input, "ariaInvalid", `${error !== ""}`);
         fill(this.numbers, [count, line], () => Array.from({ length: count + 2 }, (_, i) =>
             el("div", { class: i + 1 === Number(line) && "bad" }, i < count ? `${i + 1}` : "\u00a0")));
-        const progress = this.#search ? tr("%1 of %2 seeds tried, %3 fail", this.#search.tried, this.#search.count, this.#search.failures.length) : this.#found;
+        const progress = this.#search ? plural("%2 of %3 seeds tried, %1 fails", "%2 of %3 seeds tried, %1 fail",
+            this.#search.failures.length, this.#search.tried, this.#search.count) : this.#found;
         fill(this.error, [error, progress], () => error
             ? button("error", tr("Line %1: %2", line, message), () => this.#goTo(Number(line)), { class: "bad" })
             : progress && el("p", {}, progress));
@@ -118,7 +119,7 @@ export class Editor {
         await search.done;
         this.#search = null;
         const [shortest] = search.failures;
-        this.#found = search.problem || tr("%1 seeds tried, %2 fail.", search.tried, search.failures.length);
+        this.#found = search.problem || plural("%2 seeds tried, %1 fails.", "%2 seeds tried, %1 fail.", search.failures.length, search.tried);
         this.#refresh();
         if (!shortest || this.input.value !== text || this.element.hidden) return;
         this.input.value = shortest.text;

@@ -319,10 +319,14 @@ void Lane::draw_lost() {
         --hidden;
     }
     if (hidden > 0) scene_.text_at({x + 6, middle}, view_.tr("… +%1", hidden), letters);
-    std::string text = view_.tr("%1 records lost", records);
-    if (log_.acked_lost > 0) text += view_.tr(", %1 of them acknowledged", log_.acked_lost);
+    std::string text = view_.tr(plural("%1 record lost", "%1 records lost", records));
+    if (log_.acked_lost > 0)
+        text += view_.tr(
+            plural(", %1 of them acknowledged", ", %1 of them acknowledged", log_.acked_lost));
     if (log_.cut_bytes > 0)
-        text += view_.tr(" · an incomplete batch of %1 bytes was removed", log_.cut_bytes);
+        text += view_.tr(plural(" · an incomplete batch of %1 byte was removed",
+                                " · an incomplete batch of %1 bytes was removed",
+                                log_.cut_bytes));
     const Box below{left(), y_ + sizes::cell_height + 3, view_.size.width - left() - margin, 0};
     y_ = scene_.paragraph(below, text, letters) + 8;
 }

@@ -176,7 +176,8 @@ std::string ReplicatedLog::header_text() const {
     if (newest_->leader_epoch >= LeaderEpoch(0))
         text += view_.tr(" · epoch %1", newest_->leader_epoch.value());
     if (!isr_.empty()) text += view_.tr(" · in sync: %1", names_of(view_.now, isr_));
-    if (per_cell_ > 1) text += view_.tr(" · a cell has %1 records", per_cell_);
+    if (per_cell_ > 1)
+        text += view_.tr(plural(" · a cell has %1 record", " · a cell has %1 records", per_cell_));
     return text;
 }
 

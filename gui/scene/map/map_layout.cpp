@@ -406,8 +406,7 @@ void MapLayout::draw_broker(const NodePicture& node, Box box, const std::string&
     if (!fits) title = name;  // the state is below
     scene_.text(line, title, letters.fitted(title, line.width));
     if (is_voter(node.id)) draw_badge(node, box);
-    std::string facts = view_.tr("%1 reactors", node.reactors);
-    if (node.reactors == 1) facts = view_.tr("1 reactor");
+    std::string facts = view_.tr(plural("%1 reactor", "%1 reactors", node.reactors));
     if (node.starts > 1) facts += view_.tr(" · restarts: %1", node.starts - 1);
     if (!node.disk_state.empty() && node.disk_state != "healthy")
         facts += view_.tr(" · disk: %1", view_.tr(node.disk_state));
@@ -460,7 +459,7 @@ void MapLayout::draw_lane(NodeId from, NodeId to, const Messages& messages) {
     if (messages.size() > exact_max) {
         const Line lane = way(from, to);
         scene_.line(lane.from, lane.to, Look::stroke(Color::grid, 14));
-        const std::string text = view_.tr("%1 messages", messages.size());
+        const std::string text = view_.tr(plural("%1 message", "%1 messages", messages.size()));
         scene_.text_at(lane.center() + Point(10, 0), text, Letters::strong(Color::ink));
         return;
     }

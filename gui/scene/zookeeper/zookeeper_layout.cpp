@@ -371,7 +371,10 @@ void ZookeeperLayout::draw_watchers(const std::string& path, Box box) {
     const bool fits =
         names.size() == sessions.size() && letters.width(join(names, " ")) <= box.width;
     const bool is_listed = fits || sessions.size() == 1;
-    write(box, is_listed ? join(names, " ") : view_.tr("%1 clients", sessions.size()), letters);
+    write(
+        box,
+        is_listed ? join(names, " ") : view_.tr(plural("%1 client", "%1 clients", sessions.size())),
+        letters);
 }
 
 void ZookeeperLayout::draw_story(std::size_t row_count) {

@@ -148,6 +148,12 @@ QString document_of(ByteView bytes, Format format) {
     return visible(is_json ? indented(text) : text);
 }
 
+QString translated(const Phrase& counted) {
+    const int count = QString::fromStdString(counted.arguments.at(0)).toInt();
+    const QString pattern = QObject::tr(counted.pattern.c_str(), nullptr, count);
+    return QString::fromStdString(fill_pattern(pattern.toStdString(), counted.arguments));
+}
+
 QString list_of(const std::vector<NodeId>& nodes) {
     std::string out;
     for (const NodeId node : nodes)

@@ -4,6 +4,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/base/ids.hpp"
+#include "core/base/text/phrase.hpp"
 #include "core/client/client_error.hpp"
 
 #include <QString>
@@ -26,6 +27,9 @@ QString preview_of(ByteView bytes, Format format);
 // All bytes in several lines. JSON keeps the order of its keys and the digits of its numbers;
 // invalid JSON is shown as text.
 QString document_of(ByteView bytes, Format format);
+
+// Translates the result of plural() into the language of the widgets.
+QString translated(const Phrase& counted);
 
 // "1, 2, 3"
 QString list_of(const std::vector<NodeId>& nodes);

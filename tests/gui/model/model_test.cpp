@@ -9,9 +9,6 @@
 #include "tests/core/trace/sample.hpp"
 #include "tests/gui/describe.hpp"
 
-#include <QDirIterator>
-#include <QFile>
-#include <QRegularExpression>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -21,59 +18,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-// Every text of the folder, but not those of the command line in main.cpp.
-QStringList texts_of_sources(const char* folder) {
-    const QRegularExpression call(
-        QStringLiteral(R"re(\btr(?:_|_later|_both)?\(\s*((?:"(?:[^"\\]|\\.)*"\s*)+))re"));
-    const QRegularExpression part(QStringLiteral(R"re("((?:[^"\\]|\\.)*)")re"));
-    QStringList out;
-    QDirIterator files(QStringLiteral(GLASSLOG_SOURCE_DIR) + folder,
-                       {"*.cpp", "*.hpp", "*.js"},
-                       QDir::Files,
-                       QDirIterator::Subdirectories);
-    while (files.hasNext()) {
-        QFile file(files.next());
-        if (file.fileName().endsWith(QLatin1String("/gui/main.cpp"))) continue;
-        EXPECT_TRUE(file.open(QIODevice::ReadOnly));
-        const QString source = QString::fromUtf8(file.readAll());
-        for (auto calls = call.globalMatch(source); calls.hasNext();) {
-            QString text;
-            for (auto parts = part.globalMatch(calls.next().captured(1)); parts.hasNext();)
-                text += parts.next().captured(1);
-            out += text;
-        }
-    }
-    return out;
-}
-
-TEST(LanguageTest, EveryTextOfTheWindowAndThePageIsInTheTable) {
-    const QStringList texts = texts_of_sources("/gui") + texts_of_sources("/page");
-
-    EXPECT_GT(texts.size(), 500);
-    for (const QString& text : texts) {
-        const std::string english = text.toStdString();
-        EXPECT_NE(in_portuguese(english), nullptr) << english;
-    }
-}
-
-TEST(LanguageTest, TextsAreSortedAndHaveTheSameFields) {
-    const QRegularExpression field(QStringLiteral("%[0-9]|\\{[a-z_]+\\}"));
-    const auto fields_of = [&](const char* text) {
-        QStringList out;
-        for (auto found = field.globalMatch(QString::fromUtf8(text)); found.hasNext();)
-            out += found.next().captured();
-        out.replaceInStrings(QStringLiteral("{pt}"), QStringLiteral("{en}"));
-        out.sort();
-        return out.join(' ').toStdString();
-    };
-    std::string before;
-    for (const auto& [english, portuguese] : portuguese_texts()) {
-        EXPECT_LT(before, english);
-        EXPECT_EQ(fields_of(english), fields_of(portuguese)) << english;
-        before = english;
-    }
-}
-
 TEST(LanguageTest, TranslatesAndFillsInArguments) {
     const Translator tr(*parse_language("pt_BR.UTF-8"));
 
@@ -82,6 +26,25 @@ TEST(LanguageTest, TranslatesAndFillsInArguments) {
     EXPECT_EQ(tr(Bilingual{"power fails", "falta energia"}), "falta energia");
     EXPECT_EQ(tr(Bilingual{"power fails", ""}), "power fails");
     EXPECT_FALSE(parse_language("tlh"));
+}
+
+TEST(LanguageTest, TheCountChoosesThePluralForm) {
+    const auto lost = [](int count) { return plural("%1 record lost", "%1 records lost", count); };
+    const Translator tr(Language::portuguese);
+
+    EXPECT_EQ(Translator()(lost(1)), "1 record lost");
+    EXPECT_EQ(Translator()(lost(2)), "2 records lost");
+    EXPECT_EQ(tr(lost(1)), "1 registro perdido");
+    EXPECT_EQ(tr(Phrase::unpack(lost(2).packed())), "2 registros perdidos");
+}
+
+TEST(LanguageTest, SwitchingVisitsEveryLanguageAndReturnsToEnglish) {
+    Language language = Language::english;
+    for (const Catalog& catalog : catalogs()) {
+        language = next_language(language);
+        EXPECT_EQ(language, catalog.language);
+    }
+    EXPECT_EQ(next_language(language), Language::english);
 }
 
 TEST(TimeTextTest, ReadsAndPrintsTimes) {

@@ -22,7 +22,12 @@ using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
 TEST(PainterTest, TheTableHasTheWidthsOfTheFont) {
-    for (const auto& [english, text] : portuguese_texts()) {
+    std::vector<const char*> texts;
+    for (const Catalog& catalog : catalogs()) {
+        for (const Translation& translation : catalog.texts)
+            texts.push_back(translation.text);
+    }
+    for (const char* text : texts) {
         for (const bool is_bold : {false, true}) {
             const Letters letters{.pixels = 64, .is_bold = is_bold};
             const double width = QFontMetricsF(font_of(64, is_bold)).horizontalAdvance(text);

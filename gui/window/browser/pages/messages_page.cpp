@@ -1,5 +1,6 @@
 // The tab that reads and searches the messages of a topic.
 
+#include "gui/window/browser/formats.hpp"
 #include "gui/window/browser/pages/pages.hpp"
 #include "gui/window/browser/scan.hpp"
 
@@ -73,7 +74,7 @@ QString section_of(const QString& title, const Part& part) {
     if (!part.bytes) return title + QStringLiteral(": ") + QObject::tr("(null)");
     const QString size =
         part.size == part.bytes->size() || part.is_decoded()
-            ? QObject::tr("%1 bytes").arg(part.size)
+            ? translated(plural("%1 byte", "%1 bytes", part.size))
             : QObject::tr("the first %1 of %2 bytes").arg(part.bytes->size()).arg(part.size);
     const QString head = QStringLiteral("%1 (%2):").arg(title, schema_text(part.decoding) + size);
     QString text = document_of(part.shown(), part.shown_format());
