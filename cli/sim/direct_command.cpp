@@ -44,7 +44,7 @@ constexpr const char* direct_examples =
 
 struct Request {
     direct::ExploreOptions options;
-    std::vector<const direct::Mistake*> planted;
+    std::vector<const sim::Mistake*> planted;
 };
 
 std::string theorem_list() {
@@ -60,7 +60,8 @@ Expected<Request, InputError> request_of(const DirectFlags& flags) {
     Request request;
     request.options.voters = flags.voters;
     for (const std::string& rule : flags.rules) {
-        const direct::Mistake* const mistake = TRY(direct::find_mistake(rule, "--rule"));
+        const sim::Mistake* const mistake =
+            TRY(sim::find_mistake(rule, sim::Simulation::raft, "--rule"));
         mistake->plant(request.options.rules);
         request.planted.push_back(mistake);
     }

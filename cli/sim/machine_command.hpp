@@ -37,7 +37,7 @@ private:
 
     Expected<void, InputError> read_options() {
         for (const std::string& rule : flags_.rules) {
-            planted_.push_back(TRY(Sim::find_mistake(rule, "--rule")));
+            planted_.push_back(TRY(sim::find_mistake(rule, Sim::site, "--rule")));
             planted_.back()->plant(options_.rules);
         }
         if (!flags_.watched.empty()) options_.watched = 0;
@@ -157,7 +157,7 @@ private:
     MachineFlags flags_;
     PrintState print_state_;
     typename Sim::ExploreOptions options_;
-    std::vector<const typename Sim::Mistake*> planted_;
+    std::vector<const sim::Mistake*> planted_;
 };
 
 }  // namespace glasslog::cli

@@ -53,8 +53,8 @@ void print_ensemble(const sim::zk::World& world) {
 ExitCode run_sim_zookeeper(const SimZooKeeperFlags& flags) {
     if (!flags.is_listed)
         return MachineVerb<sim::zk::Simulation>("sim zookeeper", flags, print_ensemble).run();
-    for (const sim::zk::Mistake& mistake : sim::zk::mistakes())
-        fmt::print("{:<30}{}\n", mistake.text(), mistake.exhibit);
+    for (const sim::Mistake* const mistake : sim::mistakes_of(sim::Simulation::zookeeper))
+        fmt::print("{:<31}{}\n", mistake->name, mistake->about);
     return ExitCode::done;
 }
 

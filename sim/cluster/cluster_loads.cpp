@@ -2,7 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
-#include "sim/mistakes/scenario_mistakes.hpp"
+#include "sim/mistakes/mistakes.hpp"
 #include "sim/workloads/ecosystem/job_program.hpp"
 #include "sim/workloads/ecosystem/registry_program.hpp"
 #include "sim/workloads/ecosystem/source_program.hpp"
@@ -71,7 +71,7 @@ std::unique_ptr<LoadProgram> ScenarioCluster::load_program(const LoadSpec& load,
         if (scenario_.security.plaintext.contains(load.client)) broker.port = plaintext_port;
     }
     const auto topic = std::ranges::find(scenario_.topics, load.topic, &TopicSpec::name);
-    const EnsembleRules rules = ensemble_rules_with(scenario_.mistake);
+    const PlantedRules rules = rules_with(scenario_.mistake);
     using Made = std::unique_ptr<LoadProgram>;
     return std::visit(
         overloaded{

@@ -8,7 +8,7 @@
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
 #include "core/trace/log.hpp"
-#include "sim/mistakes/scenario_mistakes.hpp"
+#include "sim/mistakes/mistakes.hpp"
 #include "sim/world/sim_store.hpp"
 
 #include <fmt/format.h>
@@ -102,9 +102,11 @@ void ScenarioCluster::add_zookeeper_server(const std::string& name) {
             end_broker(name, has_started ? BrokerEnd::failed_later : BrokerEnd::never_ready, error);
         };
         stopping_.erase(*world_.find_node(name));
-        EnsembleRules rules = ensemble_rules_with(mistake_of(name));
-        rules.server.on_quorum_step = quorum_observer(name, broken_rule_);
-        return ensemble_.server_program(name, reactors.front(), std::move(rules), ended);
+        return ensemble_.server_program(name,
+                                        reactors.front(),
+                                        planted_in(name),
+                                        quorum_observer(name, broken_rule_),
+                                        ended);
     });
 }
 
@@ -248,14 +250,21 @@ void ScenarioCluster::upgrade(const std::string& name, const std::string& releas
     stop(*world_.find_node(name));
 }
 
-std::string ScenarioCluster::mistake_of(const std::string& name) const {
-    return upgraded_.contains(name) ? "" : scenario_.mistake;
+PlantedRules ScenarioCluster::planted_in(const std::string& name) const {
+    return rules_with(upgraded_.contains(name) ? "" : scenario_.mistake);
 }
 
 broker::BrokerRules ScenarioCluster::rules_of(const std::string& name) const {
     const auto upgraded = upgraded_.find(name);
     const bool is_upgraded = upgraded != upgraded_.end();
-    broker::BrokerRules rules = rules_with(mistake_of(name));
+    const PlantedRules planted = planted_in(name);
+    broker::BrokerRules rules{.replication = planted.replication,
+                              .storage = planted.storage,
+                              .quorum = planted.quorum,
+                              .controller = planted.controller,
+                              .groups = planted.groups,
+                              .transactions = planted.transactions,
+                              .zookeeper_mode = planted.zookeeper_mode};
     rules.metadata_version_max =
         release_named(is_upgraded ? upgraded->second : scenario_.release).level;
     return rules;

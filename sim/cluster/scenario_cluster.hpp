@@ -168,7 +168,7 @@ private:
     void format(const std::string& name);
     void format_as(const std::string& name, const Uuid& directory_id, bool is_voter);
     Uuid draw_id(const std::string& entity);
-    std::string mistake_of(const std::string& name) const;
+    PlantedRules planted_in(const std::string& name) const;
     broker::BrokerRules rules_of(const std::string& name) const;
     const std::vector<std::string>& candidates() const;
     bool has_same_partitions(const metadata::Image& image, const std::string& name);

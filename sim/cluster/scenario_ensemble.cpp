@@ -109,29 +109,30 @@ runtime::Runtime ScenarioEnsemble::observed(const runtime::Runtime& runtime) con
 
 std::unique_ptr<Program> ScenarioEnsemble::server_program(const std::string& name,
                                                           const runtime::Runtime& runtime,
-                                                          EnsembleRules rules,
+                                                          const PlantedRules& planted,
+                                                          raft::StepObserver on_quorum_step,
                                                           Ended ended) {
     auto config = ensemble_config(scenario_, name, name);
     CHECK(config.has_value(), "the parser has checked it");
-    config->member.rules = rules.member;
+    config->member.rules = planted.ensemble;
+    zookeeper::ServerRules rules{planted.ensemble_quorum, std::move(on_quorum_step)};
     if (observers_.on_applied) {
-        rules.server.on_applied =
-            [this](const auto& command, const auto& stamp, const auto& member) {
-                observers_.on_applied(member.options().id, command, stamp, member.tree());
-            };
+        rules.on_applied = [this](const auto& command, const auto& stamp, const auto& member) {
+            observers_.on_applied(member.options().id, command, stamp, member.tree());
+        };
     }
     return std::make_unique<ZooKeeperProgram>(runtime,
                                               *std::move(config),
-                                              std::move(rules.server),
+                                              std::move(rules),
                                               std::move(ended));
 }
 
 std::unique_ptr<LoadProgram> ScenarioEnsemble::load_program(const LoadSpec& load,
                                                             const runtime::Runtime& runtime,
-                                                            const EnsembleRules& rules) {
+                                                            const PlantedRules& rules) {
     const NodeId node = *world_.find_node(load.client);
     if (const auto* const resource = std::get_if<ResourceLoad>(&load.work)) {
-        const ResourceLoad work{resource->is_fenced && !rules.ignores_tokens};
+        const ResourceLoad work{resource->is_fenced && !rules.ignores_lock_tokens};
         return std::make_unique<ResourceProgram>(runtime,
                                                  load.client,
                                                  work,
@@ -153,7 +154,7 @@ std::unique_ptr<LoadProgram> ScenarioEnsemble::load_program(const LoadSpec& load
                                      return std::make_unique<SessionProgram>(setup);
                                  },
                                  [&](LockWork work) -> Made {
-                                     work.is_herd = work.is_herd || rules.makes_herds;
+                                     work.is_herd = work.is_herd || rules.wakes_all_waiters;
                                      return std::make_unique<LockProgram>(setup, work);
                                  },
                                  [&](const WatchWork& work) -> Made {

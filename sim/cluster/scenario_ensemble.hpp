@@ -7,6 +7,7 @@
 #include "sim/history/ensemble_history.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/language/server_properties.hpp"
+#include "sim/mistakes/planted_rules.hpp"
 #include "sim/workloads/load_program.hpp"
 
 #include <functional>
@@ -19,14 +20,6 @@ namespace glasslog::sim {
 
 // Of the log, on the disk of each server.
 inline const std::string ensemble_log_folder = "data/glasslog/__cluster_metadata-0";
-
-// The mistakes that a scenario can plant in servers and in the programs of clients.
-struct EnsembleRules {
-    zookeeper::Rules member;
-    zookeeper::ServerRules server;
-    bool makes_herds = false;     // of all locks
-    bool ignores_tokens = false;  // at all resources
-};
 
 // Each is called while the code of the node is running. They must be set before a node starts.
 struct EnsembleObservers {
@@ -52,13 +45,14 @@ public:
 
     std::unique_ptr<Program> server_program(const std::string& name,
                                             const runtime::Runtime& runtime,
-                                            EnsembleRules rules,
+                                            const PlantedRules& planted,
+                                            raft::StepObserver on_quorum_step,
                                             Ended ended);
 
     // For a SessionLoad or a ResourceLoad.
     std::unique_ptr<LoadProgram> load_program(const LoadSpec& load,
                                               const runtime::Runtime& runtime,
-                                              const EnsembleRules& rules);
+                                              const PlantedRules& rules);
 
     // The client of the step must be running.
     void perform(const ZnodeStep& step);

@@ -9,6 +9,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/direct/script_lines.hpp"
+#include "sim/mistakes/mistakes.hpp"
 #include "sim/world/drop_chunks.hpp"
 
 #include <fmt/format.h>
@@ -34,9 +35,9 @@ template <typename Sim>
 struct MachineScript {
     std::vector<std::string> comments;
     typename Sim::WorldOptions world;
-    std::vector<const typename Sim::Mistake*> planted;  // also in world.rules
-    bool is_expected = false;                           // there is an `expect` line
-    std::optional<typename Sim::Theorem> expected;      // nothing: `expect holds`
+    std::vector<const Mistake*> planted;            // also in world.rules
+    bool is_expected = false;                       // there is an `expect` line
+    std::optional<typename Sim::Theorem> expected;  // nothing: `expect holds`
     std::vector<typename Sim::Command> commands;
 };
 
@@ -84,7 +85,7 @@ MachineReplay<Sim> replay_commands(const typename Sim::WorldOptions& options,
 // The script of a random run.
 template <typename Sim>
 MachineScript<Sim> script_of_run(const typename Sim::RunReport& report,
-                                 std::vector<const typename Sim::Mistake*> planted) {
+                                 std::vector<const Mistake*> planted) {
     MachineScript<Sim> script;
     script.world = report.world;
     script.planted = std::move(planted);
@@ -125,7 +126,7 @@ private:
         for (const auto& setting : Sim::settings) {
             if (setting.name == first) return take_number(setting, rest);
         }
-        if (first == "rule") return take_rule(rest);
+        if (first == "mistake" || first == "rule") return take_rule(rest);
         if (first == "watch") return take_watched(rest);
         if (first == "expect") return take_expected(rest);
         script_.commands.push_back(TRY(Sim::parse_command(line, where_)));
@@ -151,7 +152,7 @@ private:
     }
 
     Expected<void, InputError> take_rule(std::string_view text) {
-        const auto* const mistake = TRY(Sim::find_mistake(text, where_));
+        const auto* const mistake = TRY(find_mistake(text, Sim::site, where_));
         mistake->plant(script_.world.rules);
         script_.planted.push_back(mistake);
         return {};

@@ -17,7 +17,7 @@ std::string rules_and_commands(const Script& script, std::size_t theorems) {
     const bool watches_all = script.world.watched == (1U << theorems) - 1;
     std::string out;
     for (const auto* const mistake : script.planted)
-        out += fmt::format("rule {}\n", mistake->text());
+        out += fmt::format("mistake {}\n", mistake->name);
     for (std::size_t i = 0; i < theorems && !watches_all; ++i) {
         const auto theorem = static_cast<Kind>(i);
         if ((script.world.watched & set_of(theorem)) != 0)

@@ -206,7 +206,7 @@ struct Scenario {
     std::string model = "keyed/1";
     std::uint64_t seed = 1;
     std::string twin_of;  // the title of the correct scenario, in one that must fail
-    std::string mistake;  // planted in the broker; see mistakes.hpp
+    std::string mistake;  // a name from sim/mistakes, or ""
     std::string focus;    // what the GUI shows first: a partition, "orders-0", or "quorum"
 
     std::vector<std::string> brokers;

@@ -4,6 +4,7 @@
 #include "cli/sim/scenario_file.hpp"
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
+#include "sim/mistakes/mistakes.hpp"
 
 #include <fmt/format.h>
 
@@ -40,6 +41,19 @@ std::string text_in(const Json& entry, const char* key) {
     return lines;
 }
 
+// An entry without "wrong" shows the mistake that its file plants. sim/mistakes knows its source.
+void describe_planted_mistake(Exhibit& exhibit) {
+    for (const std::string_view line : split_list(exhibit.text, '\n')) {
+        const std::vector<std::string_view> words = split_list(line, ' ');
+        if (words.size() != 2 || words[0] != "mistake") continue;
+        const sim::Mistake* const mistake = sim::mistake_named(words[1]);
+        if (mistake == nullptr) continue;
+        exhibit.kind = "rule";
+        exhibit.wrong = line;
+        if (exhibit.source.empty()) exhibit.source = mistake->source;
+    }
+}
+
 }  // namespace
 
 std::string exhibits_directory() {
@@ -64,11 +78,13 @@ Expected<std::vector<Exhibit>, InputError> read_exhibits(const std::string& dire
         exhibit.name = std::filesystem::path(exhibit.file).stem();
         exhibit.text = TRY(read_exhibit_file(directory + "/" + exhibit.file));
         exhibit.explanation = first_comment(exhibit.text);
+        if (exhibit.wrong.empty()) describe_planted_mistake(exhibit);
         if (exhibit.wrong.empty() || exhibit.text.find(exhibit.wrong) == std::string::npos) {
-            return Unexpected{InputError{path,
-                                         fmt::format("{} lacks '{}'", exhibit.file, exhibit.wrong),
-                                         "words of that file in \"wrong\"",
-                                         {}}};
+            return Unexpected{
+                InputError{path,
+                           fmt::format("{} lacks '{}'", exhibit.file, exhibit.wrong),
+                           "words of that file in \"wrong\", or a line 'mistake NAME'",
+                           {}}};
         }
         exhibits.push_back(std::move(exhibit));
     }

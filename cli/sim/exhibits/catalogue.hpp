@@ -1,7 +1,8 @@
 #pragma once
 
 // The exhibits: known bugs of distributed logs, each with a file that shows it. The list is
-// scenarios/exhibits/catalogue.json; docs/reference/exhibits.md is generated from it.
+// scenarios/exhibits/catalogue.json; docs/reference/exhibits.md is generated from it. An entry for
+// a planted mistake omits "kind", "wrong" and "source": they follow from the file's `mistake` line.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"

@@ -151,7 +151,7 @@ void World::check_quorum(std::size_t index) {
     if (!leads_now({leader, index})) return;
     const replication::State& leading = leader.replicas.at(index).state();
     const bool counts_proposed =
-        options_.rules.partition.commit == replication::CommitRule::maximal_isr;
+        options_.rules.replication.commit == replication::CommitRule::maximal_isr;
     std::vector<NodeId> counted = leading.isr;
     if (leading.proposed && counts_proposed)
         counted.insert(counted.end(), leading.proposed->isr.begin(), leading.proposed->isr.end());

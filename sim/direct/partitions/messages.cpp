@@ -233,7 +233,7 @@ void World::open(const Place& place) {
                             replication::PartitionConfig{
                                 .min_insync_replicas = options_.min_isr,
                                 .flush_messages = options_.flush == 0 ? INT64_MAX : options_.flush},
-                            options_.rules.partition);
+                            options_.rules.replication);
     replica.log.high_watermark = replica.state().high_watermark;
 }
 

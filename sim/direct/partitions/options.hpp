@@ -2,19 +2,13 @@
 
 // The options of a world of partitions, and the planted mistakes in it.
 
-#include "core/metadata/controller/rules.hpp"
-#include "core/replication/partition/rules.hpp"
+#include "sim/mistakes/planted_rules.hpp"
 #include "sim/properties/replication/theorems.hpp"
 
 namespace glasslog::sim::partitions {
 
 inline constexpr int brokers_max = 5;
 inline constexpr int partitions_max = 2;
-
-struct PlantedRules {
-    replication::Rules partition;
-    metadata::Rules controller;
-};
 
 // The replicas of each partition are at first on brokers 1 to `replicas`.
 struct WorldOptions {

@@ -19,7 +19,6 @@
 
 #include "sim/direct/machine_script.hpp"
 #include "sim/direct/partitions/explorer.hpp"
-#include "sim/direct/partitions/mistakes.hpp"
 
 #include <optional>
 #include <string>
@@ -33,7 +32,6 @@ struct Simulation {
     using WorldOptions = partitions::WorldOptions;
     using Command = partitions::Command;
     using Verb = partitions::Verb;
-    using Mistake = partitions::Mistake;
     using Theorem = partitions::Theorem;
     using Finding = partitions::Finding;
     using ExploreOptions = partitions::ExploreOptions;
@@ -53,7 +51,7 @@ struct Simulation {
     static constexpr const char* strategy_list =
         "uniform, swarm, metadata-cuts, leader-shuffle, slow-answers";
     static constexpr auto parse_command = partitions::parse_command;
-    static constexpr auto find_mistake = partitions::find_mistake;
+    static constexpr sim::Simulation site = sim::Simulation::partitions;
     static constexpr auto find_theorem = partitions::find_theorem;
     static constexpr auto find_strategy = partitions::find_strategy;
 

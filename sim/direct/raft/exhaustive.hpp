@@ -20,7 +20,7 @@ struct ExhaustiveOptions {
     int proposals_max = 1;
     std::uint64_t states_max = 2'000'000;
     bool begins_led = false;  // start with a leader and its followers
-    raft::Rules rules;
+    PlantedRules rules;
     TheoremSet watched = all_theorems;
 };
 

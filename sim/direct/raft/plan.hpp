@@ -73,7 +73,7 @@ struct Plan {
 struct ExploreOptions {
     std::optional<int> voters;
     std::optional<Strategy> strategy;
-    raft::Rules rules;
+    PlantedRules rules;
     TheoremSet watched = all_theorems;
     bool has_faults = true;
 };

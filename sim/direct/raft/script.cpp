@@ -44,7 +44,7 @@ public:
         if (first == "sync-time") return take_time(words[1], script_.pace.sync_max);
         if (first == "joins") return take_joins(words[1]);
         if (first == "chunks") return number(words[1], script_.world.snapshot_chunks);
-        if (first == "rule") return take_rule(words[1]);
+        if (first == "mistake" || first == "rule") return take_rule(words[1]);
         if (first == "watch") return take_watch(words[1]);
         if (first == "expect") return take_expected(words[1]);
         return false;
@@ -90,7 +90,7 @@ private:
     }
 
     Expected<bool, InputError> take_rule(std::string_view word) {
-        const Mistake* const mistake = TRY(find_mistake(word, where_));
+        const Mistake* const mistake = TRY(find_mistake(word, Simulation::raft, where_));
         mistake->plant(script_.world.rules);
         script_.planted.push_back(mistake);
         return true;

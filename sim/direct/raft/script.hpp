@@ -11,14 +11,14 @@
 //   sync-time 4000000         maximum for syncs there
 //   fast 50                   milliseconds of fast_election_delay_max; 0: no fast detection
 //   joins yes                 spares join as voters automatically
-//   rule commit=any_epoch     a planted mistake; can be repeated
+//   mistake raft-figure-8     a planted mistake; can be repeated
 //   watch R4                  check only this theorem; can be repeated; default: all
 //   expect R4                 the theorem that must be violated; or `expect holds`
 //   tick 1
 //   deliver 1>2 vote
 
 #include "sim/direct/raft/explorer.hpp"
-#include "sim/mistakes/raft_mistakes.hpp"
+#include "sim/mistakes/mistakes.hpp"
 
 #include <optional>
 #include <string>

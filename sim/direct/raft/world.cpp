@@ -321,7 +321,7 @@ bool World::start(Node& node, Instant at) {
     options.bootstrap_server_count = static_cast<std::size_t>(options_.voters);
     options.joins_by_itself = options_.joins_by_itself;
     options.timing = options_.timing;
-    options.rules = options_.rules;
+    options.rules = options_.rules.quorum;
     options.seed = StableHash()
                        .add(options_.seed)
                        .add(static_cast<std::uint64_t>(node.id.value()))

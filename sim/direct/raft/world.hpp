@@ -13,6 +13,7 @@
 #include "sim/direct/raft/command.hpp"
 #include "sim/direct/raft/coverage.hpp"
 #include "sim/direct/raft/node_disk.hpp"
+#include "sim/mistakes/planted_rules.hpp"
 #include "sim/properties/raft/config_overlap.hpp"
 #include "sim/properties/raft/theorems.hpp"
 
@@ -36,7 +37,7 @@ struct WorldOptions {
     std::uint32_t snapshot_chunks = 2;  // requests needed to fetch a snapshot
     bool is_checked = true;             // check local_sanity after every step
     raft::Timing timing;
-    raft::Rules rules;
+    PlantedRules rules;
     std::uint64_t seed = 1;
     TheoremSet watched = all_theorems;
 

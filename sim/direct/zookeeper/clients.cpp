@@ -59,15 +59,18 @@ bool World::apply_to_client(Client& client, const Command& command) {
 bool World::apply_to_recipe(Client& client, Verb verb) {
     LockRecipe& lock = client.session.lock;
     ElectionRecipe& election = client.election;
-    const PlantedRules& rules = options_.rules;
+    namespace kafka = zookeeper::kafka;
+    const kafka::Rules& mode = options_.rules.zookeeper_mode;
     if (verb == Verb::act) {
-        if (lock.token() && resource_.accepts(lock.token()->value(), rules.lock_token))
+        const Fencing fencing = fencing_unless(options_.rules.ignores_lock_tokens);
+        if (lock.token() && resource_.accepts(lock.token()->value(), fencing))
             checks_.report(Theorem::lock_exclusion, lock_exclusion_.see_accepted(*lock.token()));
         return lock.token().has_value();
     }
     if (verb == Verb::direct) {
         const std::optional<std::int32_t> epoch = election.epoch();
-        if (epoch && broker_.accepts(*epoch, rules.controller_epoch))
+        const bool is_ignored = mode.controller_epoch == kafka::ControllerEpochRule::ignored;
+        if (epoch && broker_.accepts(*epoch, fencing_unless(is_ignored)))
             checks_.report(Theorem::controller_fencing, controller_fencing_.see_accepted(*epoch));
         return epoch.has_value();
     }
@@ -75,7 +78,8 @@ bool World::apply_to_recipe(Client& client, Verb verb) {
     if (verb == Verb::lock) return send(client, lock.acquire(client.session.id), Sender::lock);
     if (verb == Verb::unlock) return send(client, lock.release(), Sender::lock);
     if (verb == Verb::elect) return send(client, election.run(client.session.id), Sender::election);
-    return send(client, election.write(rules.controller_write), Sender::election);
+    const Fencing fencing = fencing_unless(mode.writes == kafka::WriteRule::unconditional);
+    return send(client, election.write(fencing), Sender::election);
 }
 
 // ---------------------------------------------------------------------------------- connections

@@ -8,6 +8,13 @@
 
 namespace glasslog::sim::zk {
 
+// Whether a receiver rejects what comes with an older token or epoch than it has seen.
+enum class Fencing : std::uint8_t { checked, ignored };
+
+constexpr Fencing fencing_unless(bool is_ignored) {
+    return is_ignored ? Fencing::ignored : Fencing::checked;
+}
+
 inline constexpr const char* lock_path = "/lock";
 inline constexpr const char* controller_path = "/controller";
 inline constexpr const char* controller_epoch_path = "/controller_epoch";

@@ -14,7 +14,6 @@
 
 #include "sim/direct/machine_script.hpp"
 #include "sim/direct/zookeeper/explorer.hpp"
-#include "sim/direct/zookeeper/mistakes.hpp"
 #include "sim/direct/zookeeper/world.hpp"
 
 namespace glasslog::sim::zk {
@@ -25,7 +24,6 @@ struct Simulation {
     using WorldOptions = zk::WorldOptions;
     using Command = zk::Command;
     using Verb = zk::Verb;
-    using Mistake = zk::Mistake;
     using Theorem = zk::Theorem;
     using Finding = zk::Finding;
     using ExploreOptions = zk::ExploreOptions;
@@ -40,7 +38,7 @@ struct Simulation {
     static constexpr const char* strategy_list =
         "uniform, swarm, reconnects, lossy-log, long-pauses";
     static constexpr auto parse_command = zk::parse_command;
-    static constexpr auto find_mistake = zk::find_mistake;
+    static constexpr sim::Simulation site = sim::Simulation::zookeeper;
     static constexpr auto find_strategy = zk::find_strategy;
 
     static std::optional<Theorem> find_theorem(std::string_view text) {

@@ -18,7 +18,7 @@
 #include "sim/language/parser/worker_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
 #include "sim/language/server_properties.hpp"
-#include "sim/mistakes/scenario_mistakes.hpp"
+#include "sim/mistakes/mistakes.hpp"
 
 #include <fmt/format.h>
 
@@ -127,6 +127,16 @@ Read<CoursePosition> take_course(TokenReader& line) {
     return CoursePosition{static_cast<std::int32_t>(session), static_cast<std::int32_t>(position)};
 }
 
+// Returns the name of the mistake, also if the line has one of its aliases.
+Expected<std::string, InputError> take_mistake(TokenReader& line) {
+    const TextPlace place = line.place();
+    const std::string word = TRY(line.take_word("the name of a mistake"));
+    const auto mistake = find_mistake(word, Simulation::scenario, "");
+    if (mistake) return std::string((*mistake)->name);
+    const InputError& error = mistake.error();
+    return Unexpected{line.error_at(place, error.what, error.expected, error.hint)};
+}
+
 class Parser {
 public:
     explicit Parser(std::string where) : where_(std::move(where)) {}
@@ -221,7 +231,7 @@ private:
                 focus_place_ = line.place();
                 scenario_.focus = TRY(line.take_word("a partition, or quorum"));
             }
-            if (word == "mistake") scenario_.mistake = TRY(line.take_one_of(mistake_names()));
+            if (word == "mistake") scenario_.mistake = TRY(take_mistake(line));
             if (line.is_at_end()) return {};
             word = TRY(line.take_one_of(header_words()));
         }

@@ -180,7 +180,7 @@ TEST(QuorumRunTest, RandomFaultsDependOnTheSeedAndKeepTheirBudget) {
 }
 
 TEST(QuorumRunTest, ReportsABrokenTheorem) {
-    const RunReport report = run("mistake quorum-never-flushes\n" + three +
+    const RunReport report = run("mistake kraft-no-flush\n" + three +
                                  "when topics-acked(a1) >= 5 within 20s power-loss c1 for 1s\n"
                                  "     power-loss c2 for 1s\n"
                                  "     power-loss c3 for 1s\n"

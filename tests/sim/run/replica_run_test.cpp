@@ -139,7 +139,7 @@ TEST(ReplicaRunTest, AControllerWithTooOldAReleaseStops) {
 
 TEST(ReplicaRunTest, AnUpgradeRemovesTheMistakeFromItsNode) {
     const std::string lost_response =
-        "mistake forget-duplicates\ncluster brokers b1\ntopic orders\n"
+        "mistake retry-stored-twice\ncluster brokers b1\ntopic orders\n"
         "load p1 produce orders rate 100/s acks=all idempotent\n"
         "always acked-records-kept\nend at 3s\n";
     const std::string fault = "at 2s cut b1 -> p1 for 200ms\nafter 100ms reset b1 | p1\n";

@@ -94,7 +94,7 @@ Trial made_up(const Scenario& scenario) {
 
 const std::string four_faults =
     three_brokers +
-    "mistake elect-any-replica\nchaos at 1s crash b1 for 1s\nchaos at 3s pause b3 for 1s\n"
+    "mistake unclean-election\nchaos at 1s crash b1 for 1s\nchaos at 3s pause b3 for 1s\n"
     "chaos at 7.123s cut b2 | b1 for 876ms\nchaos at 9s crash b1 for 1s\n";
 
 TEST(ShrinkTest, KeepsAScenarioThatHoldsWithoutItsMistake) {

@@ -22,7 +22,7 @@ const fs::path exhibits = fs::path(GLASSLOG_SOURCE_DIR) / "scenarios/exhibits/pa
 constexpr std::uint64_t partition_seeds_max = 3'000;
 
 Script script_of_exhibit(const Mistake& mistake) {
-    const fs::path path = exhibits / (std::string(mistake.exhibit) + ".partitions");
+    const fs::path path = exhibits / (std::string(mistake.name) + ".partitions");
     std::ifstream stream(path);
     const std::string text{std::istreambuf_iterator<char>(stream), {}};
     auto script = parse_script(text, path.filename().string());
@@ -30,22 +30,22 @@ Script script_of_exhibit(const Mistake& mistake) {
     return script ? *script : Script{};
 }
 
-class PartitionExhibitTest : public testing::TestWithParam<Mistake> {};
+class PartitionExhibitTest : public testing::TestWithParam<const Mistake*> {};
 
 TEST_P(PartitionExhibitTest, BreaksItsTheoremWithTheMistake) {
-    const Script script = script_of_exhibit(GetParam());
+    const Script script = script_of_exhibit(*GetParam());
 
     const Replay result = replay(script.world, script.commands);
 
     ASSERT_EQ(script.planted.size(), 1U);
-    EXPECT_EQ(script.planted[0]->text(), GetParam().text());
+    EXPECT_EQ(script.planted[0]->name, GetParam()->name);
     ASSERT_TRUE(result.finding);
     ASSERT_TRUE(script.expected);
     EXPECT_EQ(name_of(result.finding->theorem).id, name_of(*script.expected).id);
 }
 
 TEST_P(PartitionExhibitTest, HoldsWithoutTheMistake) {
-    Script script = script_of_exhibit(GetParam());
+    Script script = script_of_exhibit(*GetParam());
     script.world.rules = {};
     script.world.watched = all_theorems;
     script.commands.push_back({.verb = Verb::settle});
@@ -58,7 +58,7 @@ TEST_P(PartitionExhibitTest, HoldsWithoutTheMistake) {
 
 TEST_P(PartitionExhibitTest, IsFoundByRandomRuns) {
     ExploreOptions options;
-    GetParam().plant(options.rules);
+    GetParam()->plant(options.rules);
 
     std::uint64_t seed = 1;
     while (seed <= partition_seeds_max && !explore(options, seed).finding)
@@ -69,10 +69,10 @@ TEST_P(PartitionExhibitTest, IsFoundByRandomRuns) {
 
 INSTANTIATE_TEST_SUITE_P(AllMistakes,
                          PartitionExhibitTest,
-                         testing::ValuesIn(mistakes().begin(), mistakes().end()),
+                         testing::ValuesIn(mistakes_of(sim::Simulation::partitions)),
                          [](const auto& instance) {
                              std::string name;
-                             for (const char c : instance.param.exhibit) {
+                             for (const char c : instance.param->name) {
                                  if (c != '-') name += c;
                              }
                              return name;
@@ -84,9 +84,10 @@ TEST(PartitionExhibitsTest, EveryScriptBelongsToAMistake) {
     for (const auto& entry : fs::directory_iterator(exhibits)) {
         if (entry.path().stem() == "hw-truncation-divergence") continue;
         ++count;
-        EXPECT_TRUE(find_mistake(entry.path().stem().string(), "")) << entry.path();
+        EXPECT_TRUE(find_mistake(entry.path().stem().string(), sim::Simulation::partitions, ""))
+            << entry.path();
     }
-    EXPECT_EQ(count, mistakes().size());
+    EXPECT_EQ(count, mistakes_of(sim::Simulation::partitions).size());
 }
 
 }  // namespace

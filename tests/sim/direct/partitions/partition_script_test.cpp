@@ -37,7 +37,7 @@ TEST(PartitionScriptTest, ReportsTheLineOfAMistake) {
 }
 
 TEST(PartitionScriptTest, AShrunkRunNeedsAllItsCommands) {
-    const Mistake* const mistake = *find_mistake("min-not-maximal-isr", "");
+    const Mistake* const mistake = mistake_named("min-not-maximal-isr");
     ExploreOptions options;
     mistake->plant(options.rules);
     RunReport report = explore(options, 1);

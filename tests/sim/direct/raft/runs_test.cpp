@@ -69,7 +69,7 @@ TEST(RunsTest, AllRunsOfThreeVotersHoldToASmallDepth) {
 TEST(RunsTest, ExhaustiveSearchFindsAMissingFlush) {
     ExhaustiveOptions options;
     options.depth = 3;
-    options.rules.flush = raft::FlushRule::never;
+    options.rules.quorum.flush = raft::FlushRule::never;
     options.begins_led = true;
 
     const ExhaustiveReport report = explore_all(options);

@@ -40,7 +40,7 @@ TEST(ScriptTest, ReportsThePositionOfAnUnknownCommand) {
 }
 
 TEST(ScriptTest, AShrunkRunNeedsAllItsCommands) {
-    const Mistake* const mistake = *find_mistake("stale-leader-read", "");
+    const Mistake* const mistake = mistake_named("stale-leader-read");
     ExploreOptions options;
     mistake->plant(options.rules);
     options.watched = set_of(Theorem::linearizable_read);

@@ -4,7 +4,7 @@
 #include "sim/direct/raft/explorer.hpp"
 #include "sim/direct/raft/pacer.hpp"
 #include "sim/direct/raft/script.hpp"
-#include "sim/mistakes/raft_mistakes.hpp"
+#include "sim/mistakes/mistakes.hpp"
 #include "sim/properties/raft/lone_voter_durable.hpp"
 #include "sim/properties/raft/removed_leader_resigns.hpp"
 #include "sim/properties/raft/vote_durable.hpp"
@@ -18,7 +18,7 @@ namespace {
 // The first of 3,000 seeds that violates `theorem` with this mistake; 3,001 if no seed does.
 std::uint64_t first_seed(std::string_view mistake, Theorem theorem) {
     ExploreOptions options;
-    (*find_mistake(mistake, ""))->plant(options.rules);
+    options.rules = rules_with(mistake);
     options.watched = set_of(theorem);
     std::uint64_t seed = 1;
     while (seed <= 3'000 && !explore(options, seed).finding)
@@ -35,7 +35,7 @@ TEST(TheoremsTest, AVoteIsSentWhenItIsDurable) {
     EXPECT_TRUE(vote_durable(node, said, {LeaderEpoch(2), NodeId(2)}));
     EXPECT_TRUE(vote_durable(node, said, {LeaderEpoch(3), no_node}));
     EXPECT_TRUE(vote_durable(node, said, {LeaderEpoch(3), NodeId(3)}));
-    EXPECT_LE(first_seed("vote=reply_at_once", Theorem::vote_durable), 100U);
+    EXPECT_LE(first_seed("vote-not-persisted", Theorem::vote_durable), 100U);
 }
 
 TEST(TheoremsTest, ANewVoterHasARecordOfTheEpoch) {
@@ -43,20 +43,20 @@ TEST(TheoremsTest, ANewVoterHasARecordOfTheEpoch) {
     EXPECT_TRUE(voter_caught_up(NodeId(4), Offset(10), Offset(10)));
     EXPECT_TRUE(voter_caught_up(NodeId(4), Offset(10), Offset(0)));
     // Without flushing, a fetch does not prove that the records are durable.
-    EXPECT_LE(first_seed("flush=never", Theorem::voter_caught_up), 3'000U);
+    EXPECT_LE(first_seed("kraft-no-flush", Theorem::voter_caught_up), 3'000U);
 }
 
 TEST(TheoremsTest, ARemovedLeaderResignsWhenTheRemovalIsCommitted) {
     EXPECT_FALSE(removed_leader_resigns(NodeId(1), Offset(10), Offset(10)));
     EXPECT_TRUE(removed_leader_resigns(NodeId(1), Offset(10), Offset(11)));
     // A second change replaces the removal, so the leader does not notice that it is committed.
-    EXPECT_LE(first_seed("reconfigure=at_once", Theorem::removed_leader_resigns), 3'000U);
+    EXPECT_LE(first_seed("single-server-change-no-noop", Theorem::removed_leader_resigns), 3'000U);
 }
 
 TEST(TheoremsTest, TheOnlyVoterSendsOnlyDurableRecords) {
     EXPECT_FALSE(lone_voter_durable(NodeId(1), Offset(10), Offset(10)));
     EXPECT_TRUE(lone_voter_durable(NodeId(1), Offset(11), Offset(10)));
-    EXPECT_LE(first_seed("flush=never", Theorem::lone_voter_durable), 3'000U);
+    EXPECT_LE(first_seed("kraft-no-flush", Theorem::lone_voter_durable), 3'000U);
 }
 
 // An isolated leader has no majority, even if brokers continue to fetch from it.

@@ -24,7 +24,7 @@ constexpr std::string_view aborting_exhibit = "zk-unappliable-write";
 constexpr const char* abort_message = "has no TTL mode";
 
 Script script_of_exhibit(const Mistake& mistake) {
-    const std::string name = std::string(mistake.exhibit) + ".zookeeper";
+    const std::string name = std::string(mistake.name) + ".zookeeper";
     std::ifstream stream(exhibit_folder / name);
     const std::string text{std::istreambuf_iterator<char>(stream), {}};
     auto script = direct::ScriptReader<Simulation>(name).read(text);
@@ -45,13 +45,13 @@ bool is_found(const Mistake& mistake) {
     return false;
 }
 
-class EnsembleExhibitTest : public testing::TestWithParam<Mistake> {};
+class EnsembleExhibitTest : public testing::TestWithParam<const Mistake*> {};
 
 TEST_P(EnsembleExhibitTest, BreaksItsTheoremWithTheMistake) {
-    const Script script = script_of_exhibit(GetParam());
+    const Script script = script_of_exhibit(*GetParam());
     ASSERT_EQ(script.planted.size(), 1U);
-    EXPECT_EQ(script.planted[0]->text(), GetParam().text());
-    if (GetParam().exhibit == aborting_exhibit) {
+    EXPECT_EQ(script.planted[0]->name, GetParam()->name);
+    if (GetParam()->name == aborting_exhibit) {
         EXPECT_DEATH(finding_of(script), abort_message);
         return;
     }
@@ -64,7 +64,7 @@ TEST_P(EnsembleExhibitTest, BreaksItsTheoremWithTheMistake) {
 }
 
 TEST_P(EnsembleExhibitTest, HoldsWithoutTheMistake) {
-    Script script = script_of_exhibit(GetParam());
+    Script script = script_of_exhibit(*GetParam());
     ASSERT_FALSE(script.commands.empty());
     script.world.rules = {};
     script.world.watched = all_theorems;
@@ -76,22 +76,26 @@ TEST_P(EnsembleExhibitTest, HoldsWithoutTheMistake) {
 }
 
 TEST_P(EnsembleExhibitTest, IsFoundByRandomRuns) {
-    if (GetParam().exhibit == aborting_exhibit) {
-        EXPECT_DEATH(is_found(GetParam()), abort_message);
+    if (GetParam()->name == aborting_exhibit) {
+        EXPECT_DEATH(is_found(*GetParam()), abort_message);
     } else {
-        EXPECT_TRUE(is_found(GetParam()));
+        EXPECT_TRUE(is_found(*GetParam()));
     }
 }
 
 INSTANTIATE_TEST_SUITE_P(AllMistakes,
                          EnsembleExhibitTest,
-                         testing::ValuesIn(mistakes().begin(), mistakes().end()),
-                         [](const auto& instance) { return std::string(instance.param.rule); });
+                         testing::ValuesIn(mistakes_of(sim::Simulation::zookeeper)),
+                         [](const auto& instance) {
+                             std::string name(instance.param->name);
+                             std::erase(name, '-');
+                             return name;
+                         });
 
 TEST(EnsembleExhibitsTest, EveryScriptBelongsToAMistake) {
     const auto count = std::distance(std::filesystem::directory_iterator(exhibit_folder), {});
 
-    EXPECT_EQ(count, std::ssize(mistakes()));
+    EXPECT_EQ(count, std::ssize(mistakes_of(sim::Simulation::zookeeper)));
 }
 
 }  // namespace
