@@ -1,5 +1,5 @@
-// A new API key touches at most four files: docs/explanation/architecture.md, "How to add an API
-// key". Clients that use the API do not count, nor do rights other than the default. The APIs of
+// A new API key touches at most four files: docs/contributing/adding-an-api.md.
+// Clients that use the API do not count, nor do rights other than the default. The APIs of
 // this test may be named in their declaration, the list of APIs, one handler file and their tests.
 // A fifth file that must name each API names these too.
 
@@ -89,11 +89,8 @@ TEST(ApiFilesTest, AnApiOfTheControllerTakesFourFiles) {
 }
 
 TEST(ApiFilesTest, TheDocumentedRecipeHasFourFiles) {
-    const std::string page =
-        read(fs::path(GLASSLOG_SOURCE_DIR) / "docs/explanation/architecture.md");
-    const std::size_t begin = page.find("## How to add an API key");
-    ASSERT_NE(begin, std::string::npos);
-    const std::string recipe = page.substr(begin, page.find("\n## ", begin + 1) - begin);
+    const std::string recipe =
+        read(fs::path(GLASSLOG_SOURCE_DIR) / "docs/contributing/adding-an-api.md");
 
     const std::regex row("\n\\| (?!file|-)");
     const auto rows = std::distance(std::sregex_iterator(recipe.begin(), recipe.end(), row), {});

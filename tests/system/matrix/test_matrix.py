@@ -46,6 +46,6 @@ def test_the_table_describes_the_pinned_versions():
 
 
 def test_the_document_has_the_table():
-    text = (place.ROOT / "docs" / "testing-groups.md").read_text()
+    text = (place.ROOT / "docs/explanation/trust.md").read_text()
 
     assert table.markdown() in text, f"docs/explanation/trust.md must contain:\n{table.markdown()}"

@@ -81,7 +81,7 @@ TEST(RunsTest, ExhaustiveSearchFindsAMissingFlush) {
 
 // The table of role transitions in docs/explanation/raft.md.
 std::set<std::pair<std::string, std::string>> documented_moves() {
-    std::ifstream page(std::string(GLASSLOG_SOURCE_DIR) + "/docs/raft.md");
+    std::ifstream page(std::string(GLASSLOG_SOURCE_DIR) + "/docs/explanation/raft.md");
     std::set<std::pair<std::string, std::string>> moves;
     bool is_in_table = false;
     for (std::string line; std::getline(page, line);) {
