@@ -43,14 +43,6 @@ private:
     ScenarioEnsemble::Ended ended_;
 };
 
-// ZooKeeper servers follow the brokers and the controllers.
-NodeId ensemble_node(const Scenario& scenario, const std::string& name) {
-    const std::size_t before =
-        scenario.brokers.size() + (scenario.is_combined ? 0 : scenario.controllers.size());
-    const auto index = std::ranges::find(scenario.ensemble, name) - scenario.ensemble.begin();
-    return NodeId(static_cast<std::int32_t>(before) + static_cast<std::int32_t>(index) + 1);
-}
-
 zookeeper::Reply read_znode(const zookeeper::Tree& tree, const std::string& path) {
     return tree.read(zookeeper::get_data(path), {});
 }

@@ -99,6 +99,13 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     return properties;
 }
 
+NodeId ensemble_node(const Scenario& scenario, const std::string& name) {
+    const std::size_t before =
+        scenario.brokers.size() + (scenario.is_combined ? 0 : scenario.controllers.size());
+    const auto index = std::ranges::find(scenario.ensemble, name) - scenario.ensemble.begin();
+    return NodeId(static_cast<std::int32_t>(before) + static_cast<std::int32_t>(index) + 1);
+}
+
 Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario,
                                                         const std::string& name,
                                                         const std::string& where) {

@@ -29,6 +29,9 @@ std::string connection_string(const std::vector<std::string>& servers);
 // settings of the scenario. Its node.id is its number in the world.
 broker::Properties server_properties(const Scenario& scenario, const std::string& name);
 
+// Returns the number of a ZooKeeper server in the world. These follow the brokers and controllers.
+NodeId ensemble_node(const Scenario& scenario, const std::string& name);
+
 // Returns the zoo.cfg of a server: the defaults of the simulator, overridden by the scenario. The
 // myid is the number of the node.
 Expected<zookeeper::Config, InputError> ensemble_config(const Scenario& scenario,
