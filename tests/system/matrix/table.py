@@ -1,4 +1,4 @@
-"""Which client has which feature. docs/explanation/trust.md shows the same table.
+"""Which client has which feature. tests/results/clients.tsv publishes the same table.
 
 A cell is TESTED, or the evidence from the client's source that it lacks the feature. The evidence
 holds for the version in the row, so read the source again when you change a pinned version.
@@ -50,11 +50,10 @@ CLIENTS = (
 )
 
 
-def markdown():
-    """The table as the document has it."""
+def published():
+    """The lines of tests/results/clients.tsv below its head."""
     rows = [("client", "tier", *FEATURES)]
     rows += [(f"{client.name} {client.version}", client.tier,
               *("tested" if cell is TESTED else "lacks it" for cell in client.cells))
              for client in CLIENTS]
-    head, *body = (f"| {' | '.join(row)} |\n" for row in rows)
-    return "".join([head, "|---" * len(rows[0]) + "|\n", *body])
+    return "".join("\t".join(row) + "\n" for row in rows)

@@ -45,7 +45,8 @@ def test_the_table_describes_the_pinned_versions():
         assert pinned == client.version, f"check which features {client.name} {pinned} has"
 
 
-def test_the_document_has_the_table():
-    text = (place.ROOT / "docs/explanation/trust.md").read_text()
+@pytest.mark.quick
+def test_the_results_have_the_table():
+    text = (place.ROOT / "tests/results/clients.tsv").read_text()
 
-    assert table.markdown() in text, f"docs/explanation/trust.md must contain:\n{table.markdown()}"
+    assert text.endswith(table.published()), f"clients.tsv must end with:\n{table.published()}"
