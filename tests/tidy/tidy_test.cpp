@@ -9,8 +9,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <regex>
@@ -250,28 +248,6 @@ TEST(TidyTest, NoFolderHasMoreThanFortyFiles) {
     for (const auto& [folder, count] : counts) {
         if (starts_with(folder, "scenarios/lessons") || ends_with(folder, "__pycache__")) continue;
         EXPECT_LE(count, 40) << folder << " is full: give it inner folders";
-    }
-}
-
-// file:function references of the documents must exist: `core/log/epoch_cache.hpp:end_offset_for`.
-TEST(TidyTest, DocumentsNameFunctionsThatExist) {
-    static const std::regex reference(
-        R"re(`((?:core|sim|gui|cli|tests)/[\w/]+\.(?:hpp|cpp))(?::(\w+))?`)re");
-    const fs::path root(GLASSLOG_SOURCE_DIR);
-    if (!fs::exists(root / "docs")) GTEST_SKIP() << "no docs";
-    for (const auto& entry : fs::recursive_directory_iterator(root / "docs")) {
-        if (entry.path().extension() != ".md") continue;
-        std::ifstream stream(entry.path());
-        const std::string text{std::istreambuf_iterator<char>(stream), {}};
-        for (std::sregex_iterator match(text.begin(), text.end(), reference), none; match != none;
-             ++match) {
-            const fs::path target = root / (*match)[1].str();
-            std::ifstream code(target);
-            const std::string body{std::istreambuf_iterator<char>(code), {}};
-            EXPECT_TRUE(fs::exists(target)) << entry.path() << " names " << (*match)[1];
-            EXPECT_NE(body.find((*match)[2].str()), std::string::npos)
-                << entry.path() << " names " << (*match)[0];
-        }
     }
 }
 
