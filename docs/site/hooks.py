@@ -17,7 +17,8 @@ ASSETS = (".png", ".svg", ".css")
 # What running an example leaves behind. It can be large, and includes private keys.
 LEFTOVERS = set((ROOT / "docs/examples/.gitignore").read_text().replace("/", "").split())
 # The first two alternatives skip code, which can contain text that looks like a link.
-LINK = re.compile(r"^ *```.*?^ *```|`[^`\n]*`|\]\((?![a-z]+:)(?P<path>[^)#\s]+)", re.M | re.S)
+LINK = re.compile(r"^ *```.*?^ *```|`(?:(?!\n\n)[^`])+`|\]\((?![a-z]+:)(?P<path>[^)#\s]+)",
+                  re.M | re.S)
 SCRATCH = tempfile.TemporaryDirectory(prefix="glasslog-docs-")
 
 

@@ -12,8 +12,9 @@ PAGE_WORDS_MAX = 2_000
 README_WORDS_MAX = 600
 SITE = "docs/site/mkdocs.yml"
 CODE_BLOCK = re.compile(r"^ *```.*?^ *```", re.M | re.S)
-# A page of the docs, but not one inside a URL or below another folder.
-NAMED_PAGE = re.compile(r"(?<![\w.-]/)\bdocs/[\w./-]+\.md\b")
+CODE_SPAN = re.compile(r"`((?:(?!\n\n)[^`])+)`")
+# The first alternative skips URLs, which name the pages of other projects.
+NAMED_PAGE = re.compile(r"://\S+|\b(docs/[\w./-]+\.md)\b")
 NAMED_PATH = re.compile(r"((?:core|sim|gui|cli|tests|scenarios|docs|cmake|\.ci)/[\w./*{},-]*)"
                         r"(?::+([\w:]+))?")
 
@@ -53,7 +54,7 @@ def anchors_of(prose):
 
 def broken_links(tree):
     for page in tree.pages:
-        prose = re.sub(r"`[^`\n]*`", "", tree.prose(page))
+        prose = CODE_SPAN.sub("", tree.prose(page))
         for link in re.findall(r"\]\((?![a-z]+:)([^)\s]+)", prose):
             path, _, anchor = unquote(link).partition("#")
             target = posixpath.normpath(posixpath.join(page, "..", path)) if path else page
@@ -84,7 +85,7 @@ def matching(tree, path):
 def missing_paths(tree):
     """Checks the paths in code spans, such as `core/log/epoch_cache.hpp:end_offset_for`."""
     for page in tree.pages:
-        words = " ".join(re.findall(r"`([^`]+)`", tree.prose(page))).split()
+        words = " ".join(CODE_SPAN.findall(tree.prose(page))).split()
         for match in filter(None, (NAMED_PATH.match(word.removeprefix("./")) for word in words)):
             for path in alternatives(match[1].rstrip("/.,")):
                 found = matching(tree, path)
@@ -102,7 +103,7 @@ def missing_pages(tree):
     for path in tree.files:
         if path.startswith("tests/system/docs/"):
             continue  # The specimens name pages that do not exist.
-        for page in sorted(set(NAMED_PAGE.findall(tree.text(path))) - tree.paths):
+        for page in sorted(set(NAMED_PAGE.findall(tree.text(path))) - tree.paths - {""}):
             yield f"{path}: {page} does not exist"
 
 

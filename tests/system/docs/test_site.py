@@ -1,4 +1,5 @@
 """MkDocs builds the site without a warning, and its hooks publish the right files."""
+import os
 import re
 import shutil
 import subprocess
@@ -16,6 +17,7 @@ LOADED_FROM_THE_NETWORK = re.compile(r'<(?:script|link|img)\b[^>]*(?:src|href)="
 
 def build(root, site):
     return subprocess.run(["mkdocs", "build", "--strict", "-f", root / SITE, "-d", site],
+                          env=os.environ | {"PYTHONDONTWRITEBYTECODE": "1"},
                           capture_output=True, text=True, check=False)
 
 
