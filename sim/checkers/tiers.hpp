@@ -1,7 +1,7 @@
 #pragma once
 
 // Reads the simulated store and disks for the promise "tiers-complete" and for conditions
-// (docs/reference/scenario-language.md). A partition is named like "orders-0".
+// (docs/reference/scenario-clusters.md). A partition is named like "orders-0".
 
 #include "sim/properties/storage/uncompacted_log.hpp"
 #include "sim/world/world.hpp"

@@ -57,7 +57,7 @@ public:
     // Znodes created, changed and deleted so far.
     std::int64_t change_count() const { return change_count_; }
 
-    // The functions of conditions: docs/reference/scenario-language.md.
+    // The functions of conditions: docs/reference/conditions.md.
     std::int64_t of_client(const std::string& function, NodeId node) const;
     std::int64_t of_znode(const std::string& function, const std::string& path) const;
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // The loads that model what runs around Kafka: a source connector, a stream job, a schema registry.
-// The grammar: docs/reference/scenario-language.md, "Connectors, jobs and schemas".
+// The grammar: docs/reference/scenario-loads.md, "Connectors, jobs and schemas".
 
 #include "core/base/time.hpp"
 

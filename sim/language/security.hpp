@@ -1,7 +1,7 @@
 #pragma once
 
 // The lines `security`, `user`, `login`, `plaintext` and `acl` of a parsed scenario, and the steps
-// that change ACLs. The grammar: docs/reference/scenario-language.md.
+// that change ACLs. The grammar: docs/reference/scenario-clusters.md.
 
 #include "core/base/time.hpp"
 #include "core/protocol/acl.hpp"

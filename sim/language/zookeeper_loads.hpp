@@ -1,7 +1,7 @@
 #pragma once
 
 // The loads and steps of a scenario that use a ZooKeeper ensemble:
-// docs/reference/scenario-language.md.
+// docs/reference/scenario-loads.md.
 
 #include "core/base/time.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// SimStore: the object store of a simulated cluster (docs/reference/scenario-language.md). A call
+// SimStore: the object store of a simulated cluster (docs/reference/scenario-clusters.md). A call
 // has two phases. First it is sent, which ends without effect if the process ends. Then the store
 // executes it, whether or not the process still exists.
 

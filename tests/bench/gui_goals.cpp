@@ -1,4 +1,4 @@
-// Measures the window against its goals, and prints the table of docs/how-to/use-the-window.md:
+// Measures the window against its goals, and prints the table of tests/results/window.tsv:
 // ./run bench --gui. Uses the display if there is one.
 
 #include "core/os/process.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-// The benchmarks of `glasslog sim bench`, with the goals of docs/explanation/simulation.md,
-// "Speed".
+// The benchmarks of `glasslog sim bench`, with their goals. docs/reference/results.md has the
+// recorded figures.
 
 #include "core/base/time.hpp"
 

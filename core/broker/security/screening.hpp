@@ -2,7 +2,7 @@
 
 // Checks the ACLs for a request before its handler runs, on brokers and on controllers. An API that
 // is not named here or in screening.cpp needs ClusterAction, so a new one is closed to clients.
-// The rights of each API: docs/how-to/secure.md.
+// The rights of each API: docs/reference/access-rights.md.
 
 #include "core/base/unique_function.hpp"
 #include "core/broker/security/access.hpp"

@@ -9,7 +9,7 @@
 
 namespace glasslog::gui {
 
-// One row of the table; docs/explanation/trust.md defines its columns.
+// One row of the table; tests/bench/zookeeper/failover.py defines its columns.
 struct Failover {
     std::string system;  // "apache-zookeeper"
     std::int64_t partitions = 0;

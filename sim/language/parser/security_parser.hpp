@@ -1,6 +1,6 @@
 #pragma once
 
-// Parses and prints the words of docs/reference/scenario-language.md.
+// Parses and prints the words of docs/reference/scenario-clusters.md.
 
 #include "sim/language/parser/token_reader.hpp"
 #include "sim/language/scenario.hpp"

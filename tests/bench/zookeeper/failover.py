@@ -1,8 +1,16 @@
 """How the controller's fail-over grows with the number of partitions, in both modes.
 
 Three brokers hold three replicas of each partition. The one that is the controller is killed.
-Both modes first wait for timeouts, which are settings; what follows them is work. See
-docs/explanation/trust.md for the definition of each column.
+Both modes first wait for timeouts, which are settings; what follows them is work. The columns are
+these durations, in seconds:
+
+    elected_s  from the kill until another broker is the controller
+    ready_s    from the election until the new controller has created a topic
+    leaders_s  from the end of the dead broker's session until every partition has a live leader
+    total_s    from the kill until every partition has a live leader
+
+In ZooKeeper mode, the end of the session causes the election. In KRaft, the new controller first
+grants the dead broker a whole session, so it is taken to end one session after the election.
 """
 import argparse
 import concurrent.futures

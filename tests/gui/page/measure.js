@@ -1,5 +1,5 @@
 // Measures the page in Chromium, as a phone with a processor that is six times slower, against the
-// goals of docs/how-to/hold-a-class.md. Usage: node measure.js [MINUTES of the memory test, default 10]
+// goals of tests/results/page.tsv. Usage: node measure.js [MINUTES of the memory test, default 10]
 "use strict";
 
 const { Student, launch, linkTo } = require("./browser.js");

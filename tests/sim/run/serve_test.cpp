@@ -167,7 +167,7 @@ TEST(RunTest, ABrokerWhoseDiskFailedCanBeStartedAgain) {
     EXPECT_THAT(lines, testing::Contains(HasSubstr("b1 ended: ")));
 }
 
-// The examples of docs/reference/scenario-language.md.
+// These faults take effect only when the broker reads or syncs the file.
 TEST(RunTest, FaultsOfOneFileTakeEffect) {
     const RunReport rot = run_scenario(
         scenario_of("at 1s bit-rot b1 data/orders-0/00000000000000000000.log byte 300 bit 3\n"

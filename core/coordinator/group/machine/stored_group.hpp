@@ -2,7 +2,7 @@
 
 // StoredGroup: what __consumer_offsets contains about one group. It consists of tables, and a
 // Record sets or deletes one row. Rows are independent of each other, so a compacted log gives the
-// same result, and every record can be undone by another. docs/explanation/groups.md, "Records".
+// same result, and every record can be undone by another. See docs/reference/file-formats.md.
 
 #include "core/coordinator/group/machine/assignment.hpp"
 #include "core/log/batch_facts.hpp"
