@@ -14,6 +14,7 @@ trap '[ $? -eq 0 ] || { tail -n 20 "$work/log"; echo "wasm_libraries: failed; se
 
 # A source list of its own: the machine's configuration needs no deb-src lines. Without security updates, because not
 # every mirror has their sources.
+# shellcheck disable=SC2016  # apt expands these.
 apt-get indextargets --format 'deb-src $(REPO_URI) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian' |
     grep -Ev -- '-(updates|security|backports) ' | sort -u >apt/sources.list
 apt=(apt-get -o "Dir::Etc::SourceList=$work/apt/sources.list" -o Dir::Etc::SourceParts=-

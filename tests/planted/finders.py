@@ -1,4 +1,4 @@
-"""The ways to find a planted deviation. A finder takes the scratch copy, the deviation and the options.
+"""The ways to find a planted mutant. A finder takes the scratch copy, the mutant and the options.
 It returns the cells of its row, and the probes that have failed."""
 import collections
 import itertools
@@ -43,7 +43,7 @@ def failed_files(summary):
 
 def failing_system_tests(scratch, tier, path):
     """Runs the system tests in `path`, and returns the files with a failure. The selftests are
-    omitted: one fails with every deviation, because the original code is missing."""
+    omitted: one fails with every mutant, because the original code is missing."""
     scratch.build()
     scratch.output(f"{SYSTEM_TESTS}/setup.sh", "--python")
     done = scratch.run("build/system/venv/bin/pytest", path, f"--build={BUILD}", f"--tier={tier}",
@@ -129,20 +129,20 @@ def fast_tests(scratch, room):
     tests = sorted(scratch.tests(), key=lambda test: (not is_in_room(test[2]), "campaign" in test[1]))
     for name, labels, folder, programs in tests:
         is_wanted = "fast" in labels or (room.label in labels and is_in_room(folder))
-        if is_wanted and any(map(scratch.contains_deviation, programs)):
+        if is_wanted and any(map(scratch.contains_mutant, programs)):
             yield ctest_probe(scratch, name, programs)
-    if any(map(scratch.contains_deviation, ("glasslog", "glasslog-gui"))):
+    if any(map(scratch.contains_mutant, ("glasslog", "glasslog-gui"))):
         yield system_probe(scratch, "quick", SYSTEM_TESTS)
 
 
-def fast_tests_then_campaign(scratch, deviation, options):
-    room = rooms.ROOMS[deviation.room]
+def fast_tests_then_campaign(scratch, mutant, options):
+    room = rooms.ROOMS[mutant.room]
     cells, probes = first_failure(itertools.chain(fast_tests(scratch, room),
                                                   campaign(scratch, room.swarms, options.campaign)))
-    return [deviation.room, deviation.kind, *cells], probes
+    return [mutant.room, mutant.kind, *cells], probes
 
 
-def all_failing_tests(scratch, _deviation, options):
+def all_failing_tests(scratch, _mutant, options):
     scratch.build()
     probes = [ctest_probe(scratch, name, programs) for name, labels, _, programs in scratch.tests()
               if any(re.search(options.labels, label) for label in labels)
@@ -155,7 +155,7 @@ def all_failing_tests(scratch, _deviation, options):
     return [", ".join(probe.name for probe in failed) or NOT_FOUND], failed
 
 
-def storage_tests(scratch, _deviation, options):
+def storage_tests(scratch, _mutant, options):
     """From the most general test to the most special."""
     rounds = {"RC_PARAMS": f"seed=1 max_success={options.seeds or 50_000} max_size=60"}
     scenario = ["glasslog", "sim", "run", "scenarios/regressions/failed-sync.scenario", "--seeds", "1..20"]
@@ -167,7 +167,7 @@ def storage_tests(scratch, _deviation, options):
 
 def theorems(verb, seeds_default):
     """The finder that counts the failing runs of `glasslog sim VERB`, and shrinks the first."""
-    def find(scratch, _deviation, options):
+    def find(scratch, _mutant, options):
         seeds = range(1, (options.seeds or seeds_default) + 1)
         probe = Probe(f"sim {verb}", lambda: verdicts(scratch, [verb], seeds))
         failed = probe.run()
@@ -180,16 +180,16 @@ def theorems(verb, seeds_default):
     return find
 
 
-def promises(scratch, deviation, options):
+def promises(scratch, mutant, options):
     """Counts the failing runs of the swarm of transactions or of compaction."""
-    swarm = "compaction" if "/compaction/" in deviation.file else "transactions"
+    swarm = "compaction" if "/compaction/" in mutant.file else "transactions"
     seeds = range(1, (options.seeds or 40) + 1)
     probe = Probe(f"{swarm}-swarm", lambda: verdicts(scratch, swarm_arguments(swarm), seeds))
     failed = probe.run()
     return [f"{len(failed)} of {len(seeds)}", most_violated(failed, 2)], [probe] if failed else []
 
 
-def access(scratch, _deviation, options):
+def access(scratch, _mutant, options):
     """Counts the failing runs of the swarm of logins and ACLs."""
     seeds = range(1, (options.seeds or 40) + 1)
     probe = Probe("access-swarm", lambda: verdicts(scratch, swarm_arguments("security/access"), seeds))
@@ -215,9 +215,9 @@ def search_probe(scratch, search, seed_count):
     return Probe(search, explore if search.endswith("-swarm") else run_direct)
 
 
-def first_failing_run(scratch, deviation, _options):
-    for search, seed_count in simulator.SEARCHES[deviation.room]:
+def first_failing_run(scratch, mutant, _options):
+    for search, seed_count in simulator.SEARCHES[mutant.room]:
         probe = search_probe(scratch, search, seed_count)
         if found := probe.run():
-            return [deviation.room, search, *found], [probe]
-    return [deviation.room, NOT_FOUND, "", ""], []
+            return [mutant.room, search, *found], [probe]
+    return [mutant.room, NOT_FOUND, "", ""], []

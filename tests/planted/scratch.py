@@ -1,4 +1,4 @@
-"""The scratch copy of the tree, in which deviations are planted and built. The sources are only read."""
+"""The scratch copy of the tree, in which mutants are planted and built. The sources are only read."""
 import contextlib
 import fcntl
 import json
@@ -45,7 +45,7 @@ class Scratch:
         self.lock.close()
 
     def copy_from(self, root):
-        """Also removes the deviation of a run that was killed. A copied file gets a new time, so that
+        """Also removes the mutant of a run that was killed. A copied file gets a new time, so that
         its object is rebuilt."""
         names = source_files(root)
         for folder, inner, files in os.walk(self.folder):
@@ -61,7 +61,7 @@ class Scratch:
                 shutil.copy(root / name, copy)
 
     def configure(self, batch):
-        """Small objects, and linking without debug information, make each deviation several times faster."""
+        """Small objects, and linking without debug information, make each mutant several times faster."""
         base = json.loads((self.folder / "CMakePresets.json").read_text())["configurePresets"][0]
         cache = base["cacheVariables"]["CMAKE_CXX_COMPILER_LAUNCHER"].replace("${sourceDir}", str(self.folder))
         self.output("cmake", "--preset", "release",
@@ -70,12 +70,12 @@ class Scratch:
                     "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -Wl,--strip-debug")
 
     @contextlib.contextmanager
-    def planted(self, deviation):
-        path = self.folder / deviation.file
+    def planted(self, mutant):
+        path = self.folder / mutant.file
         text = path.read_text()
-        if text.count(deviation.original) != 1:
-            raise Error(f"the deviation no longer fits {deviation.file}; update its table")
-        path.write_text(text.replace(deviation.original, deviation.planted))
+        if text.count(mutant.original) != 1:
+            raise Error(f"the mutant no longer fits {mutant.file}; update its table")
+        path.write_text(text.replace(mutant.original, mutant.planted))
         self.planted_file = str(path)
         try:
             yield
@@ -110,7 +110,7 @@ class Scratch:
             programs = [Path(word).name for word in words if Path(word).parent == self.folder / BUILD / "bin"]
             yield test["name"], properties["LABELS"], folder, programs
 
-    def contains_deviation(self, program):
+    def contains_mutant(self, program):
         """True if the planted file is compiled into the program, or into one that the program starts."""
         inputs = self.output("ninja", "-C", BUILD, "-t", "inputs", f"bin/{program}").splitlines()
         units = (self.folder / BUILD / name for name in inputs if name.endswith(".cxx"))

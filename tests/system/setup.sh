@@ -125,7 +125,7 @@ install_binding() {
     local headers
     headers="$(node -p 'path.resolve(process.execPath, "../../include/node")')" &&
         cd "$binding" && mkdir -p build/Release &&
-        printf '#include "%s"\n' src/common.cc $(ls src/*.cc | grep -v common) >all.cc &&
+        { echo src/common.cc; printf '%s\n' src/*.cc | grep -v common; } | sed 's/.*/#include "&"/' >all.cc &&
         g++ -std=c++20 -w -shared -fPIC all.cc \
             -I. -I"$headers" -I"$dir/js/node_modules/nan" -I"$librdkafka"/src{,-cpp} \
             -L"$librdkafka"/src{,-cpp} -Wl,-rpath,"$librdkafka"/src{,-cpp} -lrdkafka++ -lrdkafka \
@@ -165,7 +165,7 @@ install_kafka_store() {
 zookeeper_pom="$here/zookeeper/pom.xml"
 
 fetch_profile() {
-    rm -rf "$dir/$1/lib" &&
+    rm -rf "${dir:?}/$1/lib" &&
         mvn -q -B -f "$zookeeper_pom" "-P$1" dependency:copy-dependencies \
             "-DoutputDirectory=$dir/$1/lib"
 }
@@ -190,7 +190,7 @@ if [ -n "$part" ]; then
     java) install_java_clients ;;
     kafkajs) once npm_packages "$packages" ;;
     confluent-js) for step in npm_packages librdkafka binding; do once $step "$packages"; done ;;
-    librdkafka-suite) for step in npm_packages librdkafka{,_suite}; do once $step "$packages"; done ;;
+    librdkafka-suite) for step in npm_packages librdkafka{,_suite}; do once "$step" "$packages"; done ;;
     franz-go) once franz_go "$here"/members/go/* ;;
     franz-go-older) once franz_go_older "$here"/members/go/* ;;
     sarama) once sarama "$here"/members/sarama/* ;;

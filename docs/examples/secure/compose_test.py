@@ -8,7 +8,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
-from stack.compose_test import LINES, check, main, output
+from stack.compose_test import LINES, check, main, output  # noqa: E402
 
 COPY = "docs/examples/secure"
 

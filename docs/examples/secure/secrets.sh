@@ -35,7 +35,8 @@ ssl.truststore.location=$2
 END
 }
 
-for user in $(grep -o '^[a-z][^ ]*' "$here/rights.txt" | sort -u); do
+users=$(grep -o '^[a-z][^ ]*' "$here/rights.txt" | sort -u)
+for user in $users; do
     mkdir "$user"
     cp ca.pem "$user"
     password=$(openssl rand -hex 16)

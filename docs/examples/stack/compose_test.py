@@ -14,9 +14,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
-from kit import install
-from kit.cluster import glasslog
-from kit.processes import Failure, Process
+from kit import install  # noqa: E402
+from kit.cluster import glasslog  # noqa: E402
+from kit.processes import Failure, Process  # noqa: E402
 
 NODES = ("kafka1", "kafka2", "kafka3")
 UNSHARE = ["unshare", "--map-root-user", "--net", "--mount"]

@@ -25,7 +25,7 @@ class Cost(NamedTuple):
     """Seconds of one action; bytes and files of the largest node after it."""
     work: int
     cpu: float
-    time: Optional[float]
+    time: float | None
     memory: int
     files: int
 

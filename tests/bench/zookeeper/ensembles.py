@@ -12,9 +12,9 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "system"))
 
-from harness import place
-from harness.zookeeper import client as zk
-from harness.zookeeper.ensemble import Ensemble
+from harness import place  # noqa: E402
+from harness.zookeeper import client as zk  # noqa: E402
+from harness.zookeeper.ensemble import Ensemble  # noqa: E402
 
 VALUE = "x" * 100
 CONNECTIONS, IN_FLIGHT = 6, 100

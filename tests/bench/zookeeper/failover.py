@@ -25,12 +25,12 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "system"))
 
-import plot
-from harness import place
-from harness.protocol import questions
-from harness.cluster import Node
-from harness.zookeeper.brokers import WAIT_SECONDS, Brokers, ZooKeeperBrokers
-from harness.zookeeper.ensemble import Ensemble
+import plot  # noqa: E402
+from harness import place  # noqa: E402
+from harness.protocol import questions  # noqa: E402
+from harness.cluster import Node  # noqa: E402
+from harness.zookeeper.brokers import WAIT_SECONDS, Brokers, ZooKeeperBrokers  # noqa: E402
+from harness.zookeeper.ensemble import Ensemble  # noqa: E402
 
 TABLE = place.ROOT / "docs" / "images" / "failover.csv"
 COLUMNS = ("system", "partitions", "elected_s", "ready_s", "leaders_s", "total_s")

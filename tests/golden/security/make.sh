@@ -3,14 +3,14 @@
 # password is "senha-é" for JKS, which hashes it as UTF-16, and "secret" for the others.
 set -eu
 export LC_ALL=C.UTF-8
-new_key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
+request() { openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
 authority() {
-    openssl req -x509 $new_key -keyout "$1.key" -out "$1.pem" -subj "/CN=$1" -days 36500 \
+    request -x509 -keyout "$1.key" -out "$1.pem" -subj "/CN=$1" -days 36500 \
         -addext keyUsage=critical,keyCertSign
 }
 # NAME SUBJECT AUTHORITY DAYS
 issue() {
-    openssl req $new_key -keyout "$1.key" -subj "$2" -addext subjectAltName=DNS:localhost,IP:127.0.0.1 |
+    request -keyout "$1.key" -subj "$2" -addext subjectAltName=DNS:localhost,IP:127.0.0.1 |
         openssl x509 -req -CA "$3.pem" -CAkey "$3.key" -days "$4" -copy_extensions copy -out "$1.crt"
     cat "$1.key" "$1.crt" > "$1.pem"
 }

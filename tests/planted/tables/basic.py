@@ -1,6 +1,6 @@
 """Nine basic mistakes, for which every failing test is listed."""
 
-DEVIATIONS = {
+MUTANTS = {
     "recovery keeps a torn tail": (
         "core/storage/recovery/recovery_segment.cpp",
         "if (plan_.rule != RecoveryRule::keep_torn_tail || plan_.cut_at) {",

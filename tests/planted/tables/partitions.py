@@ -1,6 +1,6 @@
-"""Deviations from the protocol in core/replication, for the theorems of the simulation of partitions."""
+"""Mutants from the protocol in core/replication, for the theorems of the simulation of partitions."""
 
-DEVIATIONS = {
+MUTANTS = {
     "a follower appends a response from before a change of the leader": (
         "core/replication/partition/following.cpp",
         "           requested == next_request(state_);",

@@ -1,6 +1,6 @@
-"""Deviations from the protocol in core/raft, for the theorems of the direct simulation."""
+"""Mutants from the protocol in core/raft, for the theorems of the direct simulation."""
 
-DEVIATIONS = {
+MUTANTS = {
     "two of four voters are a majority": (
         "core/raft/machine/quorum.cpp",
         "return ends[ends.size() / 2];",

@@ -1,4 +1,4 @@
-"""Forty deviations over all rooms, chosen from the code without a look at its tests."""
+"""Forty mutants over all rooms, chosen from the code without a look at its tests."""
 import collections
 
 # tests: the folder whose tests run first. swarms: the scenarios that execute the code of the room.
@@ -29,7 +29,7 @@ ROOMS = {
     "gui": Room("tests/gui", label="gui"),  # its tests need Qt, which the build with sanitizers omits
 }
 
-DEVIATIONS = {
+MUTANTS = {
     "a varint may have one bit too many": (
         "core/base/encoding/varint.cpp",
         "group >> (bits - shift) != 0;",

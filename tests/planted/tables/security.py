@@ -1,6 +1,6 @@
 """Mistakes in logins and ACLs, for the promise acls-respected."""
 
-DEVIATIONS = {
+MUTANTS = {
     "an ACL that allows wins over one that denies": (
         "core/metadata/access/authorizer.cpp",
         "(verdict.is_allowed && !allows)",

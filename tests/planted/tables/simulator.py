@@ -1,4 +1,5 @@
-"""Ten deviations that the simulator must find without the help of any test. They were chosen from the code, before a run."""
+"""Ten mutants that the simulator must find without the help of any test.
+They were chosen from the code, before a run."""
 
 # What is searched for each room, in this order: a direct simulation or a swarm, and the number of its seeds.
 SEARCHES = {
@@ -10,7 +11,7 @@ SEARCHES = {
     "transactions": [("short/storage-swarm", 500), ("transactions-swarm", 100)],
 }
 
-DEVIATIONS = {
+MUTANTS = {
     "a vote compares the ends of the logs, but not their epochs": (
         "core/raft/machine/votes.cpp",
         "return LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};",

@@ -1,6 +1,6 @@
 """Mistakes in segments, indexes, checkpoints, producer state and recovery, for the tests of the storage."""
 
-DEVIATIONS = {
+MUTANTS = {
     "a roll never syncs the old segment before it creates the new one": (
         "core/storage/partition_log/change.cpp",
         "const bool must_wait = std::max(saved_recovery_point_, recovery_point_) >= base ||",

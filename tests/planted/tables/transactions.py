@@ -1,6 +1,6 @@
 """Mistakes in transactions and compaction, for the promises of the swarm scenarios."""
 
-DEVIATIONS = {
+MUTANTS = {
     "an added partition replaces the others of its topic": (
         "core/coordinator/transaction/machine/step.cpp",
         "        next.partitions[topic].insert(indexes.begin(), indexes.end());",

@@ -1,6 +1,6 @@
-"""Deviations in core/zookeeper/tree and member, for the theorems of the direct simulation of ZooKeeper."""
+"""Mutants in core/zookeeper/tree and member, for the theorems of the direct simulation of ZooKeeper."""
 
-DEVIATIONS = {
+MUTANTS = {
     "a request that is forwarded twice is applied twice": (
         "core/zookeeper/tree/tree.cpp",
         "command.sequence != found->second.next_sequence",

@@ -11,12 +11,12 @@ sys.path.append(str(ROOT / "tests" / "planted"))
 import finders  # noqa: E402
 import planted  # noqa: E402
 from scratch import Error, Scratch  # noqa: E402
-from tables import Deviation, rooms  # noqa: E402
+from tables import Mutant, rooms  # noqa: E402
 
 pytestmark = pytest.mark.quick
 
-DEVIATIONS = {"one": Deviation("a.cpp", "x < y", "x <= y"),
-              "two": Deviation("a.cpp", "sync();", "")}
+MUTANTS = {"one": Mutant("a.cpp", "x < y", "x <= y"),
+           "two": Mutant("a.cpp", "sync();", "")}
 SOURCE = "if (x < y) sync();"
 
 
@@ -32,9 +32,9 @@ class Lab:
         self.copy = self.scratch.folder / "a.cpp"
         self.seen = []
 
-    def measure(self, find, deviations=None):
+    def measure(self, find, mutants=None):
         results = planted.Results(self.folder / "results.json")
-        planted.measure(self.scratch, find, deviations or DEVIATIONS, results, None)
+        planted.measure(self.scratch, find, mutants or MUTANTS, results, None)
         return {name: row["is_found"] for name, row in results.rows.items()}
 
     def find_missing_sync(self, *_):
@@ -52,10 +52,10 @@ def lab(tmp_path):
 
 
 @pytest.mark.parametrize("table", planted.TABLES)
-def test_every_deviation_fits_the_code(table):
-    for name, deviation in planted.chosen(planted.TABLES[table], []).items():
-        assert (ROOT / deviation.file).read_text().count(deviation.original) == 1, name
-        assert deviation.original != deviation.planted, name
+def test_every_mutant_fits_the_code(table):
+    for name, mutant in planted.chosen(planted.TABLES[table], []).items():
+        assert (ROOT / mutant.file).read_text().count(mutant.original) == 1, name
+        assert mutant.original != mutant.planted, name
 
 
 def test_the_failed_files_are_read_from_the_summary_of_pytest():
@@ -66,20 +66,20 @@ def test_the_failed_files_are_read_from_the_summary_of_pytest():
 
 
 def test_names_are_unique():
-    names = [name for table in planted.TABLES.values() for name in table.deviations]
+    names = [name for table in planted.TABLES.values() for name in table.mutants]
     assert len(names) == len(set(names))
-    assert set(rooms.SURVIVED_AT_FIRST) <= set(rooms.DEVIATIONS)
+    assert set(rooms.SURVIVED_AT_FIRST) <= set(rooms.MUTANTS)
 
 
-def test_every_room_has_a_deviation_and_its_tests_exist():
-    assert {Deviation(*one).room for one in rooms.DEVIATIONS.values()} == set(rooms.ROOMS)
+def test_every_room_has_a_mutant_and_its_tests_exist():
+    assert {Mutant(*one).room for one in rooms.MUTANTS.values()} == set(rooms.ROOMS)
     for room in rooms.ROOMS.values():
         assert (ROOT / room.tests / "CMakeLists.txt").exists()
         for swarm in room.swarms:
             assert (ROOT / finders.swarm_arguments(swarm)[1]).exists()
 
 
-def test_deviations_are_planted_one_at_a_time_in_the_copy(lab):
+def test_mutants_are_planted_one_at_a_time_in_the_copy(lab):
     assert lab.measure(lab.find_missing_sync) == {"one": False, "two": True}
     assert lab.seen == ["if (x <= y) sync();", "if (x < y) "]
 
@@ -96,23 +96,23 @@ def test_a_stopped_run_continues_after_its_last_result(lab):
     assert len(lab.seen) == 2
 
 
-def test_a_changed_deviation_runs_again(lab):
+def test_a_changed_mutant_runs_again(lab):
     lab.measure(lab.find_missing_sync)
-    assert lab.measure(lab.find_missing_sync, {"one": DEVIATIONS["two"]})["one"]
+    assert lab.measure(lab.find_missing_sync, {"one": MUTANTS["two"]})["one"]
 
 
-def test_the_deviation_of_a_killed_run_is_removed(lab):
+def test_the_mutant_of_a_killed_run_is_removed(lab):
     lab.copy.write_text("if (x <= y) sync();")
     lab.scratch.copy_from(lab.sources)
     assert lab.copy.read_text() == SOURCE
 
 
 def test_a_test_that_always_fails_finds_nothing(lab):
-    with pytest.raises(Error, match="t fails without a deviation"):
+    with pytest.raises(Error, match="t fails without a mutant"):
         lab.measure(lambda *_: finders.first_failure([finders.Probe("t", lambda: "t")]))
 
 
-def test_a_deviation_that_does_not_compile_is_an_error(lab):
+def test_a_mutant_that_does_not_compile_is_an_error(lab):
     lab.scratch.run = lambda *command, **_: subprocess.CompletedProcess(
         command, 1, "error: expected ;", "")
     with pytest.raises(Error, match="expected ;"):

@@ -1,5 +1,5 @@
-"""`glasslog sim explore`, `report` and `shrink`, as docs/explanation/simulation.md and docs/how-to/search-for-failures.md
-describe them."""
+"""`glasslog sim explore`, `report` and `shrink`, as docs/explanation/simulation.md and
+docs/how-to/search-for-failures.md describe them."""
 import os
 import re
 import shutil

@@ -58,7 +58,7 @@ class Kafka(Process):
         try:
             wire.api_versions(self.address, timeout=1.0)
             return True
-        except (OSError, socket.timeout):
+        except (TimeoutError, OSError):
             return False
 
     def end(self):

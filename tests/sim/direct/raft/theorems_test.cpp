@@ -1,4 +1,4 @@
-// Theorems that were added for the deviations in tests/planted/planted.py raft: each is violated
+// Theorems that were added for the mutants in tests/planted/planted.py raft: each is violated
 // exactly by its own condition, and is checked in a direct world.
 
 #include "sim/direct/raft/explorer.hpp"
@@ -76,7 +76,7 @@ TEST(TheoremsTest, AnIsolatedLeaderStillServesBrokers) {
     EXPECT_GT(world.node(4).state().request_count, before + 3);
 }
 
-// Some deviations are found only by these kinds of runs.
+// Some mutants are found only by these kinds of runs.
 TEST(TheoremsTest, SomePlansHaveFewWritesOrLongSnapshots) {
     std::size_t idle = 0;
     std::size_t longest = 0;

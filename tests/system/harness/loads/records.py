@@ -14,17 +14,17 @@ CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
 
 class Record(NamedTuple):
     partition: int
-    key: Optional[bytes]
-    value: Optional[bytes]
+    key: bytes | None
+    value: bytes | None
     headers: tuple           # of (name: str, value: bytes or None), in order, names may repeat
-    timestamp: Optional[int]  # milliseconds; None: the client stamps it
+    timestamp: int | None  # milliseconds; None: the client stamps it
 
 
 class Read(NamedTuple):
     """A record as a consumer saw it."""
     offset: int
-    key: Optional[bytes]
-    value: Optional[bytes]
+    key: bytes | None
+    value: bytes | None
     headers: object          # as in Record; text as kcat prints it where kcat read it
     timestamp: int
 
@@ -125,7 +125,7 @@ class Expectation:
     def compare(self, reader, got, starts=None, header_text=None):
         """Raises Failure at the first byte of difference. `got` is {partition: [Read]}."""
         starts = starts or {}
-        for partition, rows in self.partitions.items():
+        for partition, _rows in self.partitions.items():
             start = starts.get(partition, 0)
             self._compare_partition(reader, partition, start, got.get(partition, []), header_text)
         extra = set(got) - set(self.partitions)

@@ -184,7 +184,7 @@ def area_admin():
             {
                 "timeoutMs": 3000,
                 "FeatureUpdates": [
-                    {"Feature": f, "MaxVersionLevel": l, "UpgradeType": u} for f, l, u in features
+                    {"Feature": f, "MaxVersionLevel": level, "UpgradeType": u} for f, level, u in features
                 ],
                 "ValidateOnly": validate,
             },

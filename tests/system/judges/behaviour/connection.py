@@ -46,7 +46,7 @@ class Conn:
         try:
             n = struct.unpack(">i", self._read(4))[0]
             return self._read(n) if 0 <= n <= LONGEST else f"garbage (a frame of {n} bytes)"
-        except socket.timeout:
+        except TimeoutError:
             return "timeout"
         except (EOFError, OSError):
             self.closed = True
@@ -78,7 +78,7 @@ class Conn:
                 return "open, more bytes came"
             self.closed = True
             return "closed"
-        except socket.timeout:
+        except TimeoutError:
             return "open"
         except OSError:
             self.closed = True

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034  # The scripts that include this file use its variables.
 # What the scripts of the jobs share. Each ends with a line of JSON, and with the status 0 if all
 # totals are right, 1 if not, and 2 if it could not start. They read these variables:
 #

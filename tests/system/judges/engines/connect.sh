@@ -39,7 +39,7 @@ worker() {
 }
 rest() { curl -sf -X "$1" -H 'Content-Type: application/json' "127.0.0.1:$port/$2" ${3:+-d "$3"}; }
 is_running() { [ "$(rest GET "connectors/$1/status" | grep -o RUNNING | wc -l)" -ge 2 ]; }
-has_lines() { [ "$(cat "$dir/out.txt" 2>/dev/null | wc -l)" -ge "$1" ]; }
+has_lines() { [ -f "$dir/out.txt" ] && [ "$(wc -l <"$dir/out.txt")" -ge "$1" ]; }
 
 worker & pid=$!
 trap 'kill $pid 2>/dev/null; wait' EXIT

@@ -27,7 +27,7 @@ while read -r setting; do
 done <<< "$CLIENT"
 
 registry() {
-    cd "$work/registry"
+    cd "$work/registry" || exit 2
     exec "$java" -Xmx"${HEAP:-400m}" "${small_jvm[@]}" \
         -Dquarkus.http.host=127.0.0.1 -Dquarkus.http.port="$port" \
         -Dquarkus.management.host=127.0.0.1 -Dquarkus.management.port=$((port + 1000)) \

@@ -119,7 +119,7 @@ def rdkafka(node, listener, mech, user, password, cert):
         p.update({"sasl.mechanism": mech, "sasl.username": user, "sasl.password": password})
     problems = []
     q = Producer({**p, "message.timeout.ms": 6000, "error_cb": lambda e: problems.append(e)})
-    for i in range(10):
+    for _i in range(10):
         q.produce("allowed", b"x", on_delivery=lambda e, m: e and problems.insert(0, e))
     q.flush(8)
     if problems:

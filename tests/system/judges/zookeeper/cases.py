@@ -98,15 +98,15 @@ def basics(d):
     a.create("/s/", b"", 2)
     a.do("getChildren2", path="/s", watch=False)
     d.say("flags of create and create2")
-    [a.create("/t/f%d" % i, b"", i) for i in range(-1, 8)]
-    [a.create("/t/g%d" % i, b"", i, op="create2") for i in range(8)]
+    [a.create(f"/t/f{i}", b"", i) for i in range(-1, 8)]
+    [a.create(f"/t/g{i}", b"", i, op="create2") for i in range(8)]
     d.say("containers and ttl")
     a.create("/t/c", b"", 4, op="createContainer")
     a.create("/t/c1", b"", 1, op="createContainer")
     for i, (f, t) in enumerate(
         ((5, 1000), (6, 2000), (5, 0), (5, -1), (5, 2**40 - 1), (5, 2**40), (0, 1000))
     ):
-        a.do("createTTL", path="/t/ttl%d" % i, data=b"", acl=OPEN, flags=f, ttl=t)
+        a.do("createTTL", path=f"/t/ttl{i}", data=b"", acl=OPEN, flags=f, ttl=t)
     d.say("ephemerals")
     a.create("/t/e", b"", 1)
     a.create("/t/e/x")
@@ -268,7 +268,7 @@ def acls(d, a):
     d.say("lists that are refused, and double entries")
     [
         a.create(X + "/y", b"", 0, l)
-        for l in (
+        for entries in (
             [],
             None,
             [{"perms": 31, "id": {"scheme": "nope", "id": "x"}}],
@@ -312,9 +312,9 @@ def sessions(d):
     d.connect(SECOND, sid=o.sid, pw=o.pw)
     w = d.connect(SECOND)
     e = d.connect(FIRST)
-    [e.create(P + "/e%d" % i, b"", 1) for i in range(3)]
+    [e.create(P + f"/e{i}", b"", 1) for i in range(3)]
     w.do("sync", path=P)
-    [w.do("exists", path=P + "/e%d" % i, watch=True) for i in range(3)]
+    [w.do("exists", path=P + f"/e{i}", watch=True) for i in range(3)]
     w.do("getChildren", path=P, watch=True)
     d.say("closeSession removes its ephemerals in one transaction")
     e.do("closeSession")
@@ -341,8 +341,8 @@ def sessions(d):
     d.say("requests without waiting: answers in order, each read sees the writes before it")
     s = d.connect()
     for i in range(4):
-        s.send("create", path=P + "/p%d" % i, data=b"", acl=OPEN, flags=0)
-        s.send("exists", path=P + "/p%d" % i, watch=False)
+        s.send("create", path=P + f"/p{i}", data=b"", acl=OPEN, flags=0)
+        s.send("exists", path=P + f"/p{i}", watch=False)
     s.send("ping", xid=-2)
     s.more(9)
     d.say("a first frame that is no ConnectRequest")

@@ -215,16 +215,16 @@ def bare(v):
 def cases(all_rows):
     """{case: its frames, as they are compared}."""
     found = {}
-    for l in all_rows:
-        if "case" in l:
-            now = found.setdefault(l["case"], [])
+    for line in all_rows:
+        if "case" in line:
+            now = found.setdefault(line["case"], [])
             continue
-        w = l.get("what", "")
+        w = line.get("what", "")
         if (
-            "silent_ms" in l
+            "silent_ms" in line
             or isinstance(w, dict)
             and w.get("op") == "ping"
-            and "silent" in l.get("case", "") + str(list(found)[-1])
+            and "silent" in line.get("case", "") + str(list(found)[-1])
         ):
             continue
         now.append(

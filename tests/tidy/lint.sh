@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# The steps of ./run lint and ./run format. Run it from the top of the repository.
+#
+#   lint.sh format          formats C++, and sorts the imports of Python
+#   lint.sh check           clang-format, ruff and shellcheck
+#   lint.sh tidy COMMAND…   as the compiler launcher of the preset `lint`: clang-tidy on one object's sources
+set -euo pipefail
+
+files() { git ls-files --cached --others --exclude-standard -- "$@"; }
+
+clang_format() { files '*.cpp' '*.hpp' | xargs -n 200 -P "$(nproc)" clang-format-19 "$@"; }
+
+ruff() { "${GLASSLOG_SYSTEM_DIR:-build/system}/venv/bin/ruff" check --quiet "$@"; }
+
+# Scripts without an extension are recognized by their first line.
+shell_scripts() {
+    files '*.sh'
+    git grep -n -E '^#!.*[/ ](ba)?sh$' -- ':!*.sh' | sed -n 's/:1:#!.*//p'
+}
+
+check() {
+    local status=0
+    clang_format --dry-run --Werror || { echo "lint: ./run format repairs the format" >&2; status=1; }
+    ruff || status=1
+    shell_scripts | xargs shellcheck || status=1
+    return $status
+}
+
+# Only the preprocessor follows, for the list of headers. Ninja then repeats the check after a change of one of them.
+tidy() {
+    clang-tidy-19 --quiet -p . "${@: -1}" 2>&1 | { grep -v ' generated\.$' || true; }
+    "$@" -M -w
+    local previous argument
+    for argument in "$@"; do
+        if [ "${previous:-}" = -o ]; then : >"$argument"; fi
+        previous=$argument
+    done
+}
+
+case "${1:-}" in
+    format) clang_format -i; ruff --select I --fix ;;
+    check) check ;;
+    tidy) tidy "${@:2}" ;;
+    *) echo "usage: tests/tidy/lint.sh format|check|tidy COMMAND…" >&2; exit 2 ;;
+esac
