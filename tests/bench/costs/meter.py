@@ -3,7 +3,7 @@ import contextlib
 import os
 import statistics
 import time
-from typing import NamedTuple, Optional
+from typing import NamedTuple
 
 from harness.cluster import Cluster
 

@@ -1,7 +1,6 @@
 """What several tests of storage use: Kafka on our directory, its dump tool, and mounts."""
 import ctypes
 import re
-import socket
 import subprocess
 import time
 

@@ -5,7 +5,7 @@ there are shapes. A shape and a number always make the same record.
 """
 import random
 import struct
-from typing import NamedTuple, Optional
+from typing import NamedTuple
 
 PARTITIONS = 3
 FIRST_TIME_MS = 1_600_000_000_000

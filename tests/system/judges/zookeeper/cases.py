@@ -267,7 +267,7 @@ def acls(d, a):
     a.do("delete", path=X + "/x", version=-1)
     d.say("lists that are refused, and double entries")
     [
-        a.create(X + "/y", b"", 0, l)
+        a.create(X + "/y", b"", 0, entries)
         for entries in (
             [],
             None,

@@ -229,9 +229,9 @@ def cases(all_rows):
             continue
         now.append(
             (
-                l["from"],
-                l["c"],
-                str(bare(w)) if w else "closed" if "closed" in l else str(l.get("length")),
+                line["from"],
+                line["c"],
+                str(bare(w)) if w else "closed" if "closed" in line else str(line.get("length")),
             )
         )
     # events that one transaction causes have no order among themselves
