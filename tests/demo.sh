@@ -191,7 +191,7 @@ show() {
     try "glasslog broker --data /tmp/glasslog" "one broker for Kafka clients"
     try "glasslog up --nodes 3" "a cluster of three"
     try "./run build" "faster programs, after a much longer build"
-    note "README.md continues with these, and with a search for a failing seed."
+    note "README.md continues with these, and with the replay of a failure."
 }
 
 try() { printf '   %-40s # %s\n' "$1" "$2"; }

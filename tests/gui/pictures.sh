@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes the pictures of docs/how-to/use-the-window.md and docs/how-to/hold-a-class.md into docs/images: ./run pictures.
+# Writes the pictures of the tutorials and guides into docs/images: ./run pictures.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 

@@ -30,6 +30,7 @@ kill(), pause() and resume(); log() and logged(pattern); and run("topic", "list"
     glasslog("doctor", input="", code=0)   runs the command and checks its exit code; .path
     terminal("topic list", code=0)         the same in tmp_path, as a user sees it: harness.terminal
     spawn("consume", "t")                  the same in the background: a Popen with pipes
+    reader.follow(blocks_of(page))         pastes the commands of a page: harness.reader
     programs["digest"]                     a path in DIR/bin, or a skip; programs.build is DIR
     options.full, .seed, .kafka, ...       the options below; options.count(normal, full)
 
@@ -52,6 +53,7 @@ pytest.register_assert_rewrite("harness")
 # These imports come after the registration, so that their assertions show values.
 from harness.factory import ClusterFactory, Options  # noqa: E402
 from harness.programs import Command, Programs  # noqa: E402
+from harness.reader import Reader  # noqa: E402
 from harness.terminal import Terminal  # noqa: E402
 from harness.tiers import Tiers  # noqa: E402
 from harness.tools import Tools  # noqa: E402
@@ -127,6 +129,12 @@ def terminal(programs, tmp_path):
     opened = Terminal(programs["glasslog"], tmp_path)
     yield opened
     opened.close()
+
+
+@pytest.fixture
+def reader(programs, options, tmp_path):
+    """Follows pages of the documentation in `tmp_path`."""
+    return Reader(programs, options, tmp_path)
 
 
 @pytest.fixture

@@ -101,7 +101,7 @@ class Trial:
 @pytest.mark.timeout(3 * SECONDS)
 @pytest.mark.parametrize("name", JOBS)
 def test_a_job_survives_the_kill_of_a_broker(cluster, options, name):
-    """With -s it prints a row of the table in docs/how-to/use-the-ecosystem.md for each broker."""
+    """With -s it prints a table row of measurements for each broker."""
     if name == "kafdrop" and not KAFDROP.is_file():
         pytest.skip("it needs the jar of a release of Kafdrop: set KAFDROP=FILE")
     for program in ("java", "mvn", "curl"):

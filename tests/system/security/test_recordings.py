@@ -7,7 +7,9 @@ import pytest
 from judges.security import authorization, logins, rules
 from security.node import SecureNode, make_world
 
-# docs/how-to/secure.md has the reasons.
+# Glasslog differs on purpose. It serves no telemetry, and a ShareFetch for no records needs no right.
+# Before a login it accepts only small requests, closes without a response to any other API, and
+# gives an unknown user of SCRAM an invented salt.
 OTHER_RIGHTS = re.compile(r"\w*Telemetry\w* |ShareFetch 1 lacking \['READ Topic:\w+'\]: \{\},")
 OTHER_LOGINS = {
     "request between handshake and token",

@@ -12,7 +12,7 @@ from harness.terminal import until
 
 pytestmark = [pytest.mark.quick, pytest.mark.timeout(180)]
 
-DOCUMENT = ROOT / "docs" / "operations.md"
+DOCUMENT = ROOT / "docs" / "reference" / "metrics.md"
 SAMPLE = re.compile(r'(\w+(?:\{\w+="[^"]*"(?:,\w+="[^"]*")*\})?) (-?[\d.]+)')
 FLAGS = ["--metrics", "127.0.0.1:0", "--log-json"]
 
@@ -95,12 +95,11 @@ def test_a_broker_reports_its_work_and_stops_cleanly(cluster):
 
 def test_the_document_lists_exactly_the_metrics(cluster):
     node = start(cluster(start=False))
-    rows = re.findall(r"^\| `(\w+_)` \|(.*?)\|", DOCUMENT.read_text(), re.MULTILINE)
+    listed = re.findall(r"^\| `(\w+)` \|", DOCUMENT.read_text(), re.MULTILINE)
 
     served = set(re.findall(r"# TYPE (\w+)", request(node, "/metrics")[1]))
 
-    assert served == {
-        prefix + name for prefix, names in rows for name in re.findall(r"`(\w+)`", names)}
+    assert served == set(listed)
 
 
 def test_bad_requests_do_no_harm(cluster):
