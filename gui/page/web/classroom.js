@@ -1,5 +1,18 @@
-// The connection to the teacher's window, which has served this page (docs/how-to/hold-a-class.md). The phone
-// receives the scenario and the time, and simulates the run itself.
+// The connection to the teacher's window, which has served this page. The phone receives the
+// scenario and the time, and simulates the run itself.
+//
+// The phone sends lines of text on a WebSocket. Any other message closes the connection.
+//   hello ID              comes first. The phone keeps its random id, so a student counts once.
+//   status                asks for a sign of life after a silence.
+//   vote QUESTION CHOICE  counts until the answer is revealed; the last vote wins.
+//   branch RUN            hands in the lines that follow, and replaces the student's earlier ones.
+//
+// The window sends JSON objects, with one of these types:
+//   run   the scenario of the lesson or branch that the teacher shows
+//   view  the time in nanoseconds, the speed in thousandths, the mode, the question and its tally
+//   you   the student's vote and the state of the hand-in; it answers each message of the phone
+//   full  there are too many students, and the connection is closed
+//   end   the teacher has ended the class
 
 import { tr } from "./dom.js";
 import { remember } from "./share.js";

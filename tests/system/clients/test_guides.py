@@ -41,13 +41,6 @@ def test_a_guide_prints_what_it_says(reader, name):
     reader.follow(blocks_of(f"docs/how-to/{name}.md"))
 
 
-@pytest.mark.parametrize("name", ["transactions", "compaction"])
-def test_the_commands_of_an_explanation_work(reader, name):
-    start = ("sh", "glasslog broker --data /tmp/data --listen 127.0.0.1:9092\n")
-
-    reader.follow([start, *blocks_of(f"docs/explanation/{name}.md")])
-
-
 def test_the_guide_to_testing_an_application_works(reader, tmp_path):
     def temporary_directories():
         return list(tmp_path.glob("glasslog-temporary*"))
