@@ -8,7 +8,7 @@
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
-#include "sim/properties/clients/acls_respected.hpp"
+#include "sim/properties/clients.hpp"
 #include "sim/workloads/attackers.hpp"
 
 namespace glasslog::sim {
@@ -39,8 +39,8 @@ Bytes without_length(const Bytes& message) {
 
 }  // namespace
 
-AccessChecks::AccessChecks(const SecuritySpec& spec, ScenarioCluster& cluster, Broken broken)
-    : spec_(spec), cluster_(cluster), broken_(std::move(broken)) {
+AccessChecks::AccessChecks(const SecuritySpec& spec, ScenarioCluster& cluster, Reporter report)
+    : spec_(spec), cluster_(cluster), report_(std::move(report)) {
     cluster.security().on_message([this](const auto& message) { see_message(message); });
 }
 
@@ -113,7 +113,7 @@ void AccessChecks::see_message(const ScenarioSecurity::Message& message) {
     see_committed({client, image}, request, body);
 }
 
-void AccessChecks::see(const trace::Event& event) {
+void AccessChecks::see_event(const trace::Event& event) {
     namespace kinds = trace::kinds;
     if (const auto request = trace::decode<kinds::RequestReceived>(event)) see_arrival(*request);
     if (const auto login = trace::decode<kinds::LoggedIn>(event)) {
@@ -121,7 +121,7 @@ void AccessChecks::see(const trace::Event& event) {
         const std::string& client =
             cluster_.world().name_of(security.ends(login->connection).client);
         if (login->principal != security.principal_of(client))
-            broken_(acls_respected, client + " has logged in as " + login->principal);
+            report_(property::acls_respected, client + " has logged in as " + login->principal, {.client = client});
     }
     const auto denial = trace::decode<kinds::AccessDenied>(event);
     if (!denial || !connections_.contains(denial->connection)) return;
@@ -133,11 +133,11 @@ void AccessChecks::see(const trace::Event& event) {
                 *protocol::parse_resource_type(denial->resource.substr(0, colon)),
                 denial->resource.substr(colon + 1));
     if (!lack.empty()) return;
-    broken_(acls_respected,
+    report_(property::acls_respected,
             fmt::format("{} is denied {} on {}, which the ACLs allow",
                         asker.name,
                         denial->operation,
-                        denial->resource));
+                        denial->resource), {.client = asker.name});
 }
 
 void AccessChecks::see_arrival(const trace::kinds::RequestReceived& request) {
@@ -181,7 +181,7 @@ void AccessChecks::see_fetched(const Asker& asker, const Bytes& body, protocol::
         for (const protocol::FetchResponse::Partition& partition : answer.partitions) {
             if (!partition.records || partition.records->empty()) continue;
             const std::string lack = lack_of(asker, AclOperation::read, ResourceType::topic, topic);
-            if (!lack.empty()) broken_(acls_respected, lack + ", but has received records");
+            if (!lack.empty()) report_(property::acls_respected, lack + ", but has received records", {.client = asker.name});
             check_stored(value_hashes(topic, partition.records));
         }
     }
@@ -191,7 +191,7 @@ void AccessChecks::check_stored(const std::vector<std::uint64_t>& hashes) {
     for (const std::uint64_t hash : hashes) {
         const auto found = values_.find(hash);
         if (found != values_.end() && !found->second.empty())
-            broken_(acls_respected, found->second + ", but its record is in the log");
+            report_(property::acls_respected, found->second + ", but its record is in the log");
     }
 }
 
@@ -207,7 +207,7 @@ void AccessChecks::see_committed(const Asker& asker,
         if (lack.empty()) lack = lack_of(asker, AclOperation::read, ResourceType::topic, topic);
         for (const protocol::OffsetCommitResponse::Partition& partition : answer.partitions) {
             if (partition.error_code == protocol::WireError::none && !lack.empty())
-                broken_(acls_respected, lack + ", but has committed an offset");
+                report_(property::acls_respected, lack + ", but has committed an offset", {.client = asker.name});
         }
     }
 }

@@ -12,23 +12,19 @@
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/frame.hpp"
 #include "sim/cluster/scenario_security.hpp"
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
 class ScenarioCluster;
 
-inline constexpr const char* acls_respected = "acls-respected";
 
-class AccessChecks {
+class AccessChecks final : public Checker {
 public:
-    using Broken = std::function<void(const std::string& promise, const std::string& text)>;
+    AccessChecks(const SecuritySpec& spec, ScenarioCluster& cluster, Reporter report);
+    ~AccessChecks() override;
 
-    AccessChecks(const SecuritySpec& spec, ScenarioCluster& cluster, Broken broken);
-    ~AccessChecks();
-    AccessChecks(const AccessChecks&) = delete;
-    AccessChecks& operator=(const AccessChecks&) = delete;
-
-    void see(const trace::Event& event);
+    void see_event(const trace::Event& event) override;
 
     // By the newest ACLs.
     bool may_read(const LoadSpec& load);
@@ -67,7 +63,7 @@ private:
 
     const SecuritySpec& spec_;
     ScenarioCluster& cluster_;
-    Broken broken_;
+    Reporter report_;
     std::map<std::int64_t, Requests> connections_;
 
     // By a hash of topic and value: why it must not be stored; empty if it may be.

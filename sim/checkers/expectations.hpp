@@ -4,17 +4,15 @@
 // end.
 
 #include "sim/checkers/condition_evaluator.hpp"
-#include "sim/history/history.hpp"
 #include "sim/language/scenario.hpp"
-#include "sim/properties/replication/high_watermark_sound.hpp"
-#include "sim/properties/replication/log_contiguous.hpp"
-#include "sim/properties/violation.hpp"
 
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
+#include "sim/checkers/violation.hpp"
+#include "sim/specification/catalogue.hpp"
 
 namespace glasslog::sim {
 
@@ -26,37 +24,42 @@ public:
         bool is_met = false;
     };
 
-    Expectations(const Scenario& scenario, const History& history)
-        : scenario_(scenario), history_(history) {}
+    explicit Expectations(const Scenario& scenario) : scenario_(scenario) {}
 
-    // True if an `always` or `expect violation` line has this promise.
-    bool is_named(const std::string& promise) const;
+    // True if an `always` or `expect violation` line has this property.
+    bool is_named(const Property& property) const;
+
+    // True if such a line has any property of this subject.
+    bool names_any(const PropertySubject& subject) const;
+
+    // True if such a line has `whole`, or a property that is a part of it.
+    bool names_part_of(const Property& whole) const;
 
     // True if an `expect violation` line has it.
-    bool is_expected_broken(const std::string& promise) const;
+    bool is_expected_broken(const Property& property) const;
 
     // --- while it runs
-    void see(NodeId node, const trace::AnyKind& kind);
-    void see_consumers();
 
-    // Called if a theorem about the quorum or the replicas is violated (quorum_checks.hpp,
-    // replica_checks.hpp, liveness_checks.hpp).
-    void see_broken(const std::string& promise, const std::string& text);
+    // The violation counts for the property itself, and for the one that it is a part of.
+    void report(const Property& property, const Evidence& evidence);
 
-    // The same for exactly this name, whatever group it belongs to.
-    void violate(const std::string& promise, const std::string& text);
+    // Returns a Reporter that calls report().
+    Reporter reporter();
+
+    // A violation of `property` counts for the lines that have `name`, and for no others.
+    void count_as(const Property& name, const Property& property, const Evidence& evidence);
 
     // Called if an invariant of a state machine is violated (machine_checks.hpp). No scenario can
     // expect this.
-    void see_broken_rule(const std::string& invariants, const std::string& text);
+    const Violation& see_broken_rule(const std::string& invariants, const Evidence& evidence);
 
     // Called if an extension reports a violation. Its `use` line demands it.
-    void see_extension(const std::string& name, const std::string& text);
+    void see_extension(const std::string& name, const Evidence& evidence);
 
     // An event has happened that `always … unless` can name.
     void see_excuse(std::string_view event) { excuses_.emplace(event); }
 
-    void problem(std::string text) { problems_.push_back(std::move(text)); }
+    void problem(Problem reason) { problems_.push_back(std::move(reason)); }
 
     void on_violation(UniqueFunction<void(const Violation&)> callback) {
         on_violation_ = std::move(callback);
@@ -64,12 +67,13 @@ public:
 
     void on_now(UniqueFunction<Instant()> now) { now_ = std::move(now); }
 
-    // --- at the end. unread: why the logs could not be read.
-    void conclude(const std::optional<std::string>& unread,
+    // --- at the end
+
+ void conclude(
                   const std::map<std::string, std::int64_t>& bound,
                   const ConditionEvaluator& conditions);
 
-    const std::vector<std::string>& problems() const { return problems_; }
+    const std::vector<Problem>& problems() const { return problems_; }
 
     const std::vector<Violation>& violations() const { return violations_; }
 
@@ -79,20 +83,17 @@ public:
     std::string summary() const;
 
 private:
-    void note_result(const std::string& text, bool is_met, const std::string& why);
-    bool is_expected(const std::string& promise, const std::string& text) const;
-    bool is_demanded(const std::string& promise, const std::string& text) const;
-    const Violation* find(const std::string& promise,
-                          bool is_expected,
-                          const std::string& prefix = "") const;
+    void check(const ExpectViolation& expect);
+    bool is_expected(const Property& name, const Affected& affected) const;
+    bool is_demanded(const Property& name, const Affected& affected) const;
+
+    // client: if not empty, the violation must affect it.
+    const Violation* find(std::string_view name, bool is_expected, std::string_view client = {}) const;
 
     const Scenario& scenario_;
-    const History& history_;
-    LogContiguous log_contiguous_;
-    HighWatermarkSound high_watermark_sound_;
     std::set<std::string> excuses_;
-    std::vector<Violation> violations_;  // the first of each promise; if expected, of each load
-    std::vector<std::string> problems_;
+    std::vector<Violation> violations_;  // the first of each name; if expected, of each load
+    std::vector<Problem> problems_;
     std::vector<Checked> checked_;
     UniqueFunction<void(const Violation&)> on_violation_;
     UniqueFunction<Instant()> now_;

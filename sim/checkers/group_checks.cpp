@@ -1,71 +1,48 @@
 #include "sim/checkers/group_checks.hpp"
 
 #include "core/timeline/snapshot/group_picture.hpp"
-#include "sim/properties/groups/commit_fenced.hpp"
-#include "sim/properties/groups/committed_no_regress.hpp"
-#include "sim/properties/groups/delivery.hpp"
-#include "sim/properties/groups/generation_monotonic.hpp"
-#include "sim/properties/groups/groups_converge.hpp"
-#include "sim/properties/groups/offsets_survive_failover.hpp"
-#include "sim/properties/groups/resume_rule.hpp"
-#include "sim/properties/groups/single_owner.hpp"
-#include "sim/properties/groups/tasks.hpp"
+#include "sim/properties/groups.hpp"
 
 #include <algorithm>
 #include <set>
 
 namespace glasslog::sim {
 
-const std::vector<std::string>& group_promises() {
-    static const std::vector<std::string> names{"single-owner",
-                                                "commit-fenced",
-                                                "committed-no-regress",
-                                                "offsets-survive-failover",
-                                                "generation-monotonic",
-                                                "resume-rule",
-                                                "groups-converge"};
-    return names;
+
+
+
+void GroupChecks::note(const Property& property, const std::string& group, std::optional<Evidence> evidence) const {
+    if (!evidence) return;
+    evidence->text = group + ": " + evidence->text;
+    evidence->affected.group = group;
+    report_(property, evidence);
 }
 
-const std::vector<std::string>& task_promises() {
-    static const std::vector<std::string> names{"one-active-task",
-                                                "one-copy-per-process",
-                                                "tasks-assigned"};
-    return names;
+void GroupChecks::note(const Property& property, const std::string& group, const std::optional<std::string>& text) const {
+    if (text) note(property, group, Evidence{*text});
 }
 
-const std::vector<std::string>& delivery_promises() {
-    static const std::vector<std::string> names{"at-least-once", "at-most-once"};
-    return names;
-}
-
-void GroupChecks::report(const char* promise,
-                         const std::string& group,
-                         const std::optional<std::string>& text) const {
-    if (text) broken_(promise, group + ": " + *text);
-}
-
-void GroupChecks::see(NodeId node, const trace::AnyKind& kind) const {
+void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
     const GroupHistory& history = conditions_.group_history();
     const auto& groups = history.groups();
     if (history.is_of_other_group(kind)) return;
     kind.match(
         [&](const trace::kinds::GroupChanged& e) {
-            report("generation-monotonic",
+            note(property::generation_monotonic,
                    e.group,
                    generation_monotonic(history.view_at(node, e.group), e));
         },
         [&](const trace::kinds::MemberAssigned& e) {
-            report("generation-monotonic",
+            note(property::generation_monotonic,
                    e.group,
                    generation_monotonic(history.view_at(node, e.group), e));
         },
         [&](const trace::kinds::OffsetCommitted& e) {
             if (e.member.empty()) return;
             const CoordinatorView& view = history.view_at(node, e.group);
-            report("commit-fenced", e.group, commit_fenced(view, e));
-            report("committed-no-regress", e.group, committed_no_regress(view, e));
-            report("offsets-survive-failover",
+            note(property::commit_fenced, e.group, commit_fenced(view, e));
+            note(property::committed_no_regress, e.group, committed_no_regress(view, e));
+            note(property::offsets_survive_failover,
                    e.group,
                    offsets_survive_failover(groups.at(e.group)));
         },
@@ -74,12 +51,12 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) const {
             const GroupRecord& group = groups.at(e.group);
             const Offset start =
                 std::max(Offset(0), Offset(conditions_.partition(partition_text(e)).log_start));
-            report("resume-rule",
+            note(property::resume_rule,
                    e.group,
                    resume_rule(group, group.applications.at(node), e, start));
         },
         [&](const trace::kinds::RecordProcessed& e) {
-            report("at-most-once", e.group, at_most_once(groups.at(e.group), e));
+            note(property::at_most_once, e.group, at_most_once(groups.at(e.group), e));
         });
 }
 
@@ -89,10 +66,10 @@ void GroupChecks::see_change(NodeId node, const trace::kinds::PartitionsChanged&
     const GroupRecord& group = conditions_.group_history().groups().at(change.group);
     for (const std::string& name : trace::split_partitions(change.partitions)) {
         const auto second = is_active ? single_owner(group, change.member, name) : std::nullopt;
-        report("single-owner", change.group, second);
+        note(property::single_owner, change.group, second);
         if (!group.is_streams) continue;
-        report("one-active-task", change.group, second);
-        report("one-copy-per-process",
+        note(property::one_active_task, change.group, second);
+        note(property::one_copy_per_process,
                change.group,
                one_copy_per_process(group, node, change, name));
     }
@@ -121,12 +98,12 @@ bool GroupChecks::have_converged() const {
     });
 }
 
-void GroupChecks::conclude() const {
+void GroupChecks::check_convergence() const {
     for (const auto& [id, group] : conditions_.group_history().groups()) {
-        report("offsets-survive-failover", id, offsets_survive_failover(group));
-        report("groups-converge", id, missing_of(id, group));
-        report("tasks-assigned", id, tasks_assigned(id, group));
-        report("at-least-once", id, at_least_once(group));
+        note(property::offsets_survive_failover, id, offsets_survive_failover(group));
+        note(property::groups_converge, id, missing_of(id, group));
+        note(property::tasks_assigned, id, tasks_assigned(id, group));
+        note(property::at_least_once, id, at_least_once(group));
     }
 }
 

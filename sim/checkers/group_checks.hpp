@@ -10,43 +10,34 @@
 #include <string>
 #include <utility>
 #include <vector>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// The promises of coordinators and of the client library: together, "groups-sound".
-const std::vector<std::string>& group_promises();
 
-// The promises about streams groups: together, "tasks-sound".
-const std::vector<std::string>& task_promises();
 
-// The promises that also depend on the application.
-const std::vector<std::string>& delivery_promises();
 
-class GroupChecks {
+class GroupChecks final : public Checker {
 public:
-    using Broken = std::function<void(const std::string& promise, const std::string& text)>;
+    GroupChecks(const ConditionEvaluator& conditions, Reporter report)
+        : conditions_(conditions), report_(std::move(report)) {}
 
-    GroupChecks(const ConditionEvaluator& conditions, Broken broken)
-        : conditions_(conditions), broken_(std::move(broken)) {}
-
-    // Must be called before the ConditionEvaluator sees the event.
-    void see(NodeId node, const trace::AnyKind& kind) const;
+    void see(NodeId node, const trace::AnyKind& kind) override;
 
     // True when all groups keep "groups-converge" and "tasks-assigned".
     bool have_converged() const;
 
     // Called once, when the groups have converged or have had enough time.
-    void conclude() const;
+    void check_convergence() const;
 
 private:
     void see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const;
     std::optional<std::string> missing_of(const std::string& id, const GroupRecord& group) const;
-    void report(const char* promise,
-                const std::string& group,
-                const std::optional<std::string>& text) const;
+    void note(const Property& property, const std::string& group, std::optional<Evidence> evidence) const;
+ void note(const Property& property, const std::string& group, const std::optional<std::string>& text) const;
 
     const ConditionEvaluator& conditions_;
-    Broken broken_;
+    Reporter report_;
 };
 
 }  // namespace glasslog::sim

@@ -48,6 +48,15 @@ public:
                 }};
     }
 
+    Evidence evidence_of(const jepsen::Anomaly& anomaly) const {
+        const std::string& load = load_of(anomaly.process);
+        Evidence evidence{load + ": " + describe(anomaly, names()), {.client = load}};
+        if (jepsen::is_cycle(anomaly.kind)) return evidence;
+        evidence.affected.partition = names().key(anomaly.key);
+        evidence.affected.offset = Offset(anomaly.offset);
+        return evidence;
+    }
+
     bool has_records() const { return !places_.empty(); }
 
     const std::string& load_of(Process process) const { return loads_.at(std::size_t(process)); }
@@ -281,44 +290,37 @@ private:
 
 }  // namespace
 
-bool wants_history_check(const Expectations& expectations) {
-    const auto is_named = [&](const std::string& name) { return expectations.is_named(name); };
-    return is_named(history_promise) || std::ranges::any_of(jepsen::anomaly_names(), is_named);
-}
 
-bool check_history(const Scenario& scenario,
-                   const History& history,
-                   Expectations& expectations,
-                   const std::function<void(const jepsen::Operation&)>& on_operation) {
+void HistoryChecks::conclude() {
     jepsen::Checker checker;
     Expected<void, std::string> added;
-    Translator translator(scenario, history, [&](const Operation& operation) {
-        if (on_operation) on_operation(operation);
+    Translator translator(scenario_, history_, [&](const Operation& operation) {
+        if (on_operation_) on_operation_(operation);
         if (added) added = checker.add(operation);
     });
     translator.translate();
-    if (!added) expectations.problem("the history cannot be checked: " + added.error());
-    if (!added || !history.is_audited()) return true;
-
+    if (!added) {
+        const std::string name = "the history cannot be checked";
+        expectations_.problem({.text = name + ": " + added.error(), .name = name});
+    }
+    if (!added || !history_.is_audited()) return;
     // One loss has several anomalies, so a scenario that expects one of them accepts all.
-    const bool is_expected = std::ranges::any_of(jepsen::anomaly_names(), [&](const auto& name) {
-        return expectations.is_expected_broken(name);
+    const bool is_expected = std::ranges::any_of(anomaly_subject.properties, [&](const Property* one) {
+        return expectations_.is_expected_broken(*one);
     });
-    std::map<std::pair<jepsen::AnomalyKind, std::string>, std::pair<std::string, bool>> found;
+    std::map<std::pair<jepsen::AnomalyKind, std::string>, std::pair<Evidence, bool>> found;
     const auto judged = checker.finish([&](const jepsen::Anomaly& anomaly, bool is_allowed) {
-        const std::string& load = translator.load_of(anomaly.process);
-        const auto [at, is_first] = found.try_emplace({anomaly.kind, load});
-        if (is_first)
-            at->second = {load + ": " + describe(anomaly, translator.names()), is_allowed};
+        const auto [at, is_first] = found.try_emplace({anomaly.kind, translator.load_of(anomaly.process)});
+        if (is_first) at->second = {translator.evidence_of(anomaly), is_allowed};
     });
     CHECK(judged.has_value(), "{}", judged.error());
     for (const auto& [key, first] : found) {
-        const std::string& name = name_of(key.first);
-        expectations.violate(name, first.first);
-        if (!first.second && !is_expected)
-            expectations.violate(history_promise, name + ": " + first.first);
+        const auto& [evidence, is_allowed] = first;
+        const Property& anomaly = property_of(key.first);
+        expectations_.count_as(anomaly, anomaly, evidence);
+        if (!is_allowed && !is_expected) expectations_.count_as(property::history, anomaly, evidence);
     }
-    return translator.has_records();
+    is_untested_ = !translator.has_records() && expectations_.names_any(anomaly_subject);
 }
 
 }  // namespace glasslog::sim

@@ -1,21 +1,37 @@
 #pragma once
 
-// The line `history kafka`: translates the Journal of a run into a Jepsen history, and checks it.
-// docs/reference/histories.md, "Simulated runs", has the translation.
+// HistoryChecks, for the line `history kafka`: translates the Journal of a run into a Jepsen
+// history, and looks for anomalies. docs/reference/histories.md has the translation.
 
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/expectations.hpp"
-#include "sim/language/anomaly.hpp"
+#include "sim/history/operation.hpp"
+
+#include <functional>
+#include <utility>
 
 namespace glasslog::sim {
 
-// True if a line of the scenario names the history or one of its anomalies.
-bool wants_history_check(const Expectations& expectations);
+class HistoryChecks final : public Checker {
+public:
+    using OnOperation = std::function<void(const jepsen::Operation&)>;
 
-// Called after the audit, which becomes the final polls. on_operation: optional; gets each entry of
-// the history. Returns false if the history has no record.
-bool check_history(const Scenario& scenario,
-                   const History& history,
-                   Expectations& expectations,
-                   const std::function<void(const jepsen::Operation&)>& on_operation);
+    // on_operation: optional; receives each entry of the history at the end.
+    HistoryChecks(const Scenario& scenario, const History& history, Expectations& expectations, OnOperation on_operation)
+        : scenario_(scenario), history_(history), expectations_(expectations), on_operation_(std::move(on_operation)) {}
+
+    // The audit becomes the final polls.
+    void conclude() override;
+
+    // True if the scenario names an anomaly, but conclude() has found no record to check.
+    bool is_untested() const { return is_untested_; }
+
+private:
+    const Scenario& scenario_;
+    const History& history_;
+    Expectations& expectations_;
+    OnOperation on_operation_;
+    bool is_untested_ = false;
+};
 
 }  // namespace glasslog::sim

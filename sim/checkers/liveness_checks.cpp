@@ -1,7 +1,7 @@
 #include "sim/checkers/liveness_checks.hpp"
 
 #include "core/metadata/configs/configs.hpp"
-#include "sim/properties/replication/partition_available.hpp"
+#include "sim/properties/replication.hpp"
 
 #include <fmt/format.h>
 
@@ -11,9 +11,6 @@
 namespace glasslog::sim {
 namespace {
 
-const std::string quorum_available = "quorum-available";
-const std::string partitions_available = "partitions-available";
-const std::string no_stall = "no-commit-stall";
 
 constexpr Duration check_interval = Duration::milliseconds(250);
 constexpr std::int64_t election_rounds_max = 2;
@@ -31,19 +28,15 @@ Duration recovery_time_max(const broker::Config& config) {
 
 }  // namespace
 
-const std::vector<std::string>& liveness_promises() {
-    static const std::vector<std::string> names{quorum_available, partitions_available, no_stall};
-    return names;
-}
 
 LivenessChecks::LivenessChecks(const Scenario& scenario,
                                ScenarioCluster& cluster,
                                const ConditionEvaluator& conditions,
-                               Broken broken)
+                               Reporter report)
     : scenario_(scenario),
       cluster_(cluster),
       conditions_(conditions),
-      broken_(std::move(broken)),
+      report_(std::move(report)),
       config_(*broker::config_from(server_properties(scenario, scenario.brokers.front()), "")) {
     check();
 }
@@ -63,9 +56,9 @@ void LivenessChecks::check() {
     for (const Shortfall& shortfall : found) {
         const Instant since = earlier.try_emplace(shortfall, now).first->second;
         since_.emplace(shortfall, since);
-        const bool is_stall = shortfall.promise == no_stall;
+        const bool is_stall = shortfall.property == &property::no_commit_stall;
         if (now - since > (is_stall ? config_.replica_lag_max / 2 : recovery_time_max(config_)))
-            broken_(shortfall.promise, fmt::format("{} (since {})", shortfall.text, since));
+            report_(*shortfall.property, fmt::format("{} (since {})", shortfall.text, since), {.partition = shortfall.partition});
     }
 }
 
@@ -84,7 +77,7 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
     const auto controller = cluster_.controller();
     if (controller && is_linked_to_majority(*controller)) return partition_shortfalls(*controller);
     if (!can_elect_controller()) return {};
-    return {{quorum_available, "a majority of the voters is linked, but has no active controller"}};
+    return {{&property::quorum_available, "a majority of the voters is linked, but has no active controller"}};
 }
 
 // The text has the high watermark, so a stall ends when it moves.
@@ -101,10 +94,10 @@ void LivenessChecks::add_stalls(std::vector<Shortfall>& found) {
             if (!has_majority || std::max(log.high_watermark, log.log_start) >= log.log_end)
                 continue;
             found.push_back(
-                {no_stall,
+                {&property::no_commit_stall,
                  fmt::format("{}: most replicas are in sync, but the high watermark stays at {}",
                              partition,
-                             log.high_watermark)});
+                             log.high_watermark), partition});
         }
     }
 }
@@ -124,7 +117,7 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
             if (const auto text = partition_available(topology_, controller, state, leader))
-                found.push_back({partitions_available, partition + ": " + *text});
+                found.push_back({&property::partitions_available, partition + ": " + *text, partition});
         }
     });
     return found;

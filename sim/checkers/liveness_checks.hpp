@@ -1,7 +1,7 @@
 #pragma once
 
 // LivenessChecks: the cluster must work as far as the present faults allow. The Topology determines
-// what is possible; a promise is broken if the cluster has not achieved this after all its
+// what is possible; a property is violated if the cluster has not achieved this after all its
 // timeouts, and the topology has not changed meanwhile.
 
 #include "sim/checkers/condition_evaluator.hpp"
@@ -11,29 +11,30 @@
 #include <map>
 #include <string>
 #include <vector>
+#include "sim/checkers/checker.hpp"
+#include <tuple>
 
 namespace glasslog::sim {
 
-// The names of all checks.
-const std::vector<std::string>& liveness_promises();
 
-class LivenessChecks {
+class LivenessChecks final : public Checker {
 public:
-    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
-
     // Checks the cluster four times a second from now on. The scenario must have controllers.
     LivenessChecks(const Scenario& scenario,
                    ScenarioCluster& cluster,
                    const ConditionEvaluator& conditions,
-                   Broken broken);
+                   Reporter report);
 
 private:
     // What is possible, but not achieved.
     struct Shortfall {
-        std::string promise;
+        const Property* property = nullptr;
         std::string text;
+        std::string partition = {};
 
-        friend auto operator<=>(const Shortfall&, const Shortfall&) = default;
+        friend bool operator<(const Shortfall& a, const Shortfall& b) {
+            return std::tie(a.property->name, a.text) < std::tie(b.property->name, b.text);
+        }
     };
 
     void check();
@@ -48,7 +49,7 @@ private:
     const Scenario& scenario_;
     ScenarioCluster& cluster_;
     const ConditionEvaluator& conditions_;
-    Broken broken_;
+    Reporter report_;
     broker::Config config_;  // of the first broker; all servers have the same timeouts
     Topology topology_;
     std::size_t fault_count_ = 0;

@@ -4,7 +4,7 @@
 // Each read continues after the last known batch. If batches before that position have changed, it
 // reads again from the first changed one.
 
-#include "sim/properties/raft/committed_prefix.hpp"
+#include "sim/properties/quorum.hpp"
 #include "sim/world/disk/disk_image.hpp"
 
 #include <span>

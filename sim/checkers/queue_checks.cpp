@@ -2,7 +2,7 @@
 
 #include "core/metadata/configs/values.hpp"
 #include "core/protocol/batch/record_batch.hpp"
-#include "sim/properties/storage/log_files.hpp"
+#include "sim/properties/log_files.hpp"
 #include "sim/world/world.hpp"
 
 namespace glasslog::sim {

@@ -1,8 +1,8 @@
 #include "sim/checkers/quorum_checks.hpp"
 
 #include "core/metadata/image/image_records.hpp"
-#include "sim/properties/metadata/acked_topics_kept.hpp"
-#include "sim/properties/metadata/only_committed_visible.hpp"
+#include "sim/properties/controller.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -12,11 +12,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-const std::string images_match = "metadata-log-matching";
-const std::string only_committed = "only-committed-visible";
-const std::string epochs_unique = "broker-epochs";
-const std::string one_controller = "controller-exclusion";
-const std::string topics_kept = "acked-topics-kept";
 
 template <typename Map>
 bool is_unchanged(const Map& before, const Map& after) {
@@ -60,20 +55,11 @@ std::uint64_t digest_of_image(const metadata::Image& image) {
 
 }  // namespace
 
-const std::vector<std::string>& quorum_promises() {
-    static const std::vector<std::string> names = [] {
-        std::vector<std::string> all = raft_promises();
-        all.insert(all.end(),
-                   {images_match, only_committed, epochs_unique, one_controller, topics_kept});
-        return all;
-    }();
-    return names;
-}
 
-QuorumChecks::QuorumChecks(ScenarioCluster& cluster, History& history, Broken broken)
+QuorumChecks::QuorumChecks(ScenarioCluster& cluster, History& history, Reporter report)
     : cluster_(cluster),
       history_(history),
-      broken_(std::move(broken)),
+      report_(std::move(report)),
       raft_(
           cluster.world(),
           {.voters = cluster.controllers(),
@@ -85,12 +71,9 @@ QuorumChecks::QuorumChecks(ScenarioCluster& cluster, History& history, Broken br
                },
            .on_look =
                [this](NodeId node) { look_at_image(node, *cluster_.metadata(node)->image()); }},
-          [this](const std::string& promise, const std::string& text) { broken_(promise, text); }) {
+          report_) {
 }
 
-void QuorumChecks::note(const std::string& promise, const std::optional<std::string>& text) {
-    if (text) broken_(promise, *text);
-}
 
 void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
     raft_.see(node, kind);
@@ -113,19 +96,19 @@ void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
 
 void QuorumChecks::see_batch(NodeId node, const kinds::BatchAppended& batch) {
     if (batch.topic != metadata::metadata_topic) return;
-    note(one_controller,
+    report_(property::controller_exclusion,
          exclusion_.see_batch(node, batch.leader_epoch, batch.base, batch.is_control));
 }
 
 void QuorumChecks::look_at_image(NodeId node, const metadata::Image& image) {
     if (image.offset == no_offset) return;
-    note(only_committed, only_committed_visible(node, image.offset + 1, committed_end_));
+    report_(property::only_committed_visible, only_committed_visible(node, image.offset + 1, committed_end_));
     const auto [digested, is_first] = digests_.try_emplace(node);
     if (is_first || !has_same_records(digested->second.image, image))
         digested->second = {image, digest_of_image(image)};
-    note(images_match, images_.see_image(node, image.offset, digested->second.digest));
+    report_(property::metadata_log_matching, images_.see_image(node, image.offset, digested->second.digest));
     image.brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
-        note(epochs_unique,
+        report_(property::broker_epochs,
              broker_epochs_.see(image.offset, id, broker->epoch, broker->incarnation_id));
     });
 }
@@ -135,7 +118,7 @@ void QuorumChecks::conclude() {
     for (const std::string& name : cluster_.controllers()) {
         metadata::Service* const service = cluster_.metadata(*cluster_.world().find_node(name));
         if (service != nullptr)
-            note(topics_kept, acked_topics_kept(history_, name, *service->image()));
+            report_(property::acked_topics_kept, acked_topics_kept(history_, name, *service->image()));
     }
     count_lost_topics();
 }

@@ -7,35 +7,28 @@
 #include "sim/checkers/raft_checks.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/history/history.hpp"
-#include "sim/properties/metadata/broker_epochs.hpp"
-#include "sim/properties/metadata/controller_exclusion.hpp"
-#include "sim/properties/metadata/metadata_log_matching.hpp"
+#include "sim/properties/controller.hpp"
 
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// The names of all checks, without "quorum-sound", which stands for all of them.
-const std::vector<std::string>& quorum_promises();
 
-class QuorumChecks {
+class QuorumChecks final : public Checker {
 public:
-    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
-
     // history: of the clients that create topics.
-    QuorumChecks(ScenarioCluster& cluster, History& history, Broken broken);
+    QuorumChecks(ScenarioCluster& cluster, History& history, Reporter report);
 
-    // Cheap; may be called from observers.
-    void see(NodeId node, const trace::AnyKind& kind);
+    void see(NodeId node, const trace::AnyKind& kind) override;
 
     // True when all controllers run and follow one leader.
     bool has_common_leader() { return raft_.has_common_leader(); }
 
-    // Called at the end, when all nodes are idle.
-    void conclude();
+    void conclude() override;
 
 private:
     struct Member {
@@ -48,14 +41,13 @@ private:
         std::uint64_t digest = 0;
     };
 
-    void note(const std::string& promise, const std::optional<std::string>& text);
     void see_batch(NodeId node, const trace::kinds::BatchAppended& batch);
     void count_lost_topics();
     void look_at_image(NodeId node, const metadata::Image& image);
 
     ScenarioCluster& cluster_;
     History& history_;
-    Broken broken_;
+    Reporter report_;
     RaftChecks raft_;
     std::map<NodeId, Member> members_;
     std::map<NodeId, Digested> digests_;  // of the last image of each node

@@ -1,7 +1,6 @@
 #include "sim/checkers/raft_checks.hpp"
 
-#include "sim/properties/raft/eventual_leader.hpp"
-#include "sim/properties/raft/leader_completeness.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <algorithm>
 
@@ -10,13 +9,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-const std::string election_safe = "election-safety";
-const std::string one_belief = "never-two-leaders-in-same-epoch";
-const std::string voted_once = "vote-once";
-const std::string logs_match = "log-matching";
-const std::string complete = "leader-completeness";
-const std::string backed = "quorum-backed";
-const std::string leader_comes = "eventual-leader";
 
 constexpr Duration log_check_interval = Duration::milliseconds(1);  // while the log is written
 
@@ -26,31 +18,23 @@ Offset end_of(std::span<const LoggedBatch> log) {
 
 }  // namespace
 
-const std::vector<std::string>& raft_promises() {
-    static const std::vector<std::string>
-        names{election_safe, one_belief, voted_once, logs_match, complete, backed, leader_comes};
-    return names;
-}
 
-void RaftChecks::note(const std::string& promise, const std::optional<std::string>& text) {
-    if (text) broken_(promise, *text);
-}
 
 void RaftChecks::see(NodeId node, const trace::AnyKind& kind) {
     kind.match([&](const kinds::QuorumRoleChanged& e) { see_role(node, e); },
                [&](const kinds::QuorumVoteAnswered& e) {
                    if (!e.is_granted || e.is_pre_vote) return;
-                   note(voted_once, votes_.see_vote(node, e.epoch, e.candidate));
+                   report_(property::vote_once, votes_.see_vote(node, e.epoch, e.candidate));
                },
                [&](const kinds::QuorumCommitted&) { plan(node); });
 }
 
 void RaftChecks::see_role(NodeId node, const kinds::QuorumRoleChanged& role) {
-    note(one_belief, beliefs_.see_view(node, role.epoch, role.leader));
+    report_(property::never_two_leaders_in_same_epoch, beliefs_.see_view(node, role.epoch, role.leader));
     if (role.role != "leader") return;
-    note(election_safe, elections_.see_leader(node, role.epoch));
+    report_(property::election_safety, elections_.see_leader(node, role.epoch));
     // A leader's vote for itself must be durable by now; before, a power loss may lose it.
-    note(voted_once, votes_.see_vote(node, role.epoch, node));
+    report_(property::vote_once, votes_.see_vote(node, role.epoch, node));
     plan(node);
 }
 
@@ -75,7 +59,7 @@ void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     const std::size_t known = files.read(world_.disk(node), committed_);
     const std::span<const LoggedBatch> log = files.batches();
     for (const LoggedBatch& batch : log.subspan(known))
-        note(logs_match, logs_.see_copied(node, batch));
+        report_(property::log_matching, logs_.see_copied(node, batch));
     // Writes and truncations are still in progress: the files do not match the node's State yet.
     const bool is_behind =
         end_of(log) != state.log_end || (!log.empty() && log.back().epoch != state.last_epoch());
@@ -86,14 +70,14 @@ void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     }
     if (state.role == raft::Role::leader) look_at_leader(node, state, log);
     const Offset upto = std::min(state.high_watermark, end_of(log));
-    note(logs_match, committed_.commit(state.epoch, log, upto));
+    report_(property::log_matching, committed_.commit(state.epoch, log, upto));
     const auto last = std::ranges::find_if(log.rbegin(), log.rend(), [upto](const auto& batch) {
         return batch.end <= upto;
     });
     if (last == log.rend()) return;
     const auto* const same = committed_.ending_at(last->end);
     if (same != nullptr && same->batch.chain == last->chain) return;
-    note(logs_match,
+    report_(property::log_matching,
          fmt::format("the records that node {} considers committed below {} differ from those "
                      "committed there",
                      node,
@@ -105,7 +89,7 @@ void RaftChecks::look_at_leader(NodeId node,
                                 std::span<const LoggedBatch> log) {
     const Offset begin = log.empty() ? Offset(0) : log.front().base;
     if (complete_.insert(state.epoch).second)
-        note(complete, leader_completeness(state.epoch, log, begin, committed_));
+        report_(property::leader_completeness, leader_completeness(state.epoch, log, begin, committed_));
     if (!state.leading.has_committed) return;
     const LoggedBatch* const last = batch_ending_at(log, state.high_watermark);
     if (last == nullptr) return;
@@ -115,7 +99,7 @@ void RaftChecks::look_at_leader(NodeId node,
         const Backing before = backing_of(*last, history[history.size() - 2].voters);
         if (!quorum_backed(node, state.high_watermark, before)) return;
     }
-    note(backed, quorum_backed(node, state.high_watermark, backing_of(*last, state.voters())));
+    report_(property::quorum_backed, quorum_backed(node, state.high_watermark, backing_of(*last, state.voters())));
 }
 
 Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& voters) {
@@ -158,10 +142,10 @@ void RaftChecks::conclude() {
         const NodeId node = *world_.find_node(name);
         look(node);
         if (quorum_.state_of(node) == nullptr)
-            note(leader_comes,
+            report_(property::eventual_leader,
                  fmt::format("{} is not running although all faults are healed", name));
     }
-    note(leader_comes, eventual_leader(views()));
+    report_(property::eventual_leader, eventual_leader(views()));
 }
 
 }  // namespace glasslog::sim

@@ -7,12 +7,7 @@
 #include "core/raft/machine/state.hpp"
 #include "core/trace/kinds.hpp"
 #include "sim/checkers/log_on_disk.hpp"
-#include "sim/properties/metadata/never_two_leaders_in_same_epoch.hpp"
-#include "sim/properties/quorum_view.hpp"
-#include "sim/properties/raft/election_safety.hpp"
-#include "sim/properties/raft/log_matching.hpp"
-#include "sim/properties/raft/quorum_backed.hpp"
-#include "sim/properties/raft/vote_once.hpp"
+#include "sim/properties/quorum.hpp"
 #include "sim/world/world.hpp"
 
 #include <map>
@@ -20,16 +15,13 @@
 #include <set>
 #include <string>
 #include <vector>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// The names of all checks.
-const std::vector<std::string>& raft_promises();
 
 class RaftChecks {
 public:
-    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
-
     struct Quorum {
         std::vector<std::string> voters;
         std::string folder;                                        // of the log, on each disk
@@ -37,8 +29,8 @@ public:
         UniqueFunction<void(NodeId node)> on_look;  // after the log of a running node was checked
     };
 
-    RaftChecks(World& world, Quorum quorum, Broken broken)
-        : world_(world), quorum_(std::move(quorum)), broken_(std::move(broken)) {}
+    RaftChecks(World& world, Quorum quorum, Reporter report)
+        : world_(world), quorum_(std::move(quorum)), report_(std::move(report)) {}
 
     // Only for events of the nodes that have this log. Cheap; may be called from observers.
     void see(NodeId node, const trace::AnyKind& kind);
@@ -54,7 +46,6 @@ public:
 
 private:
     std::vector<ReplicaView> views();
-    void note(const std::string& promise, const std::optional<std::string>& text);
     void see_role(NodeId node, const trace::kinds::QuorumRoleChanged& role);
     void look(NodeId node);
     void look_at_log(NodeId node, const raft::State& state);
@@ -64,7 +55,7 @@ private:
 
     World& world_;
     Quorum quorum_;
-    Broken broken_;
+    Reporter report_;
     std::map<NodeId, LogOnDisk> files_;
     std::set<NodeId> planned_;
     std::set<LeaderEpoch> complete_;  // epochs whose leader was checked

@@ -5,9 +5,7 @@
 #include "core/trace/kinds/tiered.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/checkers/tiers.hpp"
-#include "sim/properties/replication/leader_candidate_complete.hpp"
-#include "sim/properties/replication/replicas_equal.hpp"
-#include "sim/properties/storage/committed_records_recovered.hpp"
+#include "sim/properties/replication.hpp"
 
 #include <fmt/format.h>
 
@@ -19,12 +17,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-const std::string committed_same = "committed-records-same";
-const std::string consumed_committed = "consumed-is-committed";
-const std::string candidates_complete = "leader-candidate-complete";
-const std::string recovered = "committed-records-recovered";
-const std::string one_leader = "one-leader-per-epoch";
-const std::string all_equal = "replicas-equal";
 
 // A write that has failed can leave complete batches in the files, which the trace does not show.
 void add_untraced_batches(ReplicaLog& log, const DiskImage& disk, const kinds::LogOpened& opened) {
@@ -57,15 +49,6 @@ bool has_role(const zookeeper::kafka::Coordination* mode,
 
 }  // namespace
 
-const std::vector<std::string>& replica_promises() {
-    static const std::vector<std::string> names{committed_same,
-                                                consumed_committed,
-                                                candidates_complete,
-                                                recovered,
-                                                one_leader,
-                                                all_equal};
-    return names;
-}
 
 ReplicaChecks::Partition& ReplicaChecks::partition(const std::string& topic, PartitionIndex index) {
     const auto [at, is_new] = partitions_.try_emplace(fmt::format("{}-{}", topic, index));
@@ -76,10 +59,12 @@ ReplicaChecks::Partition& ReplicaChecks::partition(const std::string& topic, Par
     return at->second;
 }
 
-void ReplicaChecks::note(const std::string& promise,
+void ReplicaChecks::note(const Property& property,
                          const Partition& partition,
                          const std::optional<std::string>& text) {
-    if (text) broken_(promise, fmt::format("{}-{}: {}", partition.topic, partition.index, *text));
+    if (!text) return;
+    const std::string name = fmt::format("{}-{}", partition.topic, partition.index);
+    report_(property, name + ": " + *text, {.partition = name});
 }
 
 void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -97,7 +82,7 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::LogOpened& e) {
             ReplicaLog& opened = log(node, e);
             if (!cluster_.has_damaged_server())
-                note(recovered,
+                note(property::committed_records_recovered,
                      partition(e.topic, e.partition),
                      committed_records_recovered(opened, e));
             if (e.log_end > opened.end)
@@ -117,21 +102,21 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::SegmentsCompacted& e) {
             Partition& where = partition(e.topic, e.partition);
             where.compacted_end = std::max(where.compacted_end, e.upto);
-            note(committed_same, where, where.committed.see_compacted(e.upto));
+            note(property::committed_records_same, where, where.committed.see_compacted(e.upto));
         },
         [&](const kinds::LeaderChanged& e) {
             ReplicaLog& changed = log(node, e);
             changed.leader = e.leader;
             changed.leader_epoch = e.leader_epoch;
             Partition& where = partition(e.topic, e.partition);
-            if (e.leader == node) note(one_leader, where, where.leaders.see(node, e.leader_epoch));
+            if (e.leader == node) note(property::one_leader_per_epoch, where, where.leaders.see(node, e.leader_epoch));
         },
         // A new topic with this name begins at epoch 0.
         [&](const kinds::PartitionDeleted& e) { partition(e.topic, e.partition).leaders = {}; },
         [&](const kinds::HighWatermarkMoved& e) { see_high_watermark(node, e); },
         [&](const kinds::RecordConsumed& e) {
             const Partition& where = partition(e.topic, e.partition);
-            note(consumed_committed, where, where.committed.see_consumed(e.from + e.count));
+            note(property::consumed_is_committed, where, where.committed.see_consumed(e.from + e.count));
         },
         [&](const kinds::MetadataCommitted&) { see_metadata(); });
 }
@@ -141,7 +126,7 @@ void ReplicaChecks::see_high_watermark(NodeId node, const kinds::HighWatermarkMo
     ReplicaLog& log = where.logs[node];
     const Offset before = std::exchange(log.high_watermark, moved.to);
     const Offset from = std::max(before, where.compacted_end);
-    note(committed_same, where, where.committed.see(log, from, log.leader == node));
+    note(property::committed_records_same, where, where.committed.see(log, from, log.leader == node));
     if (log.leader == node) check_candidates(where, before);
 }
 
@@ -179,7 +164,7 @@ void ReplicaChecks::check_candidates(Partition& partition, Offset from) {
         if (!is_candidate ||
             !has_role(cluster_.zookeeper_mode(node), partition.topic, partition.index))
             continue;
-        note(candidates_complete,
+        note(property::leader_candidate_complete,
              partition,
              leader_candidate_complete(cluster_.world().name_of(node),
                                        log->second,
@@ -222,7 +207,7 @@ void ReplicaChecks::conclude() {
             const auto difference =
                 replicas_equal(leader->second, log->second, partition.compacted_end);
             if (!difference) continue;
-            note(all_equal,
+            note(property::replicas_equal,
                  partition,
                  fmt::format("{} and {}: {}",
                              cluster_.world().name_of(state->leader),

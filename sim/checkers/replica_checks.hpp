@@ -4,30 +4,25 @@
 // of all brokers. Which brokers could be elected is read from the active controller.
 
 #include "sim/cluster/scenario_cluster.hpp"
-#include "sim/properties/replication/committed_records.hpp"
-#include "sim/properties/replication/one_leader_per_epoch.hpp"
+#include "sim/properties/replication.hpp"
 
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// The names of all checks, without "replication-sound", which stands for all of them.
-const std::vector<std::string>& replica_promises();
 
-class ReplicaChecks {
+class ReplicaChecks final : public Checker {
 public:
-    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
+    ReplicaChecks(ScenarioCluster& cluster, Reporter report)
+        : cluster_(cluster), report_(std::move(report)) {}
 
-    ReplicaChecks(ScenarioCluster& cluster, Broken broken)
-        : cluster_(cluster), broken_(std::move(broken)) {}
+    void see(NodeId node, const trace::AnyKind& kind) override;
 
-    void see(NodeId node, const trace::AnyKind& kind);
-
-    // Called at the end, when all nodes are idle.
-    void conclude();
+    void conclude() override;
 
     // True if all replicas of the partition, "orders-0", are open and have the same batches.
     bool are_equal(const std::string& partition) const;
@@ -51,12 +46,12 @@ private:
     void see_high_watermark(NodeId node, const trace::kinds::HighWatermarkMoved& moved);
     void see_metadata();
     void check_candidates(Partition& partition, Offset from);
-    void note(const std::string& promise,
+    void note(const Property& property,
               const Partition& partition,
               const std::optional<std::string>& text);
 
     ScenarioCluster& cluster_;
-    Broken broken_;
+    Reporter report_;
     std::map<std::string, Partition> partitions_;  // by "orders-0"
     metadata::ImagePtr image_;                     // that was checked last
     bool is_planned_ = false;

@@ -5,14 +5,7 @@
 #include "core/trace/kinds/tiered.hpp"
 #include "sim/checkers/tiers.hpp"
 #include "sim/language/parser/token_reader.hpp"
-#include "sim/properties/storage/checkpoints_complete.hpp"
-#include "sim/properties/storage/compaction_keeps_latest.hpp"
-#include "sim/properties/storage/idempotence.hpp"
-#include "sim/properties/storage/indexes_agree.hpp"
-#include "sim/properties/storage/log_intact.hpp"
-#include "sim/properties/storage/marker_outlives_data.hpp"
-#include "sim/properties/storage/producer_state_kept.hpp"
-#include "sim/properties/storage/table_matches_log.hpp"
+#include "sim/properties/storage.hpp"
 
 #include <fmt/format.h>
 
@@ -25,24 +18,8 @@ namespace {
 namespace kinds = trace::kinds;
 using storage::SegmentFile;
 
-const std::string storage_sound = "storage-sound";
-const std::string durable = "synced-is-durable";
-const std::string intact = "log-intact";
-const std::string keeps_latest = "compaction-keeps-latest";
-const std::string marker_outlives = "marker-outlives-data";
-const std::string retention_legal = "retention-legal";
-const std::string indexes = "indexes-agree";
-const std::string checkpoints = "checkpoints-complete";
-const std::string fail_stop = "failed-sync-stops";
-const std::string state_kept = "producer-state-kept";
 
-const std::string idempotence_sound = "idempotence-sound";
-const std::string no_duplicate = "no-duplicate-in-log";
-const std::string sequences = "sequence-contiguous";
-const std::string ids_unique = "producer-id-unique";
 
-const std::string table_matches = "table-matches-log";
-const std::string tiers_complete = "tiers-complete";
 
 // A setting of topics, and its name in the configuration of a broker.
 struct Limit {
@@ -105,42 +82,14 @@ std::optional<std::string> unsynced(const DiskImage& disk, const std::string& pa
 
 }  // namespace
 
-const std::vector<std::string>& storage_promises() {
-    static const std::vector<std::string> names{storage_sound,
-                                                durable,
-                                                intact,
-                                                keeps_latest,
-                                                marker_outlives,
-                                                retention_legal,
-                                                indexes,
-                                                checkpoints,
-                                                fail_stop,
-                                                state_kept,
-                                                idempotence_sound,
-                                                no_duplicate,
-                                                sequences,
-                                                ids_unique,
-                                                table_matches,
-                                                tiers_complete};
-    return names;
+
+void StorageChecks::note(const Property& property, const Place& where, const std::optional<std::string>& text) {
+    if (text) report_(property, where.text + ": " + *text, where.affected);
 }
 
-void StorageChecks::note(const std::string& promise,
-                         const std::string& subject,
-                         const std::optional<std::string>& text) {
-    if (!text) return;
-    broken_(promise, fmt::format("{}: {}", subject, *text));
-    if (promise == table_matches || promise == tiers_complete) return;
-    const bool is_of_producers =
-        promise == no_duplicate || promise == sequences || promise == ids_unique;
-    broken_(is_of_producers ? idempotence_sound : storage_sound,
-            fmt::format("{}: {}: {}", promise, subject, *text));
-}
-
-std::string StorageChecks::subject(NodeId node, const Partition& where) const {
-    return fmt::format("{} on {}",
-                       storage::partition_directory_name(where.name),
-                       world_.name_of(node));
+StorageChecks::Place StorageChecks::place(NodeId node, const Partition& where) const {
+    const std::string name = storage::partition_directory_name(where.name);
+    return {name + " on " + world_.name_of(node), {.partition = name}};
 }
 
 StorageChecks::Partition& StorageChecks::partition(const storage::PartitionName& name) {
@@ -225,8 +174,8 @@ void StorageChecks::check_store(const Partition& where, Offset start) {
     const Offset end =
         std::max(leader->second.local_start, first_local_offset(world_.disk(where.leader), name));
     if (const auto missing = missing_in_store(world_, name, where.log.from(start), end)) {
-        note(tiers_complete,
-             subject(where.leader, where),
+        note(property::tiers_complete,
+             place(where.leader, where),
              fmt::format("offset {} is neither on the disk nor in the store", *missing));
     }
 }
@@ -243,8 +192,8 @@ void StorageChecks::check_tiered_retention(NodeId node, const Partition& where, 
         if (batch.facts.base_offset >= where.log_start) break;
         const auto age_ms = wall_ms(world_.now()) - batch.facts.max_timestamp.milliseconds();
         if (age_ms >= retention_ms) continue;
-        return note(tiers_complete,
-                    subject(node, where),
+        return note(property::tiers_complete,
+                    place(node, where),
                     fmt::format("offset {} is deleted after {} ms, and only {} bytes are left",
                                 batch.facts.base_offset,
                                 age_ms,
@@ -252,39 +201,39 @@ void StorageChecks::check_tiered_retention(NodeId node, const Partition& where, 
     }
 }
 
-// S4, S9: the files as the last process has left them.
+// Checks the files as the last process has left them.
 void StorageChecks::see_start(NodeId node) {
     const DiskImage& disk = world_.disk(node);
-    note(checkpoints, world_.name_of(node), checkpoints_complete(disk));
+    note(property::checkpoints_complete, {world_.name_of(node)}, checkpoints_complete(disk));
     const bool is_clean = disk.find("data/.kafka_cleanshutdown").has_value();
     for (const auto& [name, where] : partitions_) {
         const auto replica = where.replicas.find(node);
         if (replica == where.replicas.end()) continue;
         const Offset point = saved_offset(disk, "recovery-point", name);
         if (point > replica->second.synced_max) {
-            note(durable,
-                 subject(node, where),
+            note(property::synced_is_durable,
+                 place(node, where),
                  fmt::format("the saved recovery point is {}, but the log was only synced up to {}",
                              point,
                              replica->second.synced_max));
         }
         if (!is_clean) continue;
         for (const Offset base : bases_in(disk, folder(node, where), SegmentFile::log))
-            note(durable,
-                 subject(node, where),
+            note(property::synced_is_durable,
+                 place(node, where),
                  unsynced(disk, FileSegment{folder(node, where), base, ""}.path(SegmentFile::log)));
     }
 }
 
-// S1. A crash during a truncation can remove synced records above the high watermark.
+// A crash during a truncation can remove synced records above the high watermark.
 void StorageChecks::see_opened(NodeId node, Partition& where, Offset log_end) {
     Replica& replica = where.replicas[node];
-    const Offset promised = std::min(replica.synced, replica.high_watermark);
-    if (log_end < promised) {
-        note(durable,
-             subject(node, where),
+    const Offset kept = std::min(replica.synced, replica.high_watermark);
+    if (log_end < kept) {
+        note(property::synced_is_durable,
+             place(node, where),
              fmt::format("the log was synced and committed up to {}, but ends at {}",
-                         promised,
+                         kept,
                          log_end));
     }
     replica = {true, Offset(0), log_end, std::max(replica.synced_max, log_end), std::nullopt};
@@ -298,12 +247,11 @@ void StorageChecks::see_appended(Partition& where, const kinds::BatchAppended& b
     if (is_new_epoch || scenario_.brokers.size() == 1) where.log.cut_to(batch.base);
 }
 
-// S11.
 void StorageChecks::see_synced(NodeId node, Partition& where, Offset upto) {
     Replica& replica = where.replicas[node];
     if (replica.failed && upto > *replica.failed) {
-        note(fail_stop,
-             subject(node, where),
+        note(property::failed_sync_stops,
+             place(node, where),
              fmt::format(
                  "a sync of segment {} has failed, but the log then counts as synced up to {}",
                  *replica.failed,
@@ -325,14 +273,14 @@ void StorageChecks::see_failure(NodeId node, const kinds::DiskFailed& failure) {
     }
 }
 
-// S7. Scenarios do not send DeleteRecords. The size of a log is not compared with retention.bytes.
+// Scenarios do not send DeleteRecords. The size of a log is not compared with retention.bytes.
 void StorageChecks::see_log_start(NodeId node, Partition& where, Offset start) {
     where.replicas[node].log_start = start;
     const Offset before = std::exchange(where.log_start, std::max(where.log_start, start));
     if (start <= before || where.name.topic == "__cluster_metadata") return;
     if (start > where.log.end()) {
-        note(retention_legal,
-             subject(node, where),
+        note(property::retention_legal,
+             place(node, where),
              fmt::format("the log starts at {}, but is only committed up to {}",
                          start,
                          where.log.end()));
@@ -345,8 +293,8 @@ void StorageChecks::see_log_start(NodeId node, Partition& where, Offset start) {
         if (batch.facts.base_offset >= start) break;
         const std::int64_t age_ms = now_ms - batch.facts.max_timestamp.milliseconds();
         if (age_ms >= retention_ms) continue;
-        return note(retention_legal,
-                    subject(node, where),
+        return note(property::retention_legal,
+                    place(node, where),
                     fmt::format("offset {} is deleted after {} ms, but retention.ms is {}",
                                 batch.facts.base_offset,
                                 age_ms,
@@ -365,11 +313,11 @@ void StorageChecks::see_swap(NodeId node, Partition& where, const kinds::Segment
                                    SegmentFile::offset_index,
                                    SegmentFile::time_index,
                                    SegmentFile::txn_index})
-        note(durable, subject(node, where), unsynced(disk, segments.back().path(kind)));
+        note(property::synced_is_durable, place(node, where), unsynced(disk, segments.back().path(kind)));
     const Offset committed_end = inspect(node, where, std::move(segments), swap.upto);
     if (committed_end == swap.upto) return;
-    note(keeps_latest,
-         subject(node, where),
+    note(property::compaction_keeps_latest,
+         place(node, where),
          fmt::format("compacted up to {}, but only committed up to {}", swap.upto, committed_end));
 }
 
@@ -398,16 +346,16 @@ Offset StorageChecks::inspect(NodeId node,
                              where.compacted_end,
                              world_.now(),
                              lowest(scenario_, where.name.topic, delete_retention)};
-    const std::string who = subject(node, where);
-    note(intact, who, log_intact(files));
-    note(keeps_latest, who, compaction_keeps_latest(files));
-    note(keeps_latest, who, horizons_late_enough(files));
+    const Place who = place(node, where);
+    note(property::log_intact, who, log_intact(files));
+    note(property::compaction_keeps_latest, who, compaction_keeps_latest(files));
+    note(property::compaction_keeps_latest, who, horizons_late_enough(files));
     const Offset clean_end = saved_offset(world_.disk(node), "cleaner", where.name);
-    note(keeps_latest, who, clean_keys_unique(files, clean_end));
-    note(marker_outlives, who, marker_outlives_data(files));
-    note(indexes, who, indexes_agree(files, world_.disk(node)));
-    note(state_kept, who, last_batches_kept(files));
-    note(state_kept, who, snapshot_is_a_fold(files, world_.disk(node)));
+    note(property::compaction_keeps_latest, who, clean_keys_unique(files, clean_end));
+    note(property::marker_outlives_data, who, marker_outlives_data(files));
+    note(property::indexes_agree, who, indexes_agree(files, world_.disk(node)));
+    note(property::producer_state_kept, who, last_batches_kept(files));
+    note(property::producer_state_kept, who, snapshot_is_a_fold(files, world_.disk(node)));
     return agreed;
 }
 
@@ -437,9 +385,10 @@ void StorageChecks::conclude_producers() {
     for (const auto& [name, where] : partitions_) {
         if (name.topic.starts_with("__")) continue;
         const std::string text = storage::partition_directory_name(name);
-        note(no_duplicate, text, no_duplicate_record(where.log));
-        note(sequences, text, sequences_contiguous(where.log));
-        note(ids_unique, text, ids.see(where.log));
+ const Place whole{text, {.partition = text}};
+        note(property::no_duplicate_in_log, whole, no_duplicate_record(where.log));
+        note(property::sequence_contiguous, whole, sequences_contiguous(where.log));
+        note(property::producer_id_unique, whole, ids.see(where.log));
     }
 }
 
@@ -457,8 +406,8 @@ void StorageChecks::conclude_tables() {
                 std::ranges::any_of(where.log.batches(), &CommittedBatch::is_aborted);
             if (reads_aborted) continue;
             const auto table = consumer->second.tables.find({name.topic, name.index});
-            note(table_matches,
-                 fmt::format("{} at {}", storage::partition_directory_name(name), load.client),
+            const std::string text = storage::partition_directory_name(name);
+note(property::table_matches_log, {text + " at " + load.client, {.partition = text, .client = load.client}},
                  table_matches_log(
                      table == consumer->second.tables.end() ? KeyTable() : table->second,
                      where.log));

@@ -8,30 +8,26 @@
 #include "core/trace/kinds/compaction.hpp"
 #include "sim/history/history.hpp"
 #include "sim/language/scenario.hpp"
-#include "sim/properties/storage/uncompacted_log.hpp"
+#include "sim/properties/uncompacted_log.hpp"
 #include "sim/world/world.hpp"
 
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// The names of all checks, with "storage-sound" and "idempotence-sound", which stand for several.
-const std::vector<std::string>& storage_promises();
 
-class StorageChecks {
+class StorageChecks final : public Checker {
 public:
-    using Broken = UniqueFunction<void(const std::string& promise, const std::string& text)>;
+    StorageChecks(const Scenario& scenario, World& world, const History& history, Reporter report)
+        : scenario_(scenario), world_(world), history_(history), report_(std::move(report)) {}
 
-    StorageChecks(const Scenario& scenario, World& world, const History& history, Broken broken)
-        : scenario_(scenario), world_(world), history_(history), broken_(std::move(broken)) {}
+    void see(NodeId node, const trace::AnyKind& kind) override;
 
-    void see(NodeId node, const trace::AnyKind& kind);
-
-    // Called at the end, when all nodes are idle.
-    void conclude();
+    void conclude() override;
 
 private:
     struct Replica {
@@ -55,6 +51,12 @@ private:
         std::map<NodeId, Replica> replicas;
     };
 
+    // Where a violation is found.
+    struct Place {
+        std::string text;  // "orders-0 on b1"
+        Affected affected = {};
+    };
+
     Partition& partition(const storage::PartitionName& name);
     void see_start(NodeId node);
     void see_opened(NodeId node, Partition& where, Offset log_end);
@@ -73,16 +75,14 @@ private:
                    Offset end);
     void conclude_producers();
     void conclude_tables();
-    void note(const std::string& promise,
-              const std::string& subject,
-              const std::optional<std::string>& text);
+    void note(const Property& property, const Place& where, const std::optional<std::string>& text);
     std::string folder(NodeId node, const Partition& where) const;
-    std::string subject(NodeId node, const Partition& where) const;
+    Place place(NodeId node, const Partition& where) const;
 
     const Scenario& scenario_;
     World& world_;
     const History& history_;
-    Broken broken_;
+    Reporter report_;
     std::map<storage::PartitionName, Partition> partitions_;
 };
 

@@ -3,7 +3,7 @@
 // Reads the simulated store and disks for the promise "tiers-complete" and for conditions
 // (docs/reference/scenario-clusters.md). A partition is named like "orders-0".
 
-#include "sim/properties/storage/uncompacted_log.hpp"
+#include "sim/properties/uncompacted_log.hpp"
 #include "sim/world/world.hpp"
 
 #include <optional>

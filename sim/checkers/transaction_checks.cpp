@@ -4,9 +4,7 @@
 #include "core/coordinator/transaction/machine/log_format.hpp"
 #include "core/trace/kinds/markers.hpp"
 #include "core/trace/kinds/tiered.hpp"
-#include "sim/properties/transactions/history_checks.hpp"
-#include "sim/properties/transactions/last_stable_offset.hpp"
-#include "sim/properties/transactions/markers.hpp"
+#include "sim/properties/transactions.hpp"
 
 #include <fmt/format.h>
 
@@ -14,33 +12,12 @@
 
 namespace glasslog::sim {
 
-const std::vector<std::string>& transaction_promises() {
-    static const std::vector<std::string> names{"transactions-sound",
-                                                "all-or-nothing",
-                                                "no-aborted-read",
-                                                "no-precommitted-read",
-                                                "marker-matches-decision",
-                                                "last-stable-offset-exact",
-                                                "no-hanging-transaction",
-                                                "zombie-fenced",
-                                                "decision-durable",
-                                                "exactly-once",
-                                                "coordinator-fenced",
-                                                "no-circular-read",
-                                                "added-before-data"};
-    return names;
-}
 
-void TransactionChecks::note(const std::string& promise, const std::optional<std::string>& text) {
-    if (!text) return;
-    broken_(promise, *text);
-    broken_(transaction_promises().front(), fmt::format("{}: {}", promise, *text));
-}
 
-void TransactionChecks::note(const std::string& promise,
+void TransactionChecks::note(const Property& property,
                              const Partition& where,
                              const std::optional<std::string>& text) {
-    if (text) note(promise, fmt::format("{}: {}", where.name.text(), *text));
+    if (text) report_(property, where.name.text() + ": " + *text, {.partition = where.name.text()});
 }
 
 TransactionChecks::Partition& TransactionChecks::partition(const TopicPartition& name) {
@@ -69,7 +46,7 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
             of(e).replicas[node].held_at = e.is_held ? std::optional(e.to) : std::nullopt;
         },
         [&](const kinds::MarkerAppended& e) {
-            note("decision-durable", of(e), marker_is_decided(producers_[e.producer_id], e));
+            note(property::decision_durable, of(e), marker_is_decided(producers_[e.producer_id], e));
         });
 }
 
@@ -94,35 +71,35 @@ void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset
 void TransactionChecks::see_states(const CommittedBatch& batch) {
     coordinator::transaction::Transactions states;
     const auto applied = apply_batch(*protocol::BatchView::read(batch.bytes.view()), states);
-    if (!applied) note("decision-durable", "__transaction_state: " + applied.error().text());
+    if (!applied) report_(property::decision_durable, "__transaction_state: " + applied.error().text());
     for (const auto& [id, state] : states) {
         // The completion of a transaction that has used the last epoch has the next producer id.
         if (state.previous_id != state.producer.id && producers_.contains(state.previous_id))
             producers_[state.previous_id].advance(state);
         ProducerLedger& producer = producers_[state.producer.id];
         producer.transactional_id = id;
-        note("decision-durable", decision_is_kept(producer, state));
+        report_(property::decision_durable, decision_is_kept(producer, state));
         producer.advance(state);
     }
 }
 
 void TransactionChecks::see_batch(Partition& where, const log::BatchFacts& facts) {
     const ProducerLedger& producer = producers_[facts.producer_id];
-    note("added-before-data", where, added_before_data(producer, where.name, facts));
+    note(property::added_before_data, where, added_before_data(producer, where.name, facts));
     const OpenTransaction begun{facts.base_offset, producer.number};
     const OpenTransaction& open =
         where.ledger.open.try_emplace(facts.producer_id, begun).first->second;
-    note("marker-matches-decision", where, marker_precedes_next(producer, open, facts));
+    note(property::marker_matches_decision, where, marker_precedes_next(producer, open, facts));
 }
 
 void TransactionChecks::see_marker(Partition& where, const log::BatchFacts& facts) {
     const auto ended = where.ledger.open.extract(facts.producer_id);
     if (!ended.empty()) {
-        note("marker-matches-decision",
+        note(property::marker_matches_decision,
              where,
              marker_matches_decision(producers_[facts.producer_id], ended.mapped(), facts));
     }
-    note("coordinator-fenced", where, coordinator_fenced(where.ledger, facts));
+    note(property::coordinator_fenced, where, coordinator_fenced(where.ledger, facts));
     where.ledger.coordinator_epochs[facts.producer_id] = facts.marker->coordinator_epoch;
 
     GroupHistory& groups = conditions_.group_history();
@@ -142,44 +119,45 @@ void TransactionChecks::check_stable_offsets(Partition& where) {
         const StableOffsets reported{replica.log_start,
                                      replica.held_at.value_or(replica.high_watermark),
                                      replica.high_watermark};
-        note("last-stable-offset-exact",
+        note(property::last_stable_offset_exact,
              where,
              last_stable_offset_exact(producers_, where.ledger, reported));
     }
 }
 
 void TransactionChecks::see_history() {
-    note("no-precommitted-read", history_.transactions().precommitted_read());
-    note("no-aborted-read", history_.transactions().aborted_read());
+    report_(property::no_precommitted_read, history_.transactions().precommitted_read());
+    report_(property::no_aborted_read, history_.transactions().aborted_read());
 }
 
-std::optional<std::string> TransactionChecks::unfinished() const {
+std::optional<Evidence> TransactionChecks::unfinished() const {
+    const auto in = [](const TopicPartition& name, const std::string& text) {
+        return Evidence{name.text() + ": " + text, {.partition = name.text()}};
+    };
     for (const auto& [name, one] : partitions_) {
-        if (auto text = no_hanging_transaction(producers_, one.ledger))
-            return fmt::format("{}: {}", name.text(), *text);
+        if (const auto text = no_hanging_transaction(producers_, one.ledger)) return in(name, *text);
         // The ledger has every marker that was committed, also one that an unclean election lost.
         for (const auto& [node, replica] : one.replicas) {
             if (!replica.is_leader || !replica.held_at) continue;
-            return fmt::format("{}: the last stable offset of the leader stays at {}",
-                               name.text(),
-                               *replica.held_at);
+            return in(name, fmt::format("the last stable offset of the leader stays at {}", *replica.held_at));
         }
     }
-    return no_hanging_transaction(producers_);
+    if (const auto text = no_hanging_transaction(producers_)) return Evidence{*text};
+    return std::nullopt;
 }
 
 void TransactionChecks::check_hanging() {
-    note("no-hanging-transaction", unfinished());
+    report_(property::no_hanging_transaction, unfinished());
 }
 
 void TransactionChecks::conclude() {
+    if (!history_.is_audited()) return;
     GroupPositions committed;
     for (const auto& [id, group] : conditions_.group_history().groups()) {
         for (const auto& [name, one] : partitions_)
             committed[{id, name}] = group.newest().committed(name.text());
     }
-    for (const BrokenPromise& broken : check_transactions(history_, committed))
-        note(broken.promise, broken.text);
+    check_transactions(history_, committed, report_);
 }
 
 }  // namespace glasslog::sim

@@ -4,8 +4,8 @@
 // end. It reads each batch from a broker's disk when it is committed.
 
 #include "sim/checkers/condition_evaluator.hpp"
-#include "sim/properties/storage/uncompacted_log.hpp"
-#include "sim/properties/transactions/ledger.hpp"
+#include "sim/properties/uncompacted_log.hpp"
+#include "sim/properties/transactions.hpp"
 #include "sim/world/world.hpp"
 
 #include <functional>
@@ -13,35 +13,30 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// "transactions-sound", and the promises that it stands for.
-const std::vector<std::string>& transaction_promises();
 
-class TransactionChecks {
+class TransactionChecks final : public Checker {
 public:
-    using Broken = std::function<void(const std::string& promise, const std::string& text)>;
-
     TransactionChecks(World& world,
                       const History& history,
                       ConditionEvaluator& conditions,
-                      Broken broken)
-        : world_(world), history_(history), conditions_(conditions), broken_(std::move(broken)) {}
+                      Reporter report)
+        : world_(world), history_(history), conditions_(conditions), report_(std::move(report)) {}
 
-    void see(NodeId node, const trace::AnyKind& kind);
+    void see(NodeId node, const trace::AnyKind& kind) override;
 
-    // Called after each change of the History.
-    void see_history();
+    void see_history() override;
 
     // Describes a transaction that has not ended everywhere; empty if all have ended.
-    std::optional<std::string> unfinished() const;
+    std::optional<Evidence> unfinished() const;
 
     // Called once, when all transactions have had enough time to end.
     void check_hanging();
 
-    // Called once, after the audit.
-    void conclude();
+    void conclude() override;
 
 private:
     // The last values of a replica in the trace.
@@ -61,8 +56,7 @@ private:
     };
 
     Partition& partition(const TopicPartition& name);
-    void note(const std::string& promise, const std::optional<std::string>& text);
-    void note(const std::string& promise,
+    void note(const Property& property,
               const Partition& where,
               const std::optional<std::string>& text);
     void see_high_watermark(NodeId node, Partition& where, Offset to);
@@ -74,7 +68,7 @@ private:
     World& world_;
     const History& history_;
     ConditionEvaluator& conditions_;
-    Broken broken_;
+    Reporter report_;
     ProducerLedgers producers_;
     std::map<TopicPartition, Partition> partitions_;
 };

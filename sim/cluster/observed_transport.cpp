@@ -73,7 +73,7 @@ private:
         constexpr zookeeper::Error session_moved{-118};
         if (reply->error == session_moved && std::exchange(has_moved_, true))
             owner_.checks_.report(
-                zk::Theorem::ensemble_serves,
+                property::ensemble_serves,
                 "a connection stays open, and rejects write after write with SessionMoved");
     }
 

@@ -2,7 +2,7 @@
 
 // The lines that the scripts of Raft and of partitions have in common.
 
-#include "sim/properties/theorem_name.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,5 @@
 #include "sim/history/share_history.hpp"
+#include "sim/specification/groups.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -24,24 +25,11 @@ constexpr auto any_value = [](const auto& /*value*/) { return true; };
 
 }  // namespace
 
-const std::vector<std::string>& queue_promises() {
-    static const std::vector<std::string> names{"one-lock-holder",
-                                                "accepted-stays",
-                                                "delivery-limit",
-                                                "no-record-passed",
-                                                "queue-drains",
-                                                "dead-letters-exact"};
-    return names;
-}
 
-const std::vector<std::string>& work_promises() {
-    static const std::vector<std::string> names{"worked-once", "worked-in-order"};
-    return names;
-}
 
-void ShareHistory::watch(std::int64_t delivery_count_max, Broken broken) {
+void ShareHistory::watch(std::int64_t delivery_count_max, Reporter report) {
     delivery_count_max_ = delivery_count_max;
-    broken_ = std::move(broken);
+    report_ = std::move(report);
 }
 
 bool ShareHistory::see(NodeId node, const trace::AnyKind& kind) {
@@ -70,11 +58,7 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     const auto locks = leader.locks.within(range);
     for (const auto& [part, holder] : locks) {
         if (change.member.empty() || change.member == holder) continue;
-        broken_("one-lock-holder",
-                fmt::format("{}: record {} is locked for one member, and {} by another",
-                            name,
-                            part.first,
-                            change.state));
+        note(property::one_lock_holder, name, part.first, fmt::format("is locked for one member, and {} by another", change.state));
     }
     queue.start = std::max(queue.start, change.start);
     leader.locks.erase(range);
@@ -91,19 +75,15 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     group.counts["deliveries"] += range.count();
     if (change.deliveries > 1) group.counts["redeliveries"] += range.count();
     if (change.deliveries > delivery_count_max_) {
-        broken_("delivery-limit",
-                fmt::format("{}: record {} is delivered {} times; the limit is {}",
-                            name,
-                            range.first,
+        note(property::delivery_limit,
+                name, range.first, fmt::format("is delivered {} times; the limit is {}",
                             change.deliveries,
                             delivery_count_max_));
     }
     for (const auto& [part, epoch] : queue.confirmed.within(range)) {
         if (leader.epoch >= epoch)
-            broken_("accepted-stays",
-                    fmt::format("{}: record {} is delivered again after its end was confirmed",
-                                name,
-                                part.first));
+            note(property::accepted_stays,
+                    name, part.first, "is delivered again after its end was confirmed");
     }
 }
 
@@ -123,14 +103,18 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     ++processed_count_;
     if (!queue.processed.insert(work.offset).second) {
         ++group.counts["worked-twice"];
-        broken_("worked-once",
-                fmt::format("{}: record {} is processed a second time", name, work.offset));
+        note(property::worked_once,
+                name, work.offset, "is processed a second time");
     } else if (const Offset highest = *queue.processed.rbegin(); highest > work.offset) {
         ++group.counts["overtaken"];
-        broken_(
-            "worked-in-order",
-            fmt::format("{}: record {} is processed after record {}", name, work.offset, highest));
+        note(
+            property::worked_in_order,
+            name, work.offset, fmt::format("is processed after record {}", highest));
     }
+}
+
+void ShareHistory::note(const Property& property, const std::string& queue, Offset record, std::string_view what) const {
+    report_(property, fmt::format("{}: record {} {}", queue, record, what), {.partition = queue, .offset = record});
 }
 
 void ShareHistory::check_passed(const std::string& name, const Queue& queue) const {
@@ -141,11 +125,10 @@ void ShareHistory::check_passed(const std::string& name, const Queue& queue) con
         if (range.first == next) next = range.last + 1;
     }
     if (next < queue.start)
-        broken_("no-record-passed",
+        report_(property::no_record_passed,
                 fmt::format("{}: the start offset is {}, but record {} was never finished",
                             name,
-                            queue.start,
-                            next));
+                            queue.start, next), {.partition = name, .offset = next});
 }
 
 void ShareHistory::conclude() const {
@@ -166,7 +149,7 @@ void ShareHistory::check_letters(const std::string& name,
                                  const Queue& queue,
                                  const std::set<Offset>& letters) const {
     const auto report = [&](Offset offset, std::string_view what) {
-        broken_("dead-letters-exact", fmt::format("{}: record {} {}", name, offset, what));
+        note(property::dead_letters_exact, name, offset, what);
     };
     for (const auto& [last, piece] : queue.given_up.pieces()) {
         for (Offset at = piece.range.first; at <= last; at = at + 1) {

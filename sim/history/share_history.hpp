@@ -1,18 +1,7 @@
 #pragma once
 
-// ShareHistory: what leaders and workers have reported about the records of share groups. It checks
-// these promises, together "queues-sound":
-//
-//   one-lock-holder       a leader locks a record for one member, and only that one acknowledges it
-//   accepted-stays        a record is not delivered after its acceptance or rejection was
-//                         confirmed, except by a former leader that has missed its successor
-//   delivery-limit        no record has a higher delivery count than the limit
-//   no-record-passed      the start offset passes only finished records
-//   queue-drains          after the faults, a group with a member finishes all records
-//   dead-letters-exact    each record that went from archiving to archived has a dead letter, and
-//                         no record with one is accepted
-//
-// The promises "worked-once" and "worked-in-order" also depend on the workers.
+// ShareHistory: what leaders and workers have reported about the records of share groups. It also
+// decides their properties, which sim/specification/groups.hpp states.
 
 #include "core/client/cluster_view.hpp"
 #include "core/coordinator/share/machine/progress.hpp"
@@ -22,22 +11,20 @@
 
 #include <functional>
 #include <set>
+#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
 
-const std::vector<std::string>& queue_promises();
-const std::vector<std::string>& work_promises();
 
 class ShareHistory {
 public:
-    using Broken = std::function<void(const std::string& promise, const std::string& text)>;
     using EndOf = std::function<Offset(const std::string& partition)>;
 
     void add_queue(const std::string& group, const client::TopicPartition& partition) {
         groups_[group].queues.try_emplace(partition.text());
     }
 
-    void watch(std::int64_t delivery_count_max, Broken broken);
+    void watch(std::int64_t delivery_count_max, Reporter report);
 
     // Returns true if the event concerns a share group.
     bool see(NodeId node, const trace::AnyKind& kind);
@@ -90,7 +77,9 @@ private:
 
     void see_change(NodeId node, const trace::kinds::ShareChanged& change);
     void see_work(const trace::kinds::WorkReported& work);
-    void check_passed(const std::string& name, const Queue& queue) const;
+    // Reports that a record of a queue violates a property. what: "is processed a second time".
+ void note(const Property& property, const std::string& queue, Offset record, std::string_view what) const;
+ void check_passed(const std::string& name, const Queue& queue) const;
     void check_letters(const std::string& name,
                        const Queue& queue,
                        const std::set<Offset>& letters) const;
@@ -98,7 +87,7 @@ private:
     std::map<std::string, Group> groups_;
     std::int64_t delivery_count_max_ = 0;
     std::int64_t processed_count_ = 0;
-    Broken broken_;
+    Reporter report_;
 };
 
 }  // namespace glasslog::sim

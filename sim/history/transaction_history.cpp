@@ -79,19 +79,19 @@ void TransactionHistory::received(const Receipt& receipt) {
     transaction->isolated_reader = receipt.consumer;
     check_aborted(receipt.producer, *transaction);
     if (transaction->outcome != TransactionOutcome::open || precommitted_read_) return;
-    precommitted_read_ = fmt::format("{} received record {} of {} before a commit was requested",
+    precommitted_read_ = Evidence{fmt::format("{} received record {} of {} before a commit was requested",
                                      receipt.consumer,
                                      receipt.number,
-                                     receipt.producer);
+                                     receipt.producer), {.client = receipt.consumer}};
 }
 
 void TransactionHistory::check_aborted(const std::string& name,
                                        const ClientTransaction& transaction) {
     if (transaction.outcome != TransactionOutcome::aborted) return;
     if (transaction.isolated_reader.empty() || aborted_read_) return;
-    aborted_read_ = fmt::format("{} is aborted, but {} received it with read_committed",
+    aborted_read_ = Evidence{fmt::format("{} is aborted, but {} received it with read_committed",
                                 transaction_text(name, transaction),
-                                transaction.isolated_reader);
+                                transaction.isolated_reader), {.client = transaction.isolated_reader}};
 }
 
 const ClientTransaction* TransactionHistory::find(const std::string& name,

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
 
@@ -90,9 +91,9 @@ public:
     std::int64_t aborted_received(const std::string& consumer) const;
 
     // The first violations of "no-precommitted-read" and "no-aborted-read".
-    const std::optional<std::string>& precommitted_read() const { return precommitted_read_; }
+    const std::optional<Evidence>& precommitted_read() const { return precommitted_read_; }
 
-    const std::optional<std::string>& aborted_read() const { return aborted_read_; }
+    const std::optional<Evidence>& aborted_read() const { return aborted_read_; }
 
     const std::map<std::string, TransactionalClient>& clients() const { return clients_; }
 
@@ -103,8 +104,8 @@ private:
 
     std::map<std::string, TransactionalClient> clients_;
     std::uint64_t moment_ = 0;
-    std::optional<std::string> precommitted_read_;
-    std::optional<std::string> aborted_read_;
+    std::optional<Evidence> precommitted_read_;
+    std::optional<Evidence> aborted_read_;
     UniqueFunction<void()> changed_ = [] {};
 };
 

@@ -7,10 +7,7 @@
 
 namespace glasslog::sim {
 
-// The name of the Always that the line `history kafka` stands for.
-inline constexpr const char* history_promise = "history";
-
-// A check of the whole run: "acked-records-kept", …; see sim/properties.
+// A check of the whole run: "acked-records-kept", …; see sim/specification.
 struct Always {
     std::string name;
     TextPlace place;

@@ -35,7 +35,7 @@ std::string report_text(const RunReport& report) {
         out += fmt::format("  also: {}\n", report.problems[i]);
     for (const Violation& violation : report.violations) {
         if (!violation.is_expected) continue;
-        out += fmt::format("  violated, as expected: {}: {}\n", violation.promise, violation.text);
+        out += fmt::format("  violated, as expected: {}: {}\n", violation.name, violation.text());
     }
     for (const Mark& mark : report.marks)
         out += fmt::format("  sometimes {}: {}reached\n", mark.text, mark.is_reached ? "" : "not ");
@@ -73,10 +73,11 @@ std::string report_json(const RunReport& report) {
     out += "],\"violations\":[";
     for (std::size_t i = 0; i < report.violations.size(); ++i) {
         const Violation& violation = report.violations[i];
-        out += fmt::format("{}{{\"promise\":{},\"text\":{},\"at_ns\":{}}}",
+        // Scripts that were written for older versions read the name under another key.
+        out += fmt::format("{0}{{\"property\":{1},\"promise\":{1},\"text\":{2},\"at_ns\":{3}}}",
                            i > 0 ? "," : "",
-                           json_string(violation.promise),
-                           json_string(violation.text),
+                           json_string(violation.name),
+                           json_string(violation.text()),
                            violation.at.nanoseconds());
     }
     out += "],\"sometimes\":[";

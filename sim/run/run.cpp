@@ -3,18 +3,9 @@
 #include "core/base/check.hpp"
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/writer.hpp"
-#include "sim/checkers/access_checks.hpp"
 #include "sim/checkers/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
-#include "sim/checkers/group_checks.hpp"
-#include "sim/checkers/history_check.hpp"
-#include "sim/checkers/liveness_checks.hpp"
 #include "sim/checkers/queue_checks.hpp"
-#include "sim/checkers/quorum_checks.hpp"
-#include "sim/checkers/replica_checks.hpp"
-#include "sim/checkers/storage_checks.hpp"
-#include "sim/checkers/transaction_checks.hpp"
-#include "sim/checkers/zookeeper/zookeeper_checks.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/run/marks.hpp"
 #include "sim/run/step_runner.hpp"
@@ -26,6 +17,7 @@
 #include <algorithm>
 #include <list>
 #include <utility>
+#include "sim/checkers/checkers.hpp"
 
 namespace glasslog::sim {
 
@@ -36,41 +28,16 @@ struct Run::Parts {
           options(std::move(options_given)),
           conditions(history),
           cluster(scenario, seed, history, conditions.ensemble_history(), options.choose),
-          expectations(scenario, history),
+          expectations(scenario),
           steps(scenario, cluster, conditions, expectations) {
-        const auto broken = [this](const std::string& promise, const std::string& text) {
-            expectations.see_broken(promise, text);
-        };
         conditions.measure_in(cluster.world());
         add_applications();
-        watch_workers(scenario, conditions.share_history(), broken);
-        if (!conditions.group_history().groups().empty()) group_checks.emplace(conditions, broken);
-        if (history.has_transactions())
-            transaction_checks.emplace(cluster.world(), history, conditions, broken);
-        const auto is_named = [this](const std::string& one) { return expectations.is_named(one); };
-        if (std::ranges::any_of(storage_promises(), is_named))
-            storage_checks.emplace(scenario, cluster.world(), history, broken);
-        if (wants_zookeeper_checks(scenario, expectations))
-            zookeeper_checks.emplace(scenario,
-                                     cluster,
-                                     history,
-                                     conditions.ensemble_history(),
-                                     expectations);
-        const bool has_replica_promise = is_named("replication-sound") ||
-                                         !scenario.eventually.empty() ||
-                                         std::ranges::any_of(replica_promises(), is_named);
-        if (!scenario.controllers.empty() || (scenario.is_zookeeper_mode && has_replica_promise))
-            replica_checks.emplace(cluster, broken);
-        if (scenario.security.is_given) access_checks.emplace(scenario.security, cluster, broken);
+        watch_workers(scenario, conditions.share_history(), expectations.reporter());
+        checkers.emplace(Checkers::Context{scenario, cluster, history, conditions, expectations, options.on_operation});
         if (has_marks(scenario)) {
-            const ReplicaChecks* const replicas = replica_checks ? &*replica_checks : nullptr;
-            marks.emplace(
-                Marks::Context{scenario, cluster, conditions, steps, expectations, replicas});
+            marks.emplace(Marks::Context{scenario, cluster, conditions, steps, expectations, checkers->replicas});
         }
-        if (scenario.controllers.empty()) return;
-        quorum_checks.emplace(cluster, history, broken);
-        if (std::ranges::any_of(liveness_promises(), is_named))
-            liveness_checks.emplace(scenario, cluster, conditions, broken);
+        checkers->start_timers();
     }
 
     // Destroyed after the world, because callbacks of stopped programs refer to them.
@@ -84,15 +51,8 @@ struct Run::Parts {
     ScenarioCluster cluster;
     Expectations expectations;
     StepRunner steps;
-    std::optional<QuorumChecks> quorum_checks;            // only with controllers
-    std::optional<ZooKeeperChecks> zookeeper_checks;      // only if the scenario names one
-    std::optional<ReplicaChecks> replica_checks;          // with controllers, or in ZooKeeper mode
-    std::optional<LivenessChecks> liveness_checks;        // only if the scenario names one of them
-    std::optional<StorageChecks> storage_checks;          // the same
-    std::optional<GroupChecks> group_checks;              // only with groups
-    std::optional<TransactionChecks> transaction_checks;  // only with transactions
-    std::optional<AccessChecks> access_checks;            // only with a security line
-    std::optional<Marks> marks;                           // only if the scenario has some
+    std::optional<Checkers> checkers;
+    std::optional<Marks> marks;  // only if the scenario has some
 
     void poke() {
         steps.poke();
@@ -105,29 +65,18 @@ struct Run::Parts {
         if (event.id == options.last_event) is_aborted = true;
         steps.see(event);
         if (cluster.security().see(event)) poke();
-        if (access_checks) access_checks->see(event);
+        checkers->see_event(event);
         if (marks) marks->see(event);
         const trace::AnyKind kind = decode_if_relevant(event);
         if (kind.empty()) return;
-        if (zookeeper_checks) zookeeper_checks->see(event.node, kind);
-        if (!cluster.ensemble().has_server(event.node)) see_kafka(event, kind);
+        checkers->see(event.node, kind);
         if (conditions.see(event.node, kind)) poke();
-    }
-
-    void see_kafka(const trace::Event& event, const trace::AnyKind& kind) {
-        expectations.see(event.node, kind);
-        if (quorum_checks) quorum_checks->see(event.node, kind);
-        if (replica_checks) replica_checks->see(event.node, kind);
-        if (storage_checks) storage_checks->see(event.node, kind);
-        if (transaction_checks) transaction_checks->see(event.node, kind);
-        if (group_checks) group_checks->see(event.node, kind);
     }
 
     // True when a state machine broke one of its rules, or after RunOptions::last_event: no further
     // event runs.
     bool is_aborted = false;
     bool has_ended = false;  // the time of `end at` has passed
-    bool is_history_empty = false;
     std::size_t next_branch = 0;
 
     void add_applications();
@@ -145,7 +94,7 @@ struct Run::Parts {
     void wait_for_consumers();
     bool are_records_committed() const;
     bool are_commits_replicated() const;
-    std::optional<std::string> audit();
+    std::optional<Problem> audit();
 };
 
 namespace {
@@ -161,10 +110,6 @@ constexpr Duration converge_limit = Duration::seconds(120);  // several sessions
 constexpr Duration converge_step = Duration::milliseconds(50);
 constexpr Duration audit_limit = Duration::seconds(30);
 
-// The trace has the printed scenario, whose lines have other numbers, and must replay from it.
-std::string without_line(const std::string& text) {
-    return text.starts_with("line ") ? text.substr(text.find(": ") + 2) : text;
-}
 
 // The settings of a topic, with the defaults of the cluster for the removal of records.
 Settings removal_settings(const Scenario& scenario, const TopicSpec& topic) {
@@ -203,14 +148,12 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     }
     parts.cluster.world().observe([&parts](const trace::Event& event) { parts.see(event); });
     parts.history.on_change([&parts] {
-        parts.expectations.see_consumers();
-        if (parts.transaction_checks) parts.transaction_checks->see_history();
+        parts.checkers->see_history();
         parts.poke();
     });
     parts.expectations.on_violation([&parts](const Violation& violation) {
         World& world = parts.cluster.world();
-        const trace::kinds::InvariantViolated event{violation.promise, violation.text};
-        world.at(world.now(), [&world, event] { world.emit(no_node, event); });
+        world.at(world.now(), [&world, event = violation.event()] { world.emit(no_node, event); });
     });
     parts.expectations.on_now([&parts] { return parts.cluster.world().now(); });
     parts.cluster.on_broken_rule([&parts](const BrokenRule& rule) { parts.abort_run(rule); });
@@ -221,7 +164,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
         if (parts.options.note) parts.options.note(parts.cluster.world().now(), en, pt);
     });
     parts.steps.on_random_fault(std::move(parts.options.on_random_fault));
-    if (parts.options.on_operation || wants_history_check(parts.expectations))
+    if (parts.checkers->anomalies != nullptr)
         parts.history.journal().begin([&parts] { return parts.cluster.world().now(); });
     parts.attach_extensions();
     parts.cluster.begin();
@@ -257,18 +200,17 @@ void Run::Parts::wait_for_queues() {
             continue;
         const auto queued = [&] { return conditions.of_queue("queued", worker->group); };
         if (run_until([&] { return queued() == 0; }, converge_limit) || is_aborted) continue;
-        expectations.see_broken("queue-drains",
-                                fmt::format("{}: {} records are unfinished {} after the end",
+        expectations.report(property::queue_drains, {fmt::format("{}: {} records are unfinished {} after the end",
                                             worker->group,
                                             queued(),
-                                            converge_limit));
+                                            converge_limit), {.group = worker->group}});
         break;
     }
     conclude_queues(scenario, conditions, cluster.world());
 }
 
 void Run::Parts::attach_extensions() {
-    const Testbed::Context context{scenario, history, cluster, expectations, writer.has_value()};
+    const Testbed::Context context{scenario, history, cluster, expectations, *checkers, writer.has_value()};
     for (const Use& use : scenario.uses)
         testbeds.emplace_back(context, use).attach();
 }
@@ -315,8 +257,7 @@ void Run::Parts::abort_run(const BrokenRule& rule) {
                                          rule.text,
                                          seed,
                                          world.event_count());
-    expectations.see_broken_rule(rule.invariants, text);
-    world.emit(no_node, trace::kinds::InvariantViolated{rule.invariants, text});
+    world.emit(no_node, expectations.see_broken_rule(rule.invariants, {text}).event());
 }
 
 void Run::plan(std::optional<Instant> when, std::vector<Step> steps) {
@@ -353,32 +294,30 @@ void Run::Parts::wait_for_quiet() {
     run_until([this] { return cluster.are_brokers_ready() && cluster.are_topics_created(); },
               ready_limit);
     if (!run_until([this] { return cluster.are_loads_idle(); }, idle_limit)) {
-        expectations.problem(fmt::format("{} still wait for responses {} after the end",
+        expectations.problem({fmt::format("{} still wait for responses {} after the end",
                                          scenario.ensemble.empty() ? "producers" : "clients",
-                                         idle_limit));
+                                         idle_limit)});
     }
     if (!run_until([this] { return cluster.is_metadata_quiet(); }, quiet_limit)) {
-        expectations.problem(
-            fmt::format("controllers and brokers have different metadata {} after the end",
-                        quiet_limit));
+        expectations.problem({fmt::format("controllers and brokers have different metadata {} after the end",
+                        quiet_limit)});
     }
-    if (quorum_checks)
-        run_until([this] { return quorum_checks->has_common_leader(); }, leader_limit);
-    if (zookeeper_checks)
-        run_until([this] { return zookeeper_checks->has_settled(); }, quiet_limit);
+    if (checkers->quorum)
+        run_until([this] { return checkers->quorum->has_common_leader(); }, leader_limit);
+    if (checkers->zookeeper)
+        run_until([this] { return checkers->zookeeper->has_settled(); }, quiet_limit);
     const bool is_replicated = std::ranges::any_of(scenario.topics, [](const TopicSpec& topic) {
         return topic.replicas > 1;
     });
     const bool has_internal_replicas =
-        (group_checks || transaction_checks || !conditions.share_history().is_empty() ||
+        (checkers->groups || checkers->transactions || !conditions.share_history().is_empty() ||
          has_store(scenario)) &&
         scenario.brokers.size() > 1;
     if (!is_replicated && !has_internal_replicas) return;
     run_until([this] { return cluster.are_replicas_in_sync() && are_records_committed(); },
               in_sync_limit);
     if (!is_aborted && !cluster.are_replicas_in_sync()) {
-        expectations.problem(
-            fmt::format("some replicas are not in sync {} after the end", in_sync_limit));
+        expectations.problem({fmt::format("some replicas are not in sync {} after the end", in_sync_limit)});
     }
 }
 
@@ -397,16 +336,16 @@ bool Run::Parts::are_records_committed() const {
 
 // A transaction of a stopped producer ends by its timeout.
 void Run::Parts::wait_for_transactions() {
-    if (!transaction_checks) return;
+    if (!checkers->transactions) return;
     Duration timeout_max;
     for (const LoadSpec& load : scenario.loads) {
         if (const TransactionOptions* const own = transactions_of(load))
             timeout_max = std::max(timeout_max, own->timeout);
     }
     const Instant deadline = cluster.world().now() + timeout_max + catch_up_limit;
-    while (!is_aborted && cluster.world().now() < deadline && transaction_checks->unfinished())
+    while (!is_aborted && cluster.world().now() < deadline && checkers->transactions->unfinished())
         run_until([] { return false; }, converge_step);
-    if (!is_aborted) transaction_checks->check_hanging();
+    if (!is_aborted) checkers->transactions->check_hanging();
 }
 
 void Run::Parts::wait_for_consumers() {
@@ -414,7 +353,7 @@ void Run::Parts::wait_for_consumers() {
         [this] {
             return std::ranges::all_of(scenario.loads, [this](const LoadSpec& load) {
                 return conditions.behind(load.client) == 0 ||
-                       (access_checks && !access_checks->may_read(load));
+                       (checkers->access && !checkers->access->may_read(load));
             });
         },
         catch_up_limit);
@@ -423,10 +362,10 @@ void Run::Parts::wait_for_consumers() {
 void Run::Parts::wait_for_groups() {
     const Instant deadline = cluster.world().now() + converge_limit;
     while (!is_aborted && cluster.world().now() < deadline) {
-        if (group_checks->have_converged() && cluster.are_loads_idle()) break;
+        if (checkers->groups->have_converged() && cluster.are_loads_idle()) break;
         run_until([] { return false; }, converge_step);
     }
-    if (!is_aborted) group_checks->conclude();
+    if (!is_aborted) checkers->groups->check_convergence();
 }
 
 // Automatic commits continue after the end, so replicas are compared between two of them.
@@ -446,7 +385,7 @@ bool Run::Parts::are_commits_replicated() const {
     });
 }
 
-std::optional<std::string> Run::Parts::audit() {
+std::optional<Problem> Run::Parts::audit() {
     World& world = cluster.world();
     bool is_done = false;
     std::optional<std::string> problem;
@@ -455,10 +394,13 @@ std::optional<std::string> Run::Parts::audit() {
         problem = std::move(found);
     });
     run_until([&] { return is_done; }, audit_limit);
-    if (is_done) return problem;
-    const std::string progress = cluster.audit_progress();
-    world.crash(*world.find_node("auditor"));  // its callback refers to this call
-    return fmt::format("the log could not be read within {}: {}", audit_limit, progress);
+    if (is_done && !problem) return std::nullopt;
+    const Phrase summary = phrase("the log cannot be read");
+    if (!is_done) {
+        problem = fmt::format("the log could not be read within {}: {}", audit_limit, cluster.audit_progress());
+        world.crash(*world.find_node("auditor"));  // its callback refers to this call
+    }
+    return Problem{.text = *problem, .name = summary.text(), .summary = summary};
 }
 
 // What only holds, or can only be read, after the end of the scenario.
@@ -472,13 +414,13 @@ void Run::Parts::check_final_state() {
     if (marks) run_until([this] { return marks->time_left() == Duration(); }, marks->time_left());
     wait_for_transactions();
     wait_for_consumers();
-    if (group_checks) wait_for_groups();
+    if (checkers->groups) wait_for_groups();
     wait_for_queues();
-    if (group_checks && transaction_checks) {  // members may have written more
+    if (checkers->groups && checkers->transactions) {  // members may have written more
         wait_for_transactions();
         wait_for_consumers();
     }
-    const std::optional<std::string> unread =
+    const std::optional<Problem> unread =
         is_aborted || scenario.brokers.empty() ? std::nullopt : audit();
     // A leader may still remove a follower from the ISR for a fault that has just been healed.
     run_until(
@@ -487,21 +429,11 @@ void Run::Parts::check_final_state() {
         },
         catch_up_limit);
     if (is_aborted) return;
-    if (quorum_checks) quorum_checks->conclude();
-    if (zookeeper_checks) zookeeper_checks->conclude();
-    if (replica_checks) replica_checks->conclude();
-    if (transaction_checks && !unread) transaction_checks->conclude();
-    if (storage_checks) storage_checks->conclude();
-    if (history.journal().has_begun()) {
-        const bool has_records =
-            check_history(scenario, history, expectations, options.on_operation);
-        is_history_empty = !has_records && wants_history_check(expectations);
-    }
-    for (Testbed& testbed : testbeds)
-        testbed.conclude();
+    checkers->conclude();
     for (const std::string& problem : cluster.problems())
-        expectations.problem(problem);
-    expectations.conclude(unread, steps.bound(), conditions);
+        expectations.problem({problem});
+ if (unread) expectations.problem(*unread);
+ expectations.conclude( steps.bound(), conditions);
     cluster.world().run_for(Duration());  // emits the violations before the verdict
 }
 
@@ -521,7 +453,10 @@ void Run::Parts::end_of_run(RunReport& report) {
     report.seed = seed;
     for (const Expectations::Checked& expectation : expectations.checked())
         world.emit(no_node, trace::kinds::Expectation{expectation.text, expectation.is_met});
-    report.problems = expectations.problems();
+    for (const Problem& problem : expectations.problems()) {
+        report.problems.push_back(problem.text_with_line());
+        if (problem.property.empty()) report.other_problems.push_back(problem);
+    }
     report.violations = expectations.violations();
     if (marks) report.marks = marks->marks();
     report.faults = world.faults();
@@ -538,7 +473,7 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.verdict =
             "the fault '" + report.fault_texts.back() + "' had no effect, so it was not tested";
     }
-    if (is_history_empty) {
+    if (checkers->anomalies != nullptr && checkers->anomalies->is_untested()) {
         report.code = RunCode::false_green;
         report.verdict =
             "the history has no record, so it was not tested; see docs/reference/histories.md";
@@ -550,7 +485,7 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.verdict = expectations.summary();
     }
     world.emit(no_node,
-               trace::kinds::Verdict{report.code == RunCode::holds, without_line(report.verdict)});
+               report.problems.empty() ? trace::kinds::Verdict{report.code == RunCode::holds, report.verdict} : expectations.problems().front().verdict());
     report.hash = world.hash();
     report.event_count = world.event_count();
     count_records(report);

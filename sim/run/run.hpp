@@ -6,7 +6,6 @@
 #include "core/trace/file/sink.hpp"
 #include "sim/history/operation.hpp"
 #include "sim/language/scenario.hpp"
-#include "sim/properties/violation.hpp"
 #include "sim/world/world.hpp"
 
 #include <cstdint>
@@ -14,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "sim/checkers/violation.hpp"
 
 namespace glasslog::sim {
 
@@ -39,6 +39,7 @@ struct RunReport {
     std::string verdict;                // one sentence
     std::vector<std::string> problems;  // why it is not `holds`
     std::vector<Violation> violations;  // expected ones too
+ std::vector<Problem> other_problems;  // those of `problems` that are not violations
     std::vector<Mark> marks;
     std::vector<FaultReport> faults;
     std::vector<std::string> fault_texts;  // of `faults`, in the scenario language

@@ -6,20 +6,41 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include "sim/checkers/checkers.hpp"
 
 namespace glasslog::sim {
+namespace {
+
+class FinalCheck final : public Checker {
+public:
+    explicit FinalCheck(std::function<void()> check) : check_(std::move(check)) {}
+
+    void conclude() override { check_(); }
+
+private:
+    std::function<void()> check_;
+};
+
+}  // namespace
 
 World& Testbed::world() {
     return context_.cluster.world();
 }
 
-void Testbed::violate(const std::string& text) {
-    context_.expectations.see_extension(use_.name, text);
+void Testbed::watch(Checker& checker) {
+    context_.checkers.add(checker);
+}
+
+void Testbed::at_verdict(std::function<void()> check) {
+    add_checker<FinalCheck>(std::move(check));
+}
+
+void Testbed::violate(const std::string& text, const Affected& affected) {
+    context_.expectations.see_extension(use_.name, {text, affected});
 }
 
 void Testbed::reject(const std::string& expected) {
-    context_.expectations.problem(
-        fmt::format("the line '{}' is invalid; expected {}", print(use_), expected));
+    context_.expectations.problem({fmt::format("the line '{}' is invalid; expected {}", print(use_), expected)});
 }
 
 NodeId Testbed::add_client(const std::string& name, ClientFactory factory) {
@@ -48,9 +69,5 @@ void Testbed::end() {
         stop();
 }
 
-void Testbed::conclude() {
-    for (const auto& check : std::exchange(checks_, {}))
-        check();
-}
 
 }  // namespace glasslog::sim

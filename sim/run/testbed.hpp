@@ -9,9 +9,11 @@
 #include "sim/world/world.hpp"
 
 #include <memory>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
+class Checkers;
 class Expectations;
 class ScenarioCluster;
 
@@ -26,6 +28,7 @@ public:
         const History& history;
         ScenarioCluster& cluster;
         Expectations& expectations;
+ Checkers& checkers;
         bool is_traced = false;
     };
 
@@ -37,7 +40,7 @@ public:
 
     const Scenario& scenario() const { return context_.scenario; }
 
-    // Of the loads of the scenario; has the final logs when the checks of at_verdict() run.
+    // What the loads of the scenario have done. It has the final logs when checkers conclude.
     const History& history() const { return context_.history; }
 
     // After the name, in the `use` line.
@@ -54,7 +57,15 @@ public:
         return *kept;
     }
 
-    // --- invariants
+    // --- properties
+
+    // Creates a Checker that watches this run like those of the simulator, and calls violate().
+    template <typename T, typename... Arguments>
+    T& add_checker(Arguments&&... arguments) {
+        T& checker = keep<T>(std::forward<Arguments>(arguments)...);
+        watch(checker);
+        return checker;
+    }
 
     // Calls `see(node, fields)` for each event of a kind of core/trace/kinds. It runs in the middle
     // of the node's code, and may change the world only through World::at.
@@ -65,11 +76,11 @@ public:
         });
     }
 
-    // Called after the faults are healed, and the logs are read.
-    void at_verdict(std::function<void()> check) { checks_.push_back(std::move(check)); }
+    // Adds a Checker whose conclude() calls `check`.
+ void at_verdict(std::function<void()> check);
 
     // Fails the run, in the name of the extension. Only the first call counts.
-    void violate(const std::string& text);
+    void violate(const std::string& text, const Affected& affected = {});
 
     // Fails the run because the `use` line is invalid. expected: "a node and a time".
     void reject(const std::string& expected);
@@ -87,14 +98,14 @@ public:
 
     void attach();
     void end();
-    void conclude();
-
+    
 private:
+ void watch(Checker& checker);
+
     Context context_;
     Use use_;
     std::vector<std::shared_ptr<void>> kept_;
     std::vector<std::function<void()>> stops_;
-    std::vector<std::function<void()>> checks_;
-};
+    };
 
 }  // namespace glasslog::sim

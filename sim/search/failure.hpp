@@ -10,7 +10,8 @@ namespace glasslog::sim {
 struct Failure {
     std::string name;  // the promise, or what was expected; the same for every seed
     std::string text;
-    std::optional<Instant> at;  // of a broken promise
+    std::optional<Instant> at;  // of a violation
+ Affected affected = {};
 };
 
 // Empty if the scenario holds. For a group such as replication-sound, the name is that of the
@@ -20,9 +21,5 @@ std::optional<Failure> first_failure(const RunReport& report);
 // The failure of a run that has ended its process. output: what the process has written to
 // standard error. status: "killed by signal 6 (Aborted)".
 Failure abort_failure(std::string_view output, const std::string& status);
-
-// The number of problems that are not broken promises: failed `when`, `check` and `expect` lines,
-// and waits without an end.
-std::size_t other_problem_count(const RunReport& report);
 
 }  // namespace glasslog::sim

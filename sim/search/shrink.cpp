@@ -63,19 +63,12 @@ bool forbid_expected_violations(Scenario& scenario) {
            });
 }
 
-// The first load that the failure names, or else its first topic; may be empty. One promise can
-// break for two reasons, and the shrinker must not slip from one to the other.
-std::string subject_of(const Failure& failure, const Scenario& scenario) {
-    std::string topic;
-    for (std::string_view word : split_list(failure.text, ' ')) {
-        word = word.substr(0, word.find_first_of(":,;/"));
-        if (std::ranges::count(scenario.loads, word, &LoadSpec::client) > 0)
-            return std::string(word);
-        word = word.substr(0, word.rfind('-'));
-        if (topic.empty() && std::ranges::count(scenario.topics, word, &TopicSpec::name) > 0)
-            topic = word;
-    }
-    return topic;
+// The client that the failure affects, or else its topic; may be empty. One property can be
+// violated for two reasons, and the shrinker must not slip from one to the other.
+std::string subject_of(const Failure& failure) {
+    const Affected& affected = failure.affected;
+    if (!affected.client.empty()) return affected.client;
+    return affected.partition.substr(0, affected.partition.rfind('-'));
 }
 
 class Shrinker {
@@ -129,7 +122,7 @@ private:
         if (is_stopped_) return false;
         Trial trial = run(*candidate);
         if (!trial.failure || trial.failure->name != trial_.failure->name) return false;
-        if (subject_of(*trial.failure, *candidate) != subject_of(*trial_.failure, best_))
+        if (subject_of(*trial.failure, *candidate) != subject_of(*trial_.failure))
             return false;
         if (trial.other_problem_count > trial_.other_problem_count) return false;
         if (needs_mistake_ && !holds_without_mistake(*candidate)) return false;

@@ -59,6 +59,12 @@ const Property* find_property(std::string_view text, Simulation simulation) {
     return nullptr;
 }
 
+bool is_anomaly(std::string_view name) {
+    return std::ranges::any_of(anomaly_subject.properties, [name](const Property* one) {
+        return one->name == name && one->part_of == &property::history;
+    });
+}
+
 void PropertySet::watch(const Property& property) {
     if (listed_.empty() || !contains(property)) listed_.push_back(&property);
 }

@@ -31,6 +31,9 @@ std::vector<std::string> property_names(Simulation simulation);
 // so are '_' and '-'. Returns nullptr for an unknown one.
 const Property* find_property(std::string_view text, Simulation simulation);
 
+// True for the name of an anomaly of a history. A scenario forbids it by `always no NAME`.
+bool is_anomaly(std::string_view name);
+
 // The properties that a direct simulation watches. A new set has all of them.
 class PropertySet {
 public:

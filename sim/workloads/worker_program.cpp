@@ -12,7 +12,7 @@ constexpr Duration worker_poll_wait = Duration::milliseconds(500);
 
 }  // namespace
 
-void watch_workers(const Scenario& scenario, ShareHistory& shares, ShareHistory::Broken broken) {
+void watch_workers(const Scenario& scenario, ShareHistory& shares, Reporter report) {
     for (const LoadSpec& load : scenario.loads) {
         const auto* const worker = std::get_if<WorkerLoad>(&load.work);
         if (worker == nullptr) continue;
@@ -23,7 +23,7 @@ void watch_workers(const Scenario& scenario, ShareHistory& shares, ShareHistory:
     if (shares.is_empty()) return;
     const std::string& name = scenario.brokers.front();
     const auto config = broker::config_from(server_properties(scenario, name), name);
-    shares.watch(config->groups.share.delivery_count_max, std::move(broken));
+    shares.watch(config->groups.share.delivery_count_max, std::move(report));
 }
 
 WorkerProgram::WorkerProgram(const runtime::Runtime& runtime,

@@ -10,7 +10,7 @@
 namespace glasslog::sim {
 
 // Declares the share groups of the scenario.
-void watch_workers(const Scenario& scenario, ShareHistory& shares, ShareHistory::Broken broken);
+void watch_workers(const Scenario& scenario, ShareHistory& shares, Reporter report);
 
 class WorkerProgram final : public LoadProgram {
 public:

@@ -8,9 +8,8 @@
 #include "sim/checkers/history_reader.hpp"
 #include "sim/history/edn.hpp"
 #include "sim/properties/anomalies/checker.hpp"
-#include "sim/properties/clients/acked_records_kept.hpp"
-#include "sim/properties/clients/consumed_in_order.hpp"
-#include "sim/properties/transactions/history_checks.hpp"
+#include "sim/properties/clients.hpp"
+#include "sim/properties/transactions.hpp"
 
 #include <fmt/format.h>
 
@@ -20,6 +19,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include "sim/specification/clients.hpp"
 
 namespace glasslog::cli {
 namespace {
@@ -134,10 +134,6 @@ void print_counts(const sim::History& history) {
         fmt::print("{}: {} records consumed\n", name, consumer.consumed);
 }
 
-bool holds(const char* invariant, const std::optional<std::string>& violation) {
-    if (violation) fmt::print("{} violated: {}\n", invariant, *violation);
-    return !violation;
-}
 
 ExitCode check_history_file(const HistoryFlags& flags) {
     const std::string& path = flags.file;
@@ -148,13 +144,16 @@ ExitCode check_history_file(const HistoryFlags& flags) {
     const auto read = read_history(path, history);
     if (!read) return complain("sim history", read.error());
     print_counts(history);
-    const bool is_kept = holds("acked-records-kept", sim::acked_records_kept(history));
-    const bool is_ordered = holds("consumed-in-order", sim::consumed_in_order(history));
-    const bool is_in_log = holds("consumed-in-order", sim::consumed_is_in_log(history));
-    const std::vector<sim::BrokenPromise> broken = sim::check_transactions(history, {});
-    for (const auto& [promise, text] : broken)
-        holds(promise.c_str(), text);
-    return is_kept && is_ordered && is_in_log && broken.empty() ? ExitCode::done : ExitCode::failed;
+    ExitCode code = ExitCode::done;
+    const sim::Reporter report([&code](const sim::Property& property, const sim::Evidence& evidence) {
+        fmt::print("{} violated: {}\n", property.name, evidence.text);
+        code = ExitCode::failed;
+    });
+    report(sim::property::acked_records_kept, sim::acked_records_kept(history));
+    report(sim::property::consumed_in_order, sim::consumed_in_order(history));
+    report(sim::property::consumed_in_order, sim::consumed_is_in_log(history));
+    sim::check_transactions(history, {}, report);
+    return code;
 }
 
 }  // namespace

@@ -7,12 +7,6 @@
 namespace glasslog::sim {
 namespace {
 
-const std::string own_epoch = "broker-epochs";
-const std::string fencing = "controller-fencing";
-const std::string versioned = "partition-epoch-cas";
-const std::string epochs_grow = "leader-epoch-monotonic";
-const std::string sole_controller = "controller-exclusion";
-const std::string blocks_disjoint = "producer-ids-disjoint";
 
 // The number after "key":, with or without quotes; -1 if the key is absent.
 std::int64_t field_of(const std::string& json, const char* key) {
@@ -25,15 +19,6 @@ std::int64_t field_of(const std::string& json, const char* key) {
 
 }  // namespace
 
-const std::vector<std::string>& zookeeper_mode_promises() {
-    static const std::vector<std::string> names{own_epoch,
-                                                fencing,
-                                                versioned,
-                                                epochs_grow,
-                                                sole_controller,
-                                                blocks_disjoint};
-    return names;
-}
 
 void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
@@ -44,7 +29,7 @@ void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
             if (!e.is_accepted || e.what == "write") return;
             std::int64_t& obeyed = brokers_[node].obeyed;
             if (e.token < obeyed)
-                broken_(fencing,
+                report_(property::controller_fencing,
                         fmt::format("broker {} accepts {} of controller epoch {} after epoch {}",
                                     node,
                                     e.what,
@@ -56,8 +41,8 @@ void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
             if (e.path != controller_path || e.state != "won") return;
             const NodeId first = winners_.try_emplace(e.token, node).first->second;
             if (first == node) return;
-            broken_(
-                sole_controller,
+            report_(
+                property::controller_exclusion,
                 fmt::format("brokers {} and {} are controllers of epoch {}", first, node, e.token));
         });
 }
@@ -69,7 +54,7 @@ void ModeChecks::see_broker_epoch(NodeId broker, BrokerEpoch epoch) {
     if (znode != nullptr && znode->stat.czxid == zxid &&
         brokers_[broker].sessions.contains(znode->stat.ephemeral_owner.value()))
         return;
-    broken_(own_epoch,
+    report_(property::broker_epochs,
             fmt::format("broker {} has epoch {}, but its process did not register at this zxid",
                         broker,
                         hex(zxid)));
@@ -94,24 +79,24 @@ void ModeChecks::see_write(const zk::Transaction& transaction, const zk::Request
     const std::int64_t start = field_of(*write.data, "block_start");
     const std::int64_t end = field_of(before, "block_end");
     if (write.path == "/latest_producer_id_block" && end >= 0 && start <= end)
-        broken_(blocks_disjoint,
+        report_(property::producer_ids_disjoint,
                 fmt::format("a block begins at {}, but the previous one ends at {}", start, end));
 }
 
 void ModeChecks::see_state(const zk::Request& write, NodeId writer, const std::string& before) {
     if (writer != controller_)
-        broken_(sole_controller,
+        report_(property::controller_exclusion,
                 fmt::format("broker {} writes {} after broker {} has become the controller",
                             writer,
                             write.path,
                             controller_));
     if (before.empty()) return;
     if (write.version == zookeeper::any_version)
-        broken_(versioned, fmt::format("broker {} writes {} at any version", writer, write.path));
+        report_(property::partition_epoch_cas, fmt::format("broker {} writes {} at any version", writer, write.path));
     const std::string& after = *write.data;
     const std::int64_t step = field_of(after, "leader") == field_of(before, "leader") ? 0 : 1;
     if (field_of(after, "leader_epoch") < field_of(before, "leader_epoch") + step)
-        broken_(epochs_grow, fmt::format("{} changes from {} to {}", write.path, before, after));
+        report_(property::leader_epoch_monotonic, fmt::format("{} changes from {} to {}", write.path, before, after));
 }
 
 }  // namespace glasslog::sim

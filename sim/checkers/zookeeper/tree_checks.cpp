@@ -1,7 +1,7 @@
 #include "sim/checkers/zookeeper/tree_checks.hpp"
 
 #include "core/base/random.hpp"
-#include "sim/properties/zookeeper/transaction_of.hpp"
+#include "sim/properties/zookeeper/ensemble.hpp"
 
 #include <fmt/format.h>
 
@@ -11,30 +11,9 @@
 namespace glasslog::sim {
 namespace {
 
-const std::string trees_equal = "trees-equal";
-const std::string sessions_kept = "sessions-kept";
-const std::string lock_exclusive = "lock-exclusion";
-const std::string no_herd = "no-herd";
 
-constexpr std::array frame_theorems{zk::Theorem::history_contiguous,
-                                    zk::Theorem::ephemeral_iff_session,
-                                    zk::Theorem::session_monotonic,
-                                    zk::Theorem::watch_before_value,
-                                    zk::Theorem::replies_match_model,
-                                    zk::Theorem::ensemble_serves};
 
-std::string promise_of(zk::Theorem theorem) {
-    std::string promise(name_of(theorem).name);
-    std::ranges::replace(promise, '_', '-');
-    return promise;
-}
 
-zk::TheoremSet wanted_theorems(const std::function<bool(const std::string&)>& is_wanted) {
-    zk::TheoremSet wanted = 0;
-    for (const zk::Theorem theorem : frame_theorems)
-        wanted |= is_wanted(promise_of(theorem)) ? set_of(theorem) : 0;
-    return wanted;
-}
 
 void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& znode) {
     hash.add(path).add(znode.data.value_or("")).add(std::uint64_t{znode.acl.size()});
@@ -53,38 +32,25 @@ void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& 
 
 }  // namespace
 
-const std::vector<std::string>& tree_promises() {
-    static const std::vector<std::string> names = [] {
-        std::vector<std::string> all{trees_equal, sessions_kept};
-        for (const zk::Theorem theorem : frame_theorems)
-            all.push_back(promise_of(theorem));
-        return all;
-    }();
-    return names;
-}
 
-const std::vector<std::string>& recipe_promises() {
-    static const std::vector<std::string> names{lock_exclusive, no_herd, "copies-current"};
-    return names;
-}
 
 TreeChecks::TreeChecks(const Scenario& scenario,
                        World& world,
                        const EnsembleHistory& history,
-                       const std::function<bool(const std::string& promise)>& is_wanted,
-                       ReportViolation broken)
+                       const PropertySet& watched,
+                       Reporter report)
     : scenario_(scenario),
       world_(world),
       history_(history),
-      broken_(std::move(broken)),
-      theorems_(wanted_theorems(is_wanted)),
-      mode_(theorems_.model(), history, broken_),
+      report_(std::move(report)),
+      frames_(watched),
+      mode_(frames_.model(), history, report_),
       sessions_kept_(scenario, world, history) {}
 
 EnsembleObservers TreeChecks::observers() {
     return {
         .wrap_transport = [this](runtime::Transport& inner) -> runtime::Transport& {
-            return transports_.emplace_back(inner, theorems_, [this] { report_finding(); });
+            return transports_.emplace_back(inner, frames_, [this] { report_finding(); });
         },
         .on_applied =
             [this](NodeId server, const auto& command, const auto& stamp, const auto& tree) {
@@ -93,19 +59,16 @@ EnsembleObservers TreeChecks::observers() {
         .on_granted = [this](const std::string& znode, zk::Zxid at) { see_granted(znode, at); }};
 }
 
-void TreeChecks::note(const std::string& promise, const std::optional<std::string>& text) {
-    if (text) broken_(promise, *text);
-}
 
 void TreeChecks::report_finding() {
-    if (const auto& finding = theorems_.finding())
-        broken_(promise_of(finding->theorem), finding->text);
+    if (const auto& finding = frames_.finding())
+        report_(*finding->property, finding->text);
 }
 
 void TreeChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
     if (scenario_.is_zookeeper_mode) mode_.see(node, kind);
-    kind.match([&](const kinds::SessionChanged& e) { note(sessions_kept, sessions_kept_.see(e)); },
+    kind.match([&](const kinds::SessionChanged& e) { report_(property::sessions_kept, sessions_kept_.see(e)); },
                [&](const kinds::TokenChecked& e) { see_write(e); },
                [&](const kinds::WatchFired& e) { see_wake_up(e); });
 }
@@ -116,9 +79,9 @@ void TreeChecks::see_applied(NodeId server,
                              const zookeeper::Tree& tree) {
     const zk::Zxid zxid = tree.state().zxid;
     const bool has_transaction = static_cast<std::uint32_t>(zxid.value()) != 0;
-    if (has_transaction && zxid > theorems_.model().newest()) {
+    if (has_transaction && zxid > frames_.model().newest()) {
         const zk::Transaction transaction = zk::transaction_of(command, stamp, tree.state());
-        theorems_.see_transaction(transaction);
+        frames_.see_transaction(transaction);
         if (scenario_.is_zookeeper_mode) mode_.see_transaction(transaction);
     }
     see_tree(server, tree.state());
@@ -133,11 +96,11 @@ void TreeChecks::see_tree(NodeId server, const zookeeper::TreeState& tree) {
     });
     for (const auto& [id, session] : tree.sessions)
         hash.add(static_cast<std::uint64_t>(id.value()));
-    theorems_.see_server(server, tree.zxid, zk::ephemerals_of(tree));
+    frames_.see_server(server, tree.zxid, zk::ephemerals_of(tree));
     const auto [first, digest] =
         digests_.try_emplace(tree.zxid, server, hash.value()).first->second;
     if (digest == hash.value()) return;
-    broken_(trees_equal,
+    report_(property::trees_equal,
             fmt::format("at zxid {} {} and {} have different trees",
                         hex(tree.zxid),
                         world_.name_of(first),
@@ -146,8 +109,8 @@ void TreeChecks::see_tree(NodeId server, const zookeeper::TreeState& tree) {
 
 void TreeChecks::see_granted(const std::string& znode, zk::Zxid at) {
     Lock& lock = locks_[zk::parent_of(znode)];
-    note(lock_exclusive, lock.exclusion.see_granted(theorems_.model(), znode, at));
-    if (const auto* const found = theorems_.model().find(znode, at))
+    report_(property::lock_exclusion, lock.exclusion.see_granted(frames_.model(), znode, at));
+    if (const auto* const found = frames_.model().find(znode, at))
         lock.czxids[number_in(znode.substr(znode.rfind('-') + 1))] = found->stat.czxid;
 }
 
@@ -156,7 +119,7 @@ void TreeChecks::see_write(const trace::kinds::TokenChecked& write) {
     const std::string& writer = world_.name_of(NodeId(write.from));
     const auto load = std::ranges::find(scenario_.loads, writer, &LoadSpec::client);
     Lock& lock = locks_[std::get<SessionLoad>(load->work).path];
-    note(lock_exclusive, lock.exclusion.see_accepted(lock.czxids[write.token]));
+    report_(property::lock_exclusion, lock.exclusion.see_accepted(lock.czxids[write.token]));
 }
 
 // A watch that fires at a reconnection has no zxid. Its waiter may no longer be the next one.
@@ -165,7 +128,7 @@ void TreeChecks::see_wake_up(const trace::kinds::WatchFired& event) {
     if (!locks_.contains(zk::parent_of(event.path))) return;
     const std::int64_t first = woken_.try_emplace(event.path, event.session).first->second;
     if (first == event.session) return;
-    broken_(no_herd,
+    report_(property::no_herd,
             fmt::format("the deletion of {} wakes {} and {}",
                         event.path,
                         world_.name_of(history_.client_of(first)),

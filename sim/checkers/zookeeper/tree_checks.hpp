@@ -7,29 +7,25 @@
 #include "sim/checkers/zookeeper/sessions_kept.hpp"
 #include "sim/cluster/observed_transport.hpp"
 #include "sim/cluster/scenario_ensemble.hpp"
-#include "sim/properties/zookeeper/lock_exclusion.hpp"
+#include "sim/properties/zookeeper/recipes.hpp"
 
 #include <deque>
 #include <map>
 #include <optional>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// The names of the checks of the ensemble itself.
-const std::vector<std::string>& tree_promises();
 
-// Those of the programs of its clients.
-const std::vector<std::string>& recipe_promises();
 
 class TreeChecks {
 public:
-    // is_wanted: whether the scenario has this promise. Of the theorems about frames, only the
-    // first violation of a wanted one is reported.
+    // Among the properties that EnsembleChecks decides, only the first violation of a watched one is reported.
     TreeChecks(const Scenario& scenario,
                World& world,
                const EnsembleHistory& history,
-               const std::function<bool(const std::string& promise)>& is_wanted,
-               ReportViolation broken);
+               const PropertySet& watched,
+               Reporter report);
 
     EnsembleObservers observers();
 
@@ -55,13 +51,12 @@ private:
     void see_write(const trace::kinds::TokenChecked& write);
     void see_wake_up(const trace::kinds::WatchFired& event);
     void report_finding();
-    void note(const std::string& promise, const std::optional<std::string>& text);
 
     const Scenario& scenario_;
     World& world_;
     const EnsembleHistory& history_;
-    ReportViolation broken_;
-    zk::EnsembleChecks theorems_;
+    Reporter report_;
+    zk::EnsembleChecks frames_;
     ModeChecks mode_;
     SessionsKept sessions_kept_;
     std::deque<ObservedTransport> transports_;  // of all incarnations

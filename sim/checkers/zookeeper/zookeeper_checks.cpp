@@ -1,53 +1,41 @@
 #include "sim/checkers/zookeeper/zookeeper_checks.hpp"
 
 #include "core/zookeeper_mode/coordination.hpp"
-#include "sim/checkers/quorum_checks.hpp"
-#include "sim/properties/metadata/acked_topics_kept.hpp"
+#include "sim/properties/controller.hpp"
 
 #include <algorithm>
+#include "core/base/check.hpp"
 
 namespace glasslog::sim {
 namespace {
 
-const std::string of_ensemble = "ensemble-";  // before the name of a theorem of Raft
-
-bool lists(const std::vector<std::string>& names, const std::string& name) {
-    return std::ranges::find(names, name) != names.end();
+// In ZooKeeper mode the ensemble and the controller do the work of the metadata quorum, so a
+// scenario that was written for KRaft checks both.
+bool counts_for_quorum(const Scenario& scenario, const Property& property) {
+    return scenario.is_zookeeper_mode && property.part_of == &property::ensemble_sound;
 }
 
-// The names under which a violation counts. In ZooKeeper mode the ensemble and the controller do
-// the work of the metadata quorum, so a scenario that was written for KRaft checks both.
-std::vector<std::string> names_of(const Scenario& scenario, const std::string& promise) {
-    const bool is_of_raft = lists(raft_promises(), promise);
-    std::vector<std::string> names{is_of_raft ? of_ensemble + promise : promise};
-    if (is_of_raft || lists(tree_promises(), promise)) names.emplace_back("ensemble-sound");
-    if (!scenario.is_zookeeper_mode || lists(recipe_promises(), promise)) return names;
-    if (is_of_raft) names.push_back(promise);
-    names.emplace_back("quorum-sound");
-    return names;
+// A violation that the scenario does not name must not hide a later one that it names.
+PropertySet watched_in(const Scenario& scenario, const Expectations& expectations) {
+    PropertySet watched{&property::ensemble_sound};
+    for (const Property* const one : zookeeper_subject.properties) {
+        const bool is_watched =
+            expectations.is_named(*one) ||
+            (one->part_of != nullptr && expectations.is_named(*one->part_of)) ||
+            (counts_for_quorum(scenario, *one) && expectations.is_named(property::quorum_sound));
+        if (is_watched) watched.watch(*one);
+    }
+    return watched;
 }
 
 }  // namespace
 
-const std::vector<std::string>& zookeeper_promises() {
-    static const std::vector<std::string> names = [] {
-        std::vector<std::string> all{"ensemble-sound"};
-        for (const std::string& name : raft_promises())
-            all.push_back(of_ensemble + name);
-        for (const auto* list : {&tree_promises(), &recipe_promises(), &zookeeper_mode_promises()})
-            all.insert(all.end(), list->begin(), list->end());
-        std::erase_if(all, [](const std::string& name) { return lists(quorum_promises(), name); });
-        return all;
-    }();
-    return names;
-}
 
 bool wants_zookeeper_checks(const Scenario& scenario, const Expectations& expectations) {
-    const auto is_named = [&](const std::string& name) { return expectations.is_named(name); };
-    const bool is_for_quorum =
-        is_named("quorum-sound") || std::ranges::any_of(quorum_promises(), is_named);
-    return !scenario.ensemble.empty() && (std::ranges::any_of(zookeeper_promises(), is_named) ||
-                                          (scenario.is_zookeeper_mode && is_for_quorum));
+    if (scenario.ensemble.empty()) return false;
+    return expectations.names_any(zookeeper_subject) ||
+           expectations.names_any(zookeeper_mode_subject) ||
+           (scenario.is_zookeeper_mode && expectations.names_any(quorum_subject));
 }
 
 ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
@@ -59,6 +47,7 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
       cluster_(cluster),
       history_(history),
       expectations_(expectations),
+ report_([this](const Property& one, const Evidence& evidence) { report(one, evidence); }),
       raft_(cluster.world(),
             {.voters = scenario.ensemble,
              .folder = ensemble_log_folder,
@@ -69,26 +58,28 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
                                                                           : &server->log()->state();
                  },
              .on_look = {}},
-            [this](const std::string& promise, const std::string& text) { report(promise, text); }),
+            Reporter([this](const Property& one, const Evidence& evidence) { report_raft(one, evidence); })),
       trees_(
           scenario,
           cluster.world(),
           sessions,
-          [this](const std::string& promise) { return is_wanted(promise); },
-          [this](const std::string& promise, const std::string& text) { report(promise, text); }) {
+          watched_in(scenario, expectations), report_) {
     cluster.ensemble().observe(trees_.observers());
 }
 
-bool ZooKeeperChecks::is_wanted(const std::string& promise) const {
-    return std::ranges::any_of(names_of(scenario_, promise), [this](const std::string& name) {
-        return expectations_.is_named(name);
-    });
+
+void ZooKeeperChecks::report(const Property& property, const Evidence& evidence) {
+    expectations_.report(property, evidence);
+    if (counts_for_quorum(scenario_, property))
+        expectations_.count_as(property::quorum_sound, property, evidence);
 }
 
-void ZooKeeperChecks::report(const std::string& promise, const std::string& text) {
-    const std::vector<std::string> names = names_of(scenario_, promise);
-    for (const std::string& name : names)
-        expectations_.violate(name, name.ends_with("-sound") ? names.front() + ": " + text : text);
+// The ensemble has its own name for each property of Raft.
+void ZooKeeperChecks::report_raft(const Property& property, const Evidence& evidence) {
+    const Property* const own = find_property(fmt::format("ensemble-{}", property.name), Simulation::scenario);
+    CHECK(own != nullptr, "{}", property.name);
+    report(*own, evidence);
+    if (scenario_.is_zookeeper_mode) expectations_.count_as(property, property, evidence);
 }
 
 void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -101,12 +92,11 @@ void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
 
 void ZooKeeperChecks::conclude() {
     raft_.conclude();
-    if (const auto text = trees_.stale_copy()) report("copies-current", *text);
+    report_(property::copies_current, trees_.stale_copy());
     const metadata::ImagePtr image =
         scenario_.is_zookeeper_mode ? cluster_.latest_image() : nullptr;
     if (image == nullptr) return;
-    if (const auto text = acked_topics_kept(history_, "the ensemble", *image))
-        report("acked-topics-kept", *text);
+    report_(property::acked_topics_kept, acked_topics_kept(history_, "the ensemble", *image));
 }
 
 }  // namespace glasslog::sim

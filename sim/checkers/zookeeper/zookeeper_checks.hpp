@@ -11,16 +11,15 @@
 
 #include <string>
 #include <vector>
+#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-// The names of all checks and of their groups, except those that a metadata quorum has, too.
-const std::vector<std::string>& zookeeper_promises();
 
 // True if the scenario names one of the checks.
 bool wants_zookeeper_checks(const Scenario& scenario, const Expectations& expectations);
 
-class ZooKeeperChecks {
+class ZooKeeperChecks final : public Checker {
 public:
     ZooKeeperChecks(const Scenario& scenario,
                     ScenarioCluster& cluster,
@@ -28,24 +27,25 @@ public:
                     const EnsembleHistory& sessions,
                     Expectations& expectations);
 
-    // Cheap; may be called from observers.
-    void see(NodeId node, const trace::AnyKind& kind);
+    void see(NodeId node, const trace::AnyKind& kind) override;
 
     // True when all servers follow one leader, and every reader has the newest value.
     bool has_settled() { return raft_.has_common_leader() && !trees_.stale_copy(); }
 
-    // Called at the end, when all nodes are idle.
-    void conclude();
+    void conclude() override;
+
+bool watches_ensemble() const override { return true; }
 
 private:
-    bool is_wanted(const std::string& promise) const;
-    void report(const std::string& promise, const std::string& text);
+    void report(const Property& property, const Evidence& evidence);
+ void report_raft(const Property& property, const Evidence& evidence);
 
     const Scenario& scenario_;
     ScenarioCluster& cluster_;
     History& history_;
     Expectations& expectations_;
-    RaftChecks raft_;
+    Reporter report_;
+ RaftChecks raft_;
     TreeChecks trees_;
 };
 

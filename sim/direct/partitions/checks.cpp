@@ -3,17 +3,8 @@
 #include "core/metadata/image/node_sets.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "sim/direct/partitions/world.hpp"
-#include "sim/properties/replication/epoch_cache_exact.hpp"
-#include "sim/properties/replication/leader_candidate_complete.hpp"
-#include "sim/properties/replication/min_isr_respected.hpp"
-#include "sim/properties/replication/partition_sanity.hpp"
-#include "sim/properties/replication/replication_quorum_superset.hpp"
-#include "sim/properties/replication/stale_leader_fenced.hpp"
-#include "sim/properties/replication/unclean_exclusion.hpp"
-#include "sim/properties/storage/deletion_requested.hpp"
-#include "sim/properties/storage/no_duplicate_in_log.hpp"
-#include "sim/properties/storage/producer_state_is_a_fold.hpp"
-#include "sim/properties/storage/sequence_contiguous.hpp"
+#include "sim/properties/storage.hpp"
+#include "sim/properties/replication.hpp"
 
 #include <utility>
 

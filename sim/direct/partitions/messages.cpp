@@ -3,9 +3,7 @@
 #include "core/metadata/image/node_sets.hpp"
 #include "core/replication/partition/next_request.hpp"
 #include "sim/direct/partitions/world.hpp"
-#include "sim/properties/replication/fetch_fenced.hpp"
-#include "sim/properties/replication/prefix_after_reconcile.hpp"
-#include "sim/properties/replication/reconciled_in_epoch.hpp"
+#include "sim/properties/replication.hpp"
 
 #include <utility>
 

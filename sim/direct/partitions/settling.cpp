@@ -1,8 +1,7 @@
 // The end of a run: without faults, all replicas of a world must come into sync.
 
 #include "sim/direct/partitions/world.hpp"
-#include "sim/properties/replication/isr_heals.hpp"
-#include "sim/properties/replication/replicas_equal.hpp"
+#include "sim/properties/replication.hpp"
 
 namespace glasslog::sim::partitions {
 

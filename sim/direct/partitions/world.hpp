@@ -8,11 +8,8 @@
 #include "sim/direct/partitions/command.hpp"
 #include "sim/direct/partitions/controller_host.hpp"
 #include "sim/direct/partitions/replica.hpp"
-#include "sim/properties/metadata/epoch_offset_unique.hpp"
-#include "sim/properties/replication/acked_record_not_lost.hpp"
-#include "sim/properties/replication/committed_records.hpp"
-#include "sim/properties/replication/consumed_stable.hpp"
-#include "sim/properties/replication/end_offset_monotonic.hpp"
+#include "sim/properties/quorum.hpp"
+#include "sim/properties/replication.hpp"
 
 #include <array>
 #include <cstdint>

@@ -1,9 +1,6 @@
 #include "sim/direct/raft/pacer.hpp"
 
-#include "sim/properties/raft/eventual_leader.hpp"
-#include "sim/properties/raft/no_disruption.hpp"
-#include "sim/properties/raft/progress.hpp"
-#include "sim/properties/raft/reconfig_not_stuck.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <algorithm>
 #include <utility>

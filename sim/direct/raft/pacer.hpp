@@ -8,7 +8,7 @@
 // additional message does not change the times of others.
 
 #include "sim/direct/raft/world.hpp"
-#include "sim/properties/quorum_view.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <optional>
 #include <vector>

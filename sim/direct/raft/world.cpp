@@ -1,7 +1,7 @@
 #include "sim/direct/raft/world.hpp"
 
 #include "sim/direct/raft/request_token.hpp"
-#include "sim/properties/raft/snapshot_prefix.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <algorithm>
 #include <utility>

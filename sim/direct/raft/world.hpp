@@ -14,8 +14,8 @@
 #include "sim/direct/raft/coverage.hpp"
 #include "sim/direct/raft/node_disk.hpp"
 #include "sim/mistakes/planted_rules.hpp"
-#include "sim/properties/raft/config_overlap.hpp"
-#include "sim/properties/raft/theorems.hpp"
+#include "sim/properties/quorum.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <array>
 #include <cstdint>

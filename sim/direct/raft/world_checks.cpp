@@ -1,16 +1,7 @@
 // Checks the theorems after each step of a direct world.
 
 #include "sim/direct/raft/world.hpp"
-#include "sim/properties/metadata/ready_at_epoch_start.hpp"
-#include "sim/properties/metadata/snapshot_at_log_start.hpp"
-#include "sim/properties/raft/commit_monotonic.hpp"
-#include "sim/properties/raft/config_overlap.hpp"
-#include "sim/properties/raft/leader_completeness.hpp"
-#include "sim/properties/raft/local_sanity.hpp"
-#include "sim/properties/raft/quorum_backed.hpp"
-#include "sim/properties/raft/removed_leader_resigns.hpp"
-#include "sim/properties/raft/vote_durable.hpp"
-#include "sim/properties/raft/voter_caught_up.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <algorithm>
 

@@ -3,15 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/direct/raft/request_token.hpp"
 #include "sim/direct/raft/world.hpp"
-#include "sim/properties/metadata/only_committed_visible.hpp"
-#include "sim/properties/metadata/ready_at_epoch_start.hpp"
-#include "sim/properties/raft/leader_append_only.hpp"
-#include "sim/properties/raft/linearizable_read.hpp"
-#include "sim/properties/raft/lone_voter_durable.hpp"
-#include "sim/properties/raft/no_committed_truncation.hpp"
-#include "sim/properties/raft/replica_determinism.hpp"
-#include "sim/properties/raft/snapshot_prefix.hpp"
-#include "sim/properties/raft/state_machine_safety.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -3,7 +3,7 @@
 // The options of a world of ZooKeeper, and the planted mistakes in it.
 
 #include "sim/mistakes/planted_rules.hpp"
-#include "sim/properties/zookeeper/theorems.hpp"
+#include "sim/specification/catalogue.hpp"
 
 namespace glasslog::sim::zk {
 

@@ -2,7 +2,7 @@
 
 #include "sim/direct/zookeeper/world.hpp"
 
-#include "sim/properties/zookeeper/transaction_of.hpp"
+#include "sim/properties/zookeeper/ensemble.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -9,10 +9,9 @@
 #include "core/zookeeper/member/member.hpp"
 #include "sim/direct/zookeeper/command.hpp"
 #include "sim/direct/zookeeper/recipes.hpp"
-#include "sim/properties/zookeeper/controller_fencing.hpp"
+#include "sim/properties/zookeeper/recipes.hpp"
 #include "sim/properties/zookeeper/ensemble_checks.hpp"
-#include "sim/properties/zookeeper/lock_exclusion.hpp"
-#include "sim/properties/zookeeper/no_early_expiry.hpp"
+#include "sim/properties/zookeeper/ensemble.hpp"
 
 namespace glasslog::sim::zk {
 

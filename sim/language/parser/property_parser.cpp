@@ -2,7 +2,6 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
-#include "sim/language/anomaly.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/parser/security_parser.hpp"
 
@@ -10,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include "sim/specification/catalogue.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -19,13 +19,13 @@ using Read = Expected<T, InputError>;
 
 // A promise about one partition, as a sentence. "*" stands for the partition.
 struct Sentence {
-    std::string_view promise;
+    const Property& property;
     std::string_view words;
 };
 
 constexpr std::array sentences{
-    Sentence{"one-leader-per-epoch", "one leader per epoch of *"},
-    Sentence{"committed-records-same", "committed prefix of * is immutable"}};
+    Sentence{property::one_leader_per_epoch, "one leader per epoch of *"},
+    Sentence{property::committed_records_same, "committed prefix of * is immutable"}};
 
 constexpr std::string_view all_replicas_equal = "all replicas of * equal";
 
@@ -50,6 +50,15 @@ bool begins_sentence(const TokenReader& line, std::string_view sentence) {
 
 std::string print_sentence(std::string_view sentence, const std::string& partition) {
     return std::string(sentence).replace(sentence.find('*'), 1, partition);
+}
+
+// The names that can follow `always no`, or else `always`. The whole history has a line of its own.
+std::vector<std::string> names_after_always(bool has_no) {
+    std::vector<std::string> names = property_names(Simulation::scenario);
+    std::erase_if(names, [has_no](const std::string& name) {
+        return is_anomaly(name) != has_no || name == property::history.name;
+    });
+    return names;
 }
 
 std::vector<std::string> marked_events() {
@@ -82,13 +91,13 @@ Read<Always> take_always(TokenReader& line, const Vocabulary& words) {
         return begins_sentence(line, one.words);
     });
     if (line.skip("no")) {
-        always.name = TRY(line.take_one_of(jepsen::anomaly_names()));
+        always.name = TRY(line.take_one_of(names_after_always(true)));
         always.subject = TRY(take_owner(line, always.name, words));
     } else if (sentence == sentences.end()) {
-        always.name = TRY(line.take_one_of(promise_names()));
+        always.name = TRY(line.take_one_of(names_after_always(false)));
         TRY(require_security(line, always.name, words.security));
     } else {
-        always.name = sentence->promise;
+        always.name = sentence->property.name;
         always.subject = TRY(take_sentence(line, sentence->words, words));
     }
     if (line.skip("unless")) always.unless = TRY(line.take_one_of(marked_events()));
@@ -96,7 +105,7 @@ Read<Always> take_always(TokenReader& line, const Vocabulary& words) {
 }
 
 Read<Always> take_history(TokenReader& line) {
-    Always always{history_promise, line.place()};
+    Always always{std::string(property::history.name), line.place()};
     TRY(line.take_one_of({"kafka"}));
     if (line.skip("unless")) always.unless = TRY(line.take_one_of(marked_events()));
     return always;
@@ -136,10 +145,10 @@ Read<Eventually> take_eventually(TokenReader& line, const Vocabulary& words) {
 Read<void> take_expect(TokenReader& line, const Vocabulary& words, std::vector<Expect>& expects) {
     const TextPlace place = line.place();
     if (line.skip("violation")) {
-        std::vector<std::string> names = promise_names();
-        names.insert(names.end(), jepsen::anomaly_names().begin(), jepsen::anomaly_names().end());
+        std::vector<std::string> names = property_names(Simulation::scenario);
+ std::erase(names, property::history.name);
         ExpectViolation violation{TRY(line.take_one_of(names)), place};
-        if (jepsen::is_anomaly(violation.name))
+        if (is_anomaly(violation.name))
             violation.load = TRY(take_owner(line, violation.name, words));
         expects.emplace_back(std::move(violation));
     } else {
@@ -151,11 +160,11 @@ Read<void> take_expect(TokenReader& line, const Vocabulary& words, std::vector<E
 std::string print_always(const Always& always) {
     std::string text = always.name;
     for (const Sentence& one : sentences) {
-        if (one.promise == always.name && !always.subject.empty())
+        if (one.property.name == always.name && !always.subject.empty())
             text = print_sentence(one.words, always.subject);
     }
-    if (jepsen::is_anomaly(always.name)) text = "no " + text + print_owner(always.subject);
-    text = always.name == history_promise ? "history  kafka" : "always   " + text;
+    if (is_anomaly(always.name)) text = "no " + text + print_owner(always.subject);
+    text = always.name == property::history.name ? "history  kafka" : "always   " + text;
     return always.unless.empty() ? text : text + " unless " + always.unless;
 }
 

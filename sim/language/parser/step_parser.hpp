@@ -54,9 +54,6 @@ Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary&
 // A release of Kafka, such as "3.9".
 Expected<std::string, InputError> take_release(TokenReader& line);
 
-// The names of the checks for `always` and `expect violation`.
-const std::vector<std::string>& promise_names();
-
 // Functions of conditions, and what their argument is.
 enum class Subject : std::uint8_t {
     node,

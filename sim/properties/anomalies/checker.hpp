@@ -5,7 +5,7 @@
 // completed operation and each value, and 20 for each polled record.
 
 #include "core/base/expected.hpp"
-#include "sim/language/anomaly.hpp"
+#include "sim/properties/anomalies/anomaly.hpp"
 
 #include <map>
 #include <memory>
@@ -18,7 +18,7 @@ struct CheckerOptions {
     // then allowed, and only counted.
     bool infers_write_order = false;
 
-    // Of operations, sent and polled records together.
+    // Counts operations, sent records and polled records together.
     std::uint32_t entry_count_max = 100'000'000;
 };
 
@@ -43,7 +43,7 @@ struct Statistics {
 // All anomalies of one kind.
 struct Tally {
     std::int64_t count = 0;
-    bool is_allowed = false;  // Kafka does not promise their absence
+    bool is_allowed = false;  // Kafka does not rule them out
     Anomaly first;
 };
 
@@ -63,7 +63,7 @@ public:
     // process has two operations at once, or a value is sent twice. Also at entry_count_max.
     Expected<void, std::string> add(const Operation& operation);
 
-    // The same for an entry with an index of its own.
+    // Adds an entry that has an index of its own.
     Expected<void, std::string> add(const Operation& operation, std::int64_t index);
 
     // Called once. An operation without a completion counts as info. on_anomaly: optional.

@@ -3,7 +3,7 @@
 // Finds the cycles G0 and G1c in a graph of dependencies between operations. Source: Adya, "Weak
 // Consistency" (1999); Kingsbury and Alvaro, "Elle" (2020).
 
-#include "sim/language/anomaly.hpp"
+#include "sim/properties/anomalies/anomaly.hpp"
 
 #include <cstdint>
 #include <vector>

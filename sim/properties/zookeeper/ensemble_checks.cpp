@@ -1,8 +1,6 @@
 #include "sim/properties/zookeeper/ensemble_checks.hpp"
 
-#include "sim/properties/zookeeper/ephemeral_iff_session.hpp"
-#include "sim/properties/zookeeper/history_contiguous.hpp"
-#include "sim/properties/zookeeper/replies_match_model.hpp"
+#include "sim/properties/zookeeper/ensemble.hpp"
 
 #include <utility>
 
@@ -33,17 +31,17 @@ bool is_epoch_start(Zxid zxid) {
 
 void EnsembleChecks::see_transaction(const Transaction& transaction) {
     if (transaction.zxid <= model_.newest() || is_epoch_start(transaction.zxid)) return;
-    report(Theorem::history_contiguous, history_contiguous(model_.newest(), transaction.zxid));
+    report(property::history_contiguous, history_contiguous(model_.newest(), transaction.zxid));
     Reply result = model_.apply(transaction);
     if (transaction.session == zookeeper::no_session || !changes_tree(result.op)) return;
     Session& session = sessions_[transaction.session];
-    report(Theorem::session_monotonic, session.order.see_committed(result.xid));
+    report(property::session_monotonic, session.order.see_committed(result.xid));
     session.results[transaction.request.xid] = std::move(result);
 }
 
 void EnsembleChecks::see_server(NodeId server, Zxid applied, const Ephemerals& ephemerals) {
     if (const auto violation = ephemeral_iff_session(model_, applied, ephemerals))
-        report(Theorem::ephemeral_iff_session, fmt::format("server {} {}", server, *violation));
+        report(property::ephemeral_iff_session, fmt::format("server {} {}", server, *violation));
 }
 
 void EnsembleChecks::see_connect(Link link, const zookeeper::ConnectRequest& request) {
@@ -60,7 +58,7 @@ void EnsembleChecks::see_connected(Link link, const zookeeper::ConnectResponse& 
     Connection& connection = found->second;
     if (connection.session != zookeeper::no_session)
         return report(
-            Theorem::ephemeral_iff_session,
+            property::ephemeral_iff_session,
             resumed_iff_open(model_, connection.session, connection.requested_at, response));
     connection.session = response.session;
     sessions_[response.session].link = link;
@@ -80,22 +78,22 @@ void EnsembleChecks::see_reply(Link link, const Reply& reply) {
     Session& session = sessions_[connection.session];
     if (reply.xid == zookeeper::notification_xid) {
         const WatchEvent event{static_cast<EventType>(reply.number), reply.path, reply.zxid};
-        return report(Theorem::watch_before_value, session.watches.see_event(model_, event));
+        return report(property::watch_before_value, session.watches.see_event(model_, event));
     }
     Sent sent;  // a ping, whose reply can overtake others
     if (reply.op != OpCode::ping) {
         if (connection.sent.empty() || connection.sent.front().request.xid != reply.xid)
-            return report(Theorem::session_monotonic,
+            return report(property::session_monotonic,
                           fmt::format("the reply to request {} is out of order", reply.xid));
         sent = std::move(connection.sent.front());
         connection.sent.pop_front();
     }
-    report(Theorem::session_monotonic, session.order.see_reply(reply));
+    report(property::session_monotonic, session.order.see_reply(reply));
     // The watches of a session end with it.
     if (reply.op == OpCode::close_session) return;
-    report(Theorem::ephemeral_iff_session, served_while_open(model_, connection.session, reply));
-    report(Theorem::watch_before_value, session.watches.see_reply(model_, sent.request, reply));
-    report(Theorem::replies_match_model, compare(connection.session, sent, reply));
+    report(property::ephemeral_iff_session, served_while_open(model_, connection.session, reply));
+    report(property::watch_before_value, session.watches.see_reply(model_, sent.request, reply));
+    report(property::replies_match_model, compare(connection.session, sent, reply));
 }
 
 std::optional<std::string> EnsembleChecks::compare(SessionId id,
@@ -123,9 +121,9 @@ std::optional<std::string> EnsembleChecks::compare(SessionId id,
                        hex(reply.zxid));
 }
 
-void EnsembleChecks::report(Theorem theorem, std::optional<std::string> violation) {
-    if (finding_ || !violation || (watched_ & set_of(theorem)) == 0) return;
-    finding_ = Finding{theorem, std::move(*violation), 0};
+void EnsembleChecks::report(const Property& property, std::optional<std::string> violation) {
+    if (finding_ || !violation || !watched_.contains(property)) return;
+    finding_ = Finding{&property, std::move(*violation), 0};
 }
 
 }  // namespace glasslog::sim::zk

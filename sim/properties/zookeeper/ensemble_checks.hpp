@@ -1,15 +1,16 @@
 #pragma once
 
-// EnsembleChecks: checks Z2, Z4, Z5, Z6 and Z8 with the committed history and the frames that
-// clients send and receive. It reads no state of a server, so the direct and the full simulation
-// both use it.
+// EnsembleChecks: decides the properties of an ensemble from the committed history and the frames
+// that clients send and receive. It reads no state of a server, so the direct and the full
+// simulation both use it.
 
 #include "core/base/ids.hpp"
-#include "sim/properties/zookeeper/session_monotonic.hpp"
-#include "sim/properties/zookeeper/theorems.hpp"
+#include "sim/properties/zookeeper/ensemble.hpp"
 #include "sim/properties/zookeeper/watch_before_value.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <deque>
+#include <utility>
 
 namespace glasslog::sim::zk {
 
@@ -18,7 +19,7 @@ using Link = Strong<struct LinkTag, std::uint64_t>;
 
 class EnsembleChecks {
 public:
-    explicit EnsembleChecks(TheoremSet watched = all_theorems) : watched_(watched) {}
+    explicit EnsembleChecks(PropertySet watched = {}) : watched_(std::move(watched)) {}
 
     // A server applies a transaction; call this before its replies arrive. Transactions that
     // another server has already applied are ignored.
@@ -35,7 +36,7 @@ public:
     void see_reply(Link link, const Reply& reply);
 
     // Records the result of any check, unless there is an earlier finding.
-    void report(Theorem theorem, std::optional<std::string> violation);
+    void report(const Property& property, std::optional<std::string> violation);
 
     const std::optional<Finding>& finding() const { return finding_; }
 
@@ -62,7 +63,7 @@ private:
 
     std::optional<std::string> compare(SessionId id, const Sent& sent, const Reply& reply);
 
-    TheoremSet watched_;
+    PropertySet watched_;
     TreeModel model_;
     std::map<Link, Connection> connections_;
     std::map<SessionId, Session> sessions_;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Z6 "watch_before_value": a client receives a watch event before any reply that shows the change
+// watch-before-value: a client receives a watch event before any reply that shows the change
 // or a later one. So no watch is lost, also across a reconnection. Events arrive in the order of
 // the changes, each once, and only for watches that the client has set.
 

@@ -1,7 +1,6 @@
 #include "sim/checkers/history_reader.hpp"
 
-#include "sim/properties/clients/acked_records_kept.hpp"
-#include "sim/properties/clients/consumed_in_order.hpp"
+#include "sim/properties/clients.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,16 +1,8 @@
 // Each promise is broken once here: a checker that never reports anything proves nothing.
 
-#include "sim/properties/clients/acked_records_kept.hpp"
-#include "sim/properties/clients/consumed_in_order.hpp"
-#include "sim/properties/metadata/acked_topics_kept.hpp"
-#include "sim/properties/metadata/broker_epochs.hpp"
-#include "sim/properties/metadata/controller_exclusion.hpp"
-#include "sim/properties/metadata/metadata_log_matching.hpp"
-#include "sim/properties/replication/committed_records.hpp"
-#include "sim/properties/replication/high_watermark_sound.hpp"
-#include "sim/properties/replication/log_contiguous.hpp"
-#include "sim/properties/replication/partition_available.hpp"
-#include "sim/properties/storage/committed_records_recovered.hpp"
+#include "sim/properties/clients.hpp"
+#include "sim/properties/controller.hpp"
+#include "sim/properties/replication.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,8 +1,7 @@
 // The exhibits of transactions, and the theorems that no exhibit violates.
 
 #include "sim/language/parser/scenario_parser.hpp"
-#include "sim/properties/transactions/last_stable_offset.hpp"
-#include "sim/properties/transactions/markers.hpp"
+#include "sim/properties/transactions.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>

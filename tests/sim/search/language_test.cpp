@@ -1,6 +1,6 @@
 // The forms of `chaos`, marks, and conditions with sets.
 
-#include "sim/properties/replication/one_leader_per_epoch.hpp"
+#include "sim/properties/replication.hpp"
 #include "tests/sim/search/support.hpp"
 
 #include <fmt/format.h>

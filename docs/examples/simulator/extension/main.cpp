@@ -1,4 +1,4 @@
-// A simulator with an invariant, a fault and a workload of its own. See
+// A simulator with a property, a fault and a workload of its own. See
 // docs/how-to/extend-the-simulator.md.
 
 #include "cli/sim/program.hpp"
@@ -18,20 +18,29 @@ using glasslog::Duration;
 using glasslog::Instant;
 using glasslog::NodeId;
 
-// --- An invariant: `use isr-at-least 2`
+// --- A property: `use isr-at-least 2`
+
+class IsrChecker final : public sim::Checker {
+public:
+    IsrChecker(sim::Testbed& testbed, int least) : testbed_(testbed), least_(least) {}
+
+    void see_event(const glasslog::trace::Event& event) override {
+        const auto change = glasslog::trace::decode<glasslog::trace::kinds::IsrChanged>(event);
+        if (!change || std::ranges::count(change->isr, ',') + 1 >= least_) return;
+        const std::string partition = fmt::format("{}-{}", change->topic, change->partition);
+        testbed_.violate(partition + ": the ISR has only the node ids " + change->isr, {.partition = partition});
+    }
+
+private:
+    sim::Testbed& testbed_;
+    int least_;
+};
 
 void check_isr(sim::Testbed& testbed) {
     const auto& words = testbed.words();
     const auto least = words.size() == 1 ? glasslog::parse_number<int>(words[0]) : std::nullopt;
     if (!least) return testbed.reject("a number of replicas");
-    using glasslog::trace::kinds::IsrChanged;
-    testbed.on<IsrChanged>([&testbed, least = *least](NodeId, const IsrChanged& change) {
-        if (std::ranges::count(change.isr, ',') + 1 >= least) return;
-        testbed.violate(fmt::format("{}-{}: the ISR has only the node ids {}",
-                                    change.topic,
-                                    change.partition,
-                                    change.isr));
-    });
+    testbed.add_checker<IsrChecker>(testbed, *least);
 }
 
 // --- A fault: `use hold-fetches b2 4s` delays the Fetch requests of b2 from then on

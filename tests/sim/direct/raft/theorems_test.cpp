@@ -5,10 +5,7 @@
 #include "sim/direct/raft/pacer.hpp"
 #include "sim/direct/raft/script.hpp"
 #include "sim/mistakes/mistakes.hpp"
-#include "sim/properties/raft/lone_voter_durable.hpp"
-#include "sim/properties/raft/removed_leader_resigns.hpp"
-#include "sim/properties/raft/vote_durable.hpp"
-#include "sim/properties/raft/voter_caught_up.hpp"
+#include "sim/properties/quorum.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,9 +3,8 @@
 
 #include "sim/properties/zookeeper/ensemble_checks.hpp"
 
-#include "sim/properties/zookeeper/controller_fencing.hpp"
-#include "sim/properties/zookeeper/history_contiguous.hpp"
-#include "sim/properties/zookeeper/lock_exclusion.hpp"
+#include "sim/properties/zookeeper/recipes.hpp"
+#include "sim/properties/zookeeper/ensemble.hpp"
 
 #include <gtest/gtest.h>
 

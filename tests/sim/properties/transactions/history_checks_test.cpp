@@ -1,9 +1,9 @@
 // Each anomaly of transactions in a short history, written as for `glasslog sim history`.
 
-#include "sim/properties/transactions/history_checks.hpp"
+#include "sim/properties/transactions.hpp"
 
 #include "sim/checkers/history_reader.hpp"
-#include "sim/properties/clients/consumed_in_order.hpp"
+#include "sim/properties/clients.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,0 +1,42 @@
+#pragma once
+
+// Checker: watches one run, and reports the properties that do not hold. The checkers of this
+// folder report to a Reporter, and those of an extension to its Testbed.
+//
+// A property that needs no checker of its own belongs into basic_checks.cpp.
+
+#include "core/base/ids.hpp"
+#include "core/trace/event.hpp"
+#include "core/trace/kinds.hpp"
+#include "sim/specification/catalogue.hpp"
+#include "sim/specification/evidence.hpp"
+
+namespace glasslog::sim {
+
+// The calls come in the middle of a node's code. So a checker may change the world, or read the
+// state of a node, only in an event of its own (World::at).
+class Checker {
+public:
+    Checker() = default;
+    Checker(const Checker&) = delete;
+    Checker& operator=(const Checker&) = delete;
+    virtual ~Checker() = default;
+
+    // Receives the events that describe the state of a node, before the conditions see them.
+    virtual void see(NodeId /*node*/, const trace::AnyKind& /*kind*/) {}
+
+    // Receives every event, without the cost of decoding it. trace::decode<Kind> selects one kind.
+    virtual void see_event(const trace::Event& /*event*/) {}
+
+    // Called after each change of the History.
+    virtual void see_history() {}
+
+    // Called once, after all faults are healed, the nodes are idle, and the logs are read.
+    virtual void conclude() {}
+
+    // ZooKeeper's servers report their logs with the same kinds of events as Kafka's controllers,
+    // so see() receives their events only if this is true.
+    virtual bool watches_ensemble() const { return false; }
+};
+
+}  // namespace glasslog::sim

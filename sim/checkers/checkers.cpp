@@ -1,0 +1,75 @@
+#include "sim/checkers/checkers.hpp"
+
+#include "sim/checkers/basic_checks.hpp"
+#include "sim/checkers/liveness_checks.hpp"
+#include "sim/checkers/storage_checks.hpp"
+
+#include <utility>
+
+namespace glasslog::sim {
+
+template <typename Checks, typename... Arguments>
+Checks* Checkers::make(Arguments&&... arguments) {
+    auto checks = std::make_unique<Checks>(std::forward<Arguments>(arguments)...);
+    Checks* const made = checks.get();
+    add(*owned_.emplace_back(std::move(checks)));
+    return made;
+}
+
+// Checkers that read disks or walk trees are costly, so they run only if the scenario names one of
+// their properties. Causes come before their effects: the first violation names the failure.
+Checkers::Checkers(Context context) : context_(std::move(context)) {
+    auto& [scenario, cluster, history, conditions, expectations, on_operation] = context_;
+    const Reporter report = expectations.reporter();
+    const bool has_controllers = !scenario.controllers.empty();
+    const bool compares_replicas =
+        expectations.names_part_of(property::replication_sound) || !scenario.eventually.empty();
+
+    if (scenario.security.is_given) access = make<AccessChecks>(scenario.security, cluster, report);
+    if (wants_zookeeper_checks(scenario, expectations)) {
+        const EnsembleHistory& sessions = conditions.ensemble_history();
+        zookeeper = make<ZooKeeperChecks>(scenario, cluster, history, sessions, expectations);
+    }
+    if (has_controllers) quorum = make<QuorumChecks>(cluster, history, report);
+    if (has_controllers || (scenario.is_zookeeper_mode && compares_replicas))
+        replicas = make<ReplicaChecks>(cluster, report);
+    if (history.has_transactions())
+        transactions = make<TransactionChecks>(cluster.world(), history, conditions, report);
+    if (expectations.names_any(storage_subject))
+        make<StorageChecks>(scenario, cluster.world(), history, report);
+    if (!conditions.group_history().groups().empty())
+        groups = make<GroupChecks>(conditions, report);
+    if (on_operation || expectations.names_any(anomaly_subject))
+        anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);
+    add(*owned_.emplace_back(make_basic_checks(history, report)));
+}
+
+void Checkers::start_timers() {
+    const auto& [scenario, cluster, history, conditions, expectations, on_operation] = context_;
+    if (quorum != nullptr && expectations.names_any(availability_subject))
+        make<LivenessChecks>(scenario, cluster, conditions, expectations.reporter());
+}
+
+void Checkers::see(NodeId node, const trace::AnyKind& kind) {
+    const bool is_of_ensemble = context_.cluster.ensemble().has_server(node);
+    for (Checker* const checker : all_) {
+        if (!is_of_ensemble || checker->watches_ensemble()) checker->see(node, kind);
+    }
+}
+
+void Checkers::see_event(const trace::Event& event) {
+    for (Checker* const checker : all_)
+        checker->see_event(event);
+}
+
+void Checkers::see_history() {
+    for (Checker* const checker : all_)
+        checker->see_history();
+}
+
+void Checkers::conclude() {
+    for (Checker* const checker : all_)
+        checker->conclude();
+}
+
+}  // namespace glasslog::sim

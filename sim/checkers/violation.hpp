@@ -1,0 +1,44 @@
+#pragma once
+
+// The reasons why a run fails.
+
+#include "core/base/time.hpp"
+#include "sim/specification/evidence.hpp"
+
+#include <string>
+
+namespace glasslog::sim {
+
+// A property that a scenario names does not hold. An extension and the invariants of a machine
+// count as properties here, although they are not in the catalogue.
+struct Violation {
+    std::string name;      // as the scenario names it: "replication-sound"
+    std::string property;  // the one that does not hold: "replicas-equal"
+    Evidence evidence;
+    Instant at;
+    bool is_expected = false;
+
+    // The text of the evidence, after the property if `name` stands for several.
+    std::string text() const;
+
+    trace::kinds::InvariantViolated event() const;
+};
+
+// One reason why a run fails: a violation, a false condition, or a wait without an end.
+struct Problem {
+    std::string text;
+    std::int64_t line = 0;  // in the scenario; 0: no single line
+
+    // Is the same in all runs that fail for this reason: "expected lost(p1) == 0". Empty: `text`.
+    std::string name = {};
+    std::string property = {};  // empty if the problem is not a violation
+    Affected affected = {};
+    std::optional<Phrase> summary = {};  // for the window, which shows `text` without one
+
+    // "line 9: expected …"
+    std::string text_with_line() const;
+
+    trace::kinds::Verdict verdict() const;
+};
+
+}  // namespace glasslog::sim

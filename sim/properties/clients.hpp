@@ -1,0 +1,39 @@
+#pragma once
+
+// Decides the properties of producers and consumers, which sim/specification/clients.hpp states. A
+// result describes a violation, and is empty while the property holds.
+
+#include "core/protocol/acl.hpp"
+#include "sim/history/history.hpp"
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+#include "sim/specification/evidence.hpp"
+
+namespace glasslog::sim {
+
+// --- acked-records-kept
+
+// Called after the audit.
+std::optional<Evidence> acked_records_kept(const History& history);
+
+// --- consumed-in-order
+
+// Called during the run.
+std::optional<Evidence> consumed_in_order(const History& history);
+
+// Called after the audit: the received records must be those in the log.
+std::optional<Evidence> consumed_is_in_log(const History& history);
+
+// --- acls-respected
+
+// This reference shares no code with metadata::Authorizer: it visits every ACL.
+// wanted: a principal, an operation, and the type and name of a resource. Scenarios have no ACLs
+// for single hosts.
+bool reference_allows(std::span<const protocol::Acl> acls,
+                      const protocol::Acl& wanted,
+                      bool allows_without_acl);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,92 @@
+#include "sim/properties/controller.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace glasslog::sim {
+
+std::optional<std::string> MetadataLogMatching::see_image(NodeId node,
+                                                          Offset offset,
+                                                          std::uint64_t digest) {
+    const auto [found, is_new] = images_.try_emplace(offset, Seen{node, digest});
+    if (is_new || found->second.digest == digest) return std::nullopt;
+    return fmt::format("at offset {} nodes {} and {} have different metadata",
+                       offset,
+                       found->second.by,
+                       node);
+}
+
+std::optional<std::string> BrokerEpochs::see(Offset offset,
+                                             NodeId broker,
+                                             BrokerEpoch epoch,
+                                             const Uuid& incarnation) {
+    const auto [life, is_new] = lives_.try_emplace(epoch, Life{broker, incarnation});
+    if (!is_new && (life->second.broker != broker || life->second.incarnation != incarnation))
+        return fmt::format(
+            "broker epoch {} was assigned to brokers {} and {}, or to two incarnations of one "
+            "broker",
+            epoch,
+            life->second.broker,
+            broker);
+    Newest& newest = newest_.try_emplace(broker, Newest{offset, epoch}).first->second;
+    const bool is_back = offset >= newest.offset ? epoch < newest.epoch : epoch > newest.epoch;
+    if (is_back)
+        return fmt::format("broker {} has epoch {} at {} and {} at {}",
+                           broker,
+                           newest.epoch,
+                           newest.offset,
+                           epoch,
+                           offset);
+    if (offset > newest.offset) newest = {offset, epoch};
+    return std::nullopt;
+}
+
+void ControllerExclusion::see_committed(NodeId node, LeaderEpoch epoch, Offset upto) {
+    Epoch& one = epochs_.at(epoch);
+    if (one.leader == node && one.start != no_offset && upto > one.start) one.is_open = true;
+}
+
+std::optional<std::string> ControllerExclusion::see_batch(NodeId node,
+                                                          LeaderEpoch epoch,
+                                                          Offset base,
+                                                          bool is_control) {
+    Epoch& one = epochs_.at(epoch);
+    if (one.leader == no_node)
+        return fmt::format("node {} stores a batch of epoch {}, which has had no leader",
+                           node,
+                           epoch);
+    if (node != one.leader || base < one.end) return std::nullopt;
+    one.end = base + 1;
+    if (one.start == no_offset) one.start = base;
+    if (is_control || one.is_open) return std::nullopt;
+    return fmt::format(
+        "node {} writes metadata at {} before the first record of its epoch {} is committed",
+        node,
+        base,
+        epoch);
+}
+
+std::optional<std::string> acked_topics_kept(const History& history,
+                                             const std::string& node,
+                                             const metadata::Image& image) {
+    for (const auto& [creator, mine] : history.creators()) {
+        for (std::size_t i = 0; i < mine.topics.size(); ++i) {
+            const CreatorHistory::Asked& asked = mine.topics[i];
+            if (asked.outcome != Outcome::acked) continue;
+            const std::string name = topic_name(creator, static_cast<std::int64_t>(i));
+            const metadata::Topic* const topic = image.find_topic(name);
+            if (topic == nullptr)
+                return fmt::format("topic {} was acknowledged, but is missing on {}", name, node);
+            if (topic->id != asked.id)
+                return fmt::format("topic {} was acknowledged with id {}, but on {} it has id {}",
+                                   name,
+                                   asked.id.text(),
+                                   node,
+                                   topic->id.text());
+        }
+    }
+    return std::nullopt;
+}
+
+}  // namespace glasslog::sim

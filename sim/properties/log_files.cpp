@@ -1,0 +1,117 @@
+#include "sim/properties/log_files.hpp"
+
+#include "core/base/random.hpp"
+#include "core/protocol/batch/record_batch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+constexpr std::size_t record_bytes_max = 128U << 20;  // of one batch, decompressed
+constexpr std::size_t name_bytes_max = 100;
+
+std::uint64_t hash_of_view(const std::optional<ByteView>& bytes) {
+    return bytes ? StableHash().add(*bytes).value() : 0;
+}
+
+// The name of the load is in the value, or in a name_header() if the value is something else.
+std::string_view writer_of(const protocol::RecordView& record) {
+    protocol::HeaderView header;
+    const auto name = protocol::HeaderIterator(record).next(header) ? header.value : record.value;
+    const std::string_view text = name ? as_text(*name).substr(0, name_bytes_max) : "";
+    return text.substr(0, text.find('/'));
+}
+
+Expected<FileBatch, std::string> read_batch(ByteView bytes) {
+    const auto view = protocol::BatchView::read(bytes);
+    const auto facts = log::read_facts(bytes);
+    if (!view || !facts) return Unexpected{std::string("an incomplete or invalid batch")};
+    if (!view->is_crc_right()) return Unexpected{std::string("a wrong checksum")};
+    FileBatch batch;
+    batch.facts = *facts;
+    const auto section = protocol::RecordSection::open(*view, record_bytes_max);
+    if (!section) return Unexpected{std::string("records that cannot be decompressed")};
+    protocol::RecordIterator records = section->records();
+    while (records.next()) {
+        const protocol::RecordView& record = records.record();
+        batch.records.push_back({facts->base_offset + record.offset_delta,
+                                 hash_of_view(record.key),
+                                 hash_of_view(record.value),
+                                 hash_of_view(record.header_bytes),
+                                 view->timestamp_of(record)});
+        if (batch.writer.empty()) batch.writer = writer_of(record);
+    }
+    if (records.error()) return Unexpected{records.error()->text()};
+    return batch;
+}
+
+}  // namespace
+
+std::string FileSegment::path(storage::SegmentFile kind) const {
+    return fmt::format("{}/{}{}", directory, storage::segment_file_name(base, kind), ending);
+}
+
+std::string folder_of(const DiskImage& disk, const std::string& partition) {
+    for (std::string root = "data2"; disk.find(root + "/meta.properties"); ++root.back()) {
+        if (disk.find(root + "/" + partition + "/partition.metadata"))
+            return root + "/" + partition;
+    }
+    return "data/" + partition;
+}
+
+std::vector<Offset> bases_in(const DiskImage& disk,
+                             const std::string& directory,
+                             storage::SegmentFile kind) {
+    std::vector<Offset> bases;
+    const auto entries = disk.list(directory);
+    if (!entries) return bases;
+    for (const runtime::DirectoryEntry& entry : *entries) {
+        const auto name = storage::parse_segment_file_name(entry.name);
+        if (name && name->kind == kind) bases.push_back(name->base);
+    }
+    std::ranges::sort(bases);
+    return bases;
+}
+
+void read_batches(const DiskImage& disk, FileSegment& segment, std::uint64_t position) {
+    segment.batches.clear();
+    segment.fault.clear();
+    const auto file = disk.find(segment.path(storage::SegmentFile::log));
+    if (!file || disk.size(*file) <= position) return;
+    const Bytes bytes =
+        disk.read(*file, position, static_cast<std::size_t>(disk.size(*file) - position));
+    ByteView rest = bytes.view();
+    while (!rest.empty()) {
+        auto batch = read_batch(rest);
+        if (!batch) {
+            segment.fault = fmt::format("{} at position {}", batch.error(), position);
+            return;
+        }
+        batch->position = position;
+        batch->bytes = bytes.slice(bytes.size() - rest.size(), batch->facts.size_bytes);
+        position += batch->facts.size_bytes;
+        rest = rest.subspan(batch->facts.size_bytes);
+        segment.batches.push_back(*std::move(batch));
+    }
+}
+
+const FileBatch* find_batch(std::span<const FileSegment> segments, Offset base) {
+    const auto above = std::ranges::upper_bound(segments, base, {}, &FileSegment::base);
+    if (above == segments.begin()) return nullptr;
+    const std::vector<FileBatch>& batches = (above - 1)->batches;
+    const auto base_of = [](const FileBatch& batch) { return batch.facts.base_offset; };
+    const auto found = std::ranges::lower_bound(batches, base, {}, base_of);
+    return found != batches.end() && base_of(*found) == base ? &*found : nullptr;
+}
+
+const FileRecord* find_record(const FileBatch* batch, Offset offset) {
+    if (batch == nullptr) return nullptr;
+    const auto found = std::ranges::lower_bound(batch->records, offset, {}, &FileRecord::offset);
+    return found != batch->records.end() && found->offset == offset ? &*found : nullptr;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,379 @@
+#include "sim/properties/storage.hpp"
+
+#include "core/log/aborted_transactions.hpp"
+#include "core/protocol/batch/record_batch.hpp"
+#include "core/storage/checkpoints.hpp"
+#include "core/storage/segment/time_index.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+bool is_complete_file(const DiskImage& disk, const std::string& path) {
+    const auto decodes = [&](const auto& decode) {
+        return decode(disk.contents(path)->view()).has_value();
+    };
+    if (path.ends_with("-offset-checkpoint")) return decodes(storage::decode_offset_checkpoint);
+    if (path.ends_with("/leader-epoch-checkpoint")) return decodes(log::decode_epoch_checkpoint);
+    if (path.ends_with("/partition.metadata")) return decodes(storage::decode_partition_metadata);
+    if (path.ends_with("/meta.properties")) return decodes(storage::decode_meta_properties);
+    return true;
+}
+
+// True if `batch` is `original`, possibly without some of its records.
+bool is_part_of(const FileBatch& batch, const FileBatch& original) {
+    const auto header = [](const log::BatchFacts& f) {
+        return std::tie(f.base_offset,
+                        f.last_offset,
+                        f.producer_id,
+                        f.producer_epoch,
+                        f.base_sequence,
+                        f.is_transactional,
+                        f.is_control);
+    };
+    const auto is_original = [&](const FileRecord& record) {
+        const FileRecord* const same = find_record(&original, record.offset);
+        return same != nullptr && *same == record;
+    };
+    return header(batch.facts) == header(original.facts) &&
+           std::ranges::all_of(batch.records, is_original);
+}
+
+bool is_offset_index_right(const FileSegment& segment, const Bytes& bytes) {
+    const auto index = storage::decode_offset_index(bytes.view(),
+                                                    {segment.base, INT32_MAX},
+                                                    storage::Padding::none);
+    return index && std::ranges::all_of(index->entries(), [&](const auto& entry) {
+               const auto position = static_cast<std::uint64_t>(entry.position);
+               const auto at =
+                   std::ranges::lower_bound(segment.batches, position, {}, &FileBatch::position);
+               return at != segment.batches.end() && at->position == position &&
+                      at->facts.last_offset == segment.base + entry.relative_offset;
+           });
+}
+
+// An entry has the largest timestamp up to its offset.
+bool is_time_index_right(const FileSegment& segment, const Bytes& bytes) {
+    const auto index =
+        storage::decode_time_index(bytes.view(), segment.base, storage::Padding::none);
+    return index && std::ranges::all_of(index->entries(), [&](const auto& entry) {
+               WallTime largest;
+               for (const FileBatch& batch : segment.batches) {
+                   if (batch.facts.base_offset <= entry.offset)
+                       largest = std::max(largest, batch.facts.max_timestamp);
+               }
+               return largest == entry.timestamp;
+           });
+}
+
+// The index of another segment can still be in memory.
+std::optional<std::string> aborted_are_listed(const ReplicaFiles& files, const DiskImage& disk) {
+    const FileSegment& last = files.segments.back();
+    if (last.ending.empty()) return std::nullopt;
+    const Bytes bytes = disk.contents(last.path(storage::SegmentFile::txn_index)).value_or(Bytes());
+    const auto index = log::decode_transaction_index(bytes.view(), last.base);
+    if (!index) return fmt::format("the transaction index of segment {} is invalid", last.base);
+    for (const CommittedBatch& batch : files.committed()) {
+        const Offset base = batch.facts.base_offset;
+        const FileBatch* const stored = find_batch(files.segments, base);
+        if (stored == nullptr || batch.marker < last.base || batch.marker >= files.end) continue;
+        const auto entry =
+            std::ranges::find(*index, batch.marker, &log::AbortedTransaction::last_offset);
+        const bool is_listed = entry != index->end() && entry->first_offset <= base;
+        if (is_listed == batch.is_aborted || stored->records.empty()) continue;
+        return fmt::format("the transaction index of segment {} is wrong for the batch at {}",
+                           last.base,
+                           base);
+    }
+    return std::nullopt;
+}
+
+log::ProducerState producers_at(const UncompactedLog& log, Offset end) {
+    log::ProducerState state;
+    for (const CommittedBatch& batch : log.batches()) {
+        if (batch.facts.last_offset < end) state.apply(batch.facts);
+    }
+    return state;
+}
+
+}  // namespace
+
+std::optional<std::string> checkpoints_complete(const DiskImage& disk) {
+    for (const std::string& path : disk.files()) {
+        if (!is_complete_file(disk, path)) return path + " cannot be decoded";
+    }
+    return std::nullopt;
+}
+
+Offset divergence(const UncompactedLog& log, std::span<const FileSegment> segments) {
+    for (const FileSegment& segment : segments) {
+        for (const FileBatch& batch : segment.batches) {
+            const auto rest = log.from(batch.facts.base_offset);
+            if (rest.empty()) return log.end();
+            if (rest.front().facts.leader_epoch != batch.facts.leader_epoch)
+                return batch.facts.base_offset;
+        }
+    }
+    return log.end();
+}
+
+std::optional<std::string> log_intact(const ReplicaFiles& files) {
+    Offset next = files.segments.front().base;
+    for (const FileSegment& segment : files.segments) {
+        if (!segment.fault.empty())
+            return fmt::format("segment {} has {}", segment.base, segment.fault);
+        for (const FileBatch& batch : segment.batches) {
+            const Offset base = batch.facts.base_offset;
+            if (base < std::max(next, segment.base) || (base > next && base > files.compacted_end))
+                return fmt::format("a batch begins at {}, but {} was expected", base, next);
+            next = batch.facts.last_offset + 1;
+            if (base < files.end && !is_part_of(batch, files.log.from(base).front()))
+                return fmt::format("the batch at {} differs from the one that was committed", base);
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> indexes_agree(const ReplicaFiles& files, const DiskImage& disk) {
+    for (const FileSegment& segment : files.segments) {
+        const std::string offsets = segment.path(storage::SegmentFile::offset_index);
+        const std::string times = segment.path(storage::SegmentFile::time_index);
+        if (!is_offset_index_right(segment, disk.contents(offsets).value_or(Bytes())))
+            return offsets + " has a wrong entry";
+        if (!is_time_index_right(segment, disk.contents(times).value_or(Bytes())))
+            return times + " has a wrong entry";
+    }
+    return aborted_are_listed(files, disk);
+}
+
+std::optional<std::string> last_batches_kept(const ReplicaFiles& files) {
+    const log::ProducerState state = producers_at(files.log, files.log.end());
+    for (const auto& [id, producer] : state.producers()) {
+        if (producer.batches().empty()) continue;
+        const Offset base = producer.batches().back().base_offset();
+        if (base < files.segments.front().base || base >= files.end) continue;
+        if (find_batch(files.segments, base) != nullptr) continue;
+        return fmt::format("the last batch of producer {}, at {}, is missing", id, base);
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files, const DiskImage& disk) {
+    const std::string& directory = files.segments.front().directory;
+    const std::vector<Offset> all = bases_in(disk, directory, storage::SegmentFile::snapshot);
+    const auto above = std::ranges::upper_bound(all, files.end);
+    if (above == all.begin()) return std::nullopt;
+    const Offset at = *(above - 1);
+    const Bytes bytes =
+        *disk.contents(FileSegment{directory, at, ""}.path(storage::SegmentFile::snapshot));
+    const auto entries = log::decode_snapshot(bytes.view());
+    if (!entries) return std::nullopt;  // recovery does not use it
+    log::ProducerState saved;
+    log::load(saved, *entries);
+    const log::ProducerState state = producers_at(files.log, at);
+    for (const auto& [id, producer] : saved.producers()) {
+        const log::ProducerState::Producer* const right = state.find(id);
+        if (right == nullptr)
+            return fmt::format("snapshot {} has producer {}, but the log does not", at, id);
+        if (right->batches().empty() ||
+            find_batch(files.segments, right->batches().back().base_offset()) == nullptr)
+            continue;
+        const bool is_same =
+            producer.epoch == right->epoch && !producer.batches().empty() &&
+            producer.batches().back().last_offset == right->batches().back().last_offset &&
+            producer.batches().back().last_sequence == right->batches().back().last_sequence &&
+            (producer.transaction_start == no_offset) == (right->transaction_start == no_offset);
+        if (!is_same) return fmt::format("producer {} in snapshot {} differs from the log", id, at);
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> producer_state_is_a_fold(NodeId broker,
+                                                    const log::ProducerState& state,
+                                                    const log::ProducerState& from_log) {
+    if (state == from_log) return std::nullopt;
+    return fmt::format("the producer state of broker {} is not that of its log", broker);
+}
+
+std::optional<std::string> epoch_cache_exact(NodeId broker,
+                                             const log::EpochCache& cache,
+                                             const ReplicaLog& log) {
+    log::EpochCache from_log;
+    for (const StoredBatch& batch : log.batches)
+        from_log.assign(batch.epoch, std::max(batch.base, log.start));
+    const auto known = cache.entries();
+    const auto exact = from_log.entries();
+    const bool has_empty_epoch = !known.empty() && known.back().start == log.end;
+    const auto with_records = known.first(known.size() - (has_empty_epoch ? 1 : 0));
+    if (std::ranges::equal(with_records, exact)) return std::nullopt;
+    return fmt::format("the epoch cache of broker {} is not that of its log", broker);
+}
+
+std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files) {
+    const std::map<std::uint64_t, FileRecord> latest = files.log.latest();
+    std::map<std::uint64_t, FileRecord> kept;  // the last record of each key in the files
+    for (const CommittedBatch& batch : files.committed()) {
+        if (batch.facts.is_control || batch.is_aborted) continue;
+        const FileBatch* const stored = find_batch(files.segments, batch.facts.base_offset);
+        for (const FileRecord& record : batch.records) {
+            if (find_record(stored, record.offset) != nullptr) {
+                kept[record.key_hash] = record;
+                continue;
+            }
+            if (batch.is_open())
+                return fmt::format("offset {} of an open transaction is missing", record.offset);
+            if (record.key_hash == 0 || latest.at(record.key_hash).offset > record.offset) continue;
+            if (record.value_hash != 0)
+                return fmt::format("offset {}, the last value of its key, is missing",
+                                   record.offset);
+            if (!files.is_expired(batch))
+                return fmt::format("the tombstone at {} is missing after {}",
+                                   record.offset,
+                                   files.now - batch.committed_at);
+            const auto older = kept.find(record.key_hash);
+            if (older == kept.end() || older->second.value_hash == 0) continue;
+            return fmt::format("the value at {} remains without its tombstone at {}",
+                               older->second.offset,
+                               record.offset);
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> horizons_late_enough(const ReplicaFiles& files) {
+    for (const CommittedBatch& batch : files.committed()) {
+        const FileBatch* const stored = find_batch(files.segments, batch.facts.base_offset);
+        if (stored == nullptr) continue;
+        const protocol::BatchView view = *protocol::BatchView::read(stored->bytes.view());
+        if (!view.has_delete_horizon()) continue;
+        const std::int64_t delay_ms = view.base_timestamp() - wall_ms(batch.committed_at);
+        if (delay_ms >= std::min<std::int64_t>(files.delete_retention_ms, INT32_MAX)) continue;
+        return fmt::format("the delete horizon of the batch at {} is only {} ms after its commit",
+                           batch.facts.base_offset,
+                           delay_ms);
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> clean_keys_unique(const ReplicaFiles& files, Offset clean_end) {
+    std::map<std::uint64_t, Offset> first;
+    for (const CommittedBatch& batch : files.committed()) {
+        const FileBatch* const stored = find_batch(files.segments, batch.facts.base_offset);
+        if (stored == nullptr || !batch.counts()) continue;
+        for (const FileRecord& record : stored->records) {
+            if (record.offset >= clean_end) return std::nullopt;
+            const auto [at, is_new] = first.try_emplace(record.key_hash, record.offset);
+            if (is_new) continue;
+            return fmt::format("the log is clean up to {}, but {} and {} have the same key",
+                               clean_end,
+                               at->second,
+                               record.offset);
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> marker_outlives_data(const ReplicaFiles& files) {
+    const auto lacks_marker = [&](Offset offset) {
+        return offset < files.end &&
+               find_record(find_batch(files.segments, offset), offset) == nullptr;
+    };
+    for (const CommittedBatch& batch : files.committed()) {
+        const Offset base = batch.facts.base_offset;
+        if (batch.facts.marker && lacks_marker(base) && !files.is_expired(batch))
+            return fmt::format("the marker at {} is missing after {}",
+                               base,
+                               files.now - batch.committed_at);
+        if (batch.marker == no_offset || !lacks_marker(batch.marker)) continue;
+        if (find_batch(files.segments, base) == nullptr) continue;
+        return fmt::format("the batch at {} remains without its {} marker at {}",
+                           base,
+                           batch.is_aborted ? "abort" : "commit",
+                           batch.marker);
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> table_matches_log(KeyTable table, const UncompactedLog& log) {
+    for (const auto& [key, record] : log.latest()) {
+        const auto entry = table.extract(key);
+        if (key == 0 || (entry.empty() ? 0 : entry.mapped()) == record.value_hash) continue;
+        if (record.value_hash == 0)
+            return fmt::format("the table has a key that the tombstone at {} has deleted",
+                               record.offset);
+        return fmt::format("the table lacks the value at {}, the last one of its key",
+                           record.offset);
+    }
+    if (table.empty()) return std::nullopt;
+    return fmt::format("the table has {} keys without a committed record", table.size());
+}
+
+std::optional<std::string> no_duplicate_in_log(const ReplicaLog& log, const StoredBatch& batch) {
+    const auto same = std::ranges::find(log.batches, batch.crc, &StoredBatch::crc);
+    if (same == log.batches.end()) return std::nullopt;
+    return fmt::format("the batch at {} is stored again at {}", same->base, batch.base);
+}
+
+std::optional<std::string> sequence_contiguous(ProducerId producer,
+                                               Sequence expected,
+                                               Sequence stored) {
+    if (stored == expected) return std::nullopt;
+    return fmt::format("producer {}: sequence number {} is stored, {} was expected",
+                       producer,
+                       stored,
+                       expected);
+}
+
+std::optional<std::string> no_duplicate_record(const UncompactedLog& log) {
+    std::map<std::pair<std::uint64_t, std::uint64_t>, Offset> first;
+    for (const CommittedBatch& batch : log.batches()) {
+        if (batch.facts.is_transactional) continue;
+        for (const FileRecord& record : batch.records) {
+            const auto [at, is_new] =
+                first.try_emplace({record.value_hash, record.headers_hash}, record.offset);
+            if (!is_new)
+                return fmt::format("the record at {} is stored again at {}",
+                                   at->second,
+                                   record.offset);
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> sequences_contiguous(const UncompactedLog& log) {
+    std::map<std::pair<ProducerId, ProducerEpoch>, Sequence> next;
+    for (const CommittedBatch& batch : log.batches()) {
+        const log::BatchFacts& facts = batch.facts;
+        if (facts.base_sequence == no_sequence) continue;
+        Sequence& expected =
+            next.try_emplace({facts.producer_id, facts.producer_epoch}, Sequence(0)).first->second;
+        if (auto text = sequence_contiguous(facts.producer_id, expected, facts.base_sequence))
+            return text;
+        expected = log::sequence_after(log::last_sequence(facts), 1);
+    }
+    return std::nullopt;
+}
+
+std::optional<std::string> ProducerIdUnique::see(const UncompactedLog& log) {
+    for (const CommittedBatch& batch : log.batches()) {
+        const log::BatchFacts& facts = batch.facts;
+        if (facts.producer_id == no_producer_id || facts.is_transactional || batch.writer.empty())
+            continue;
+        const std::string& first =
+            writers_.try_emplace({facts.producer_id, facts.producer_epoch}, batch.writer)
+                .first->second;
+        if (first != batch.writer)
+            return fmt::format("{} and {} both have the producer id {}",
+                               first,
+                               batch.writer,
+                               facts.producer_id);
+    }
+    return std::nullopt;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,106 @@
+#pragma once
+
+// Decides the properties of the files of a partition and idempotent producers, which
+// sim/specification/storage.hpp states. A result describes a violation, and is empty while the
+// property holds.
+
+#include "core/base/ids.hpp"
+#include "core/log/epoch_cache.hpp"
+#include "core/log/producer_state.hpp"
+#include "sim/history/history.hpp"
+#include "sim/properties/replica_log.hpp"
+#include "sim/properties/uncompacted_log.hpp"
+#include "sim/world/disk/disk_image.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <span>
+
+namespace glasslog::sim {
+
+// --- checkpoints-complete
+
+std::optional<std::string> checkpoints_complete(const DiskImage& disk);
+
+// --- log-intact
+
+// The first offset that is not committed, or has a batch of another leader than the committed one.
+Offset divergence(const UncompactedLog& log, std::span<const FileSegment> segments);
+
+std::optional<std::string> log_intact(const ReplicaFiles& files);
+
+// --- indexes-agree
+
+std::optional<std::string> indexes_agree(const ReplicaFiles& files, const DiskImage& disk);
+
+// --- producer-state-kept
+
+std::optional<std::string> last_batches_kept(const ReplicaFiles& files);
+
+// A follower that has copied a compacted log can lack earlier batches of a producer.
+std::optional<std::string> snapshot_is_a_fold(const ReplicaFiles& files, const DiskImage& disk);
+
+// Replicas with the same log must detect the same duplicates.
+// from_log: the state after all batches in the log of `broker`.
+std::optional<std::string> producer_state_is_a_fold(NodeId broker,
+                                                    const log::ProducerState& state,
+                                                    const log::ProducerState& from_log);
+
+// The cache must have the first offset of each leader epoch in the log. Only the last epoch can be
+// without records (KIP-101).
+std::optional<std::string> epoch_cache_exact(NodeId broker,
+                                             const log::EpochCache& cache,
+                                             const ReplicaLog& log);
+
+// --- compaction-keeps-latest
+
+std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files);
+
+// delete.retention.ms counts from a pass, and no pass covers a batch before it is committed. This
+// finds an early horizon before a record is removed because of it.
+std::optional<std::string> horizons_late_enough(const ReplicaFiles& files);
+
+// No later pass maps the records below the cleaner's checkpoint. An old value that is left there
+// counts again when the tombstone of its key expires.
+std::optional<std::string> clean_keys_unique(const ReplicaFiles& files, Offset clean_end);
+
+// --- marker-outlives-data
+
+// The delay gives followers time to copy the marker.
+std::optional<std::string> marker_outlives_data(const ReplicaFiles& files);
+
+// --- table-matches-log
+
+// It does not hold for a consumer that was away for longer than delete.retention.ms.
+std::optional<std::string> table_matches_log(KeyTable table, const UncompactedLog& log);
+
+// --- no-duplicate-in-log, sequence-contiguous, producer-id-unique
+
+// log: of the leader, which is about to append `batch`. A batch has the same CRC when it is sent
+// again.
+std::optional<std::string> no_duplicate_in_log(const ReplicaLog& log, const StoredBatch& batch);
+
+// expected: the sequence number after the producer's last batch in the log.
+std::optional<std::string> sequence_contiguous(ProducerId producer,
+                                               Sequence expected,
+                                               Sequence stored);
+
+// The next three see the uncompacted log of a whole run, so that compaction and retention cannot
+// hide a violation.
+// The value or the header identifies a record, whatever its producer id. Transactions are exempt.
+std::optional<std::string> no_duplicate_record(const UncompactedLog& log);
+
+std::optional<std::string> sequences_contiguous(const UncompactedLog& log);
+
+class ProducerIdUnique {
+public:
+    // Called once for each partition.
+    std::optional<std::string> see(const UncompactedLog& log);
+
+private:
+    std::map<std::pair<ProducerId, ProducerEpoch>, std::string> writers_;
+};
+
+}  // namespace glasslog::sim

@@ -1,0 +1,111 @@
+#pragma once
+
+// Decides the properties of transactions, which sim/specification/transactions.hpp states. A result
+// describes a violation, and is empty while the property holds.
+
+#include "core/client/cluster_view.hpp"
+#include "core/coordinator/transaction/machine/transaction.hpp"
+#include "core/log/batch_facts.hpp"
+#include "core/trace/kinds/markers.hpp"
+#include "sim/history/history.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+#include "sim/specification/evidence.hpp"
+
+namespace glasslog::sim {
+
+
+// The offset that each group has committed for each partition.
+using GroupPositions = std::map<std::pair<std::string, TopicPartition>, Offset>;
+
+// Decides the properties that need only the History, after the audit; so they also apply to real
+// clusters. committed: the positions at the end, as far as they are known.
+void check_transactions(const History& history, const GroupPositions& committed, const Reporter& report);
+
+// --- the transactions of a cluster, as its committed logs show them
+
+// What __transaction_state has committed for one producer id. Its transactions count from 1.
+struct ProducerLedger {
+    std::string transactional_id;
+    coordinator::transaction::Transaction stored;
+    std::int64_t number = 0;                                           // of the last transaction
+    std::map<std::int64_t, log::EndMarker::Kind> decisions;            // by number
+    std::set<std::pair<ProducerEpoch, log::EndMarker::Kind>> markers;  // that a decision asks for
+
+    // Applies the next committed record.
+    void advance(const coordinator::transaction::Transaction& next);
+};
+
+// A transaction whose marker is not committed in a partition yet.
+struct OpenTransaction {
+    Offset first;
+    std::int64_t number = 0;  // as in ProducerLedger
+};
+
+// The committed transactional batches of one partition.
+struct PartitionLedger {
+    std::map<ProducerId, OpenTransaction> open;
+    std::map<ProducerId, std::int32_t> coordinator_epochs;  // of the last marker
+};
+
+using ProducerLedgers = std::map<ProducerId, ProducerLedger>;
+
+// --- added-before-data, decision-durable, marker-matches-decision, coordinator-fenced
+
+// Called when a batch is committed. Its marker is committed later, so the transaction is still
+// open at the coordinator; an abort may have raised the epoch.
+std::optional<std::string> added_before_data(const ProducerLedger& producer,
+                                             const client::TopicPartition& partition,
+                                             const log::BatchFacts& batch);
+
+// Called when any replica appends a marker.
+std::optional<std::string> marker_is_decided(const ProducerLedger& producer,
+                                             const trace::kinds::MarkerAppended& marker);
+
+// Called before the next record of the coordinator is applied.
+std::optional<std::string> decision_is_kept(const ProducerLedger& producer,
+                                            const coordinator::transaction::Transaction& next);
+
+// Called when a marker that ends `open` is committed.
+std::optional<std::string> marker_matches_decision(const ProducerLedger& producer,
+                                                   const OpenTransaction& open,
+                                                   const log::BatchFacts& marker);
+
+// Called when a batch is committed: one marker must not end the batches of two transactions.
+std::optional<std::string> marker_precedes_next(const ProducerLedger& producer,
+                                                const OpenTransaction& open,
+                                                const log::BatchFacts& batch);
+
+// Called when a marker is committed.
+std::optional<std::string> coordinator_fenced(const PartitionLedger& partition,
+                                              const log::BatchFacts& marker);
+
+// --- last-stable-offset-exact, no-hanging-transaction
+
+// The offsets of a leader that has committed all batches of the ledger.
+struct StableOffsets {
+    Offset log_start;
+    Offset last_stable;
+    Offset high_watermark;
+};
+
+// After a restart, a marker in the log counts before it is committed. That is safe, because its
+// decision is committed; so the offset may pass such a transaction. It follows a new log start when
+// the deletion has completed.
+std::optional<std::string> last_stable_offset_exact(const ProducerLedgers& producers,
+                                                    const PartitionLedger& partition,
+                                                    const StableOffsets& reported);
+
+// Both are called after the longest timeout has passed without faults.
+std::optional<std::string> no_hanging_transaction(const ProducerLedgers& producers,
+                                                  const PartitionLedger& partition);
+
+std::optional<std::string> no_hanging_transaction(const ProducerLedgers& producers);
+
+}  // namespace glasslog::sim
