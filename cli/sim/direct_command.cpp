@@ -47,15 +47,6 @@ struct Request {
     std::vector<const sim::Mistake*> planted;
 };
 
-std::string theorem_list() {
-    std::string list;
-    for (std::size_t i = 0; i < direct::theorem_count; ++i) {
-        const sim::TheoremName name = direct::name_of(static_cast<direct::Theorem>(i));
-        list += fmt::format("{}{} {}", i == 0 ? "one of " : ", ", name.id, name.name);
-    }
-    return list;
-}
-
 Expected<Request, InputError> request_of(const DirectFlags& flags) {
     Request request;
     request.options.voters = flags.voters;
@@ -65,13 +56,15 @@ Expected<Request, InputError> request_of(const DirectFlags& flags) {
         mistake->plant(request.options.rules);
         request.planted.push_back(mistake);
     }
-    if (!flags.watched.empty()) request.options.watched = 0;
+
     for (const std::string& name : flags.watched) {
-        const auto theorem = direct::find_theorem(name);
-        if (!theorem)
-            return Unexpected{
-                InputError{"--watch", "unknown property '" + name + "'", theorem_list(), {}}};
-        request.options.watched |= direct::set_of(*theorem);
+        const auto property = sim::find_property(name, sim::Simulation::raft);
+        if (!property)
+            return Unexpected{InputError{"--watch",
+                                         "unknown property '" + name + "'",
+                                         "a name from docs/reference/properties.md",
+                                         {}}};
+        request.options.watched.watch(*property);
     }
     if (flags.strategy.empty()) return request;
     request.options.strategy = direct::find_strategy(flags.strategy);
@@ -84,10 +77,12 @@ Expected<Request, InputError> request_of(const DirectFlags& flags) {
     return request;
 }
 
-std::string verdict(const std::optional<direct::Finding>& finding) {
+std::string verdict(const std::optional<sim::Finding>& finding) {
     if (!finding) return "holds";
-    const sim::TheoremName name = direct::name_of(finding->theorem);
-    return fmt::format("{} {} at event {}: {}", name.id, name.name, finding->event, finding->text);
+    return fmt::format("{} at event {}: {}",
+                       finding->property->name,
+                       finding->event,
+                       finding->text);
 }
 
 Json json_of(const direct::RunReport& report) {
@@ -141,9 +136,9 @@ void print_trace(const direct::Script& script) {
 }
 
 // done: the run violates the expected property, or holds if none is expected.
-ExitCode judge(const direct::Script& script, const std::optional<direct::Finding>& finding) {
+ExitCode judge(const direct::Script& script, const std::optional<sim::Finding>& finding) {
     if (!script.is_expected || !script.expected) return finding ? ExitCode::failed : ExitCode::done;
-    const bool is_it = finding && finding->theorem == *script.expected;
+    const bool is_it = finding && finding->property == *script.expected;
     return is_it ? ExitCode::done : ExitCode::failed;
 }
 
@@ -176,7 +171,7 @@ ExitCode run_replay(const DirectFlags& flags) {
     const direct::Replay result = direct::replay(script->world, script->pace, script->commands);
     if (flags.is_shrunk && result.finding) {
         script->is_expected = true;
-        script->expected = result.finding->theorem;
+        script->expected = result.finding->property;
         print_shrunk(*script);
         return ExitCode::failed;
     }

@@ -40,15 +40,15 @@ private:
             planted_.push_back(TRY(sim::find_mistake(rule, Sim::site, "--rule")));
             planted_.back()->plant(options_.rules);
         }
-        if (!flags_.watched.empty()) options_.watched = 0;
+
         for (const std::string& name : flags_.watched) {
-            const auto theorem = Sim::find_theorem(name);
-            if (!theorem)
+            const auto property = sim::find_property(name, Sim::simulation);
+            if (!property)
                 return Unexpected{InputError{"--watch",
                                              "unknown property '" + name + "'",
-                                             Sim::theorem_list,
+                                             "a name from docs/reference/properties.md",
                                              {}}};
-            options_.watched |= set_of(*theorem);
+            options_.watched.watch(*property);
         }
         if (flags_.strategy.empty()) return {};
         options_.strategy = Sim::find_strategy(flags_.strategy);
@@ -61,10 +61,8 @@ private:
 
     static std::string verdict_of(const std::optional<typename Sim::Finding>& finding) {
         if (!finding) return "holds";
-        const sim::TheoremName name = name_of(finding->theorem);
-        return fmt::format("{} {} at event {}: {}",
-                           name.id,
-                           name.name,
+        return fmt::format("{} at event {}: {}",
+                           finding->property->name,
                            finding->event,
                            finding->text);
     }
@@ -121,11 +119,11 @@ private:
         if (flags_.is_traced) print_commands(*script);
         const auto result = sim::direct::replay_commands<Sim>(script->world, script->commands);
         const bool is_it =
-            script->expected && result.finding && result.finding->theorem == *script->expected;
+            script->expected && result.finding && result.finding->property == *script->expected;
         if (flags_.is_shrunk) {
             script->is_expected = result.finding.has_value();
             script->expected.reset();
-            if (result.finding) script->expected = result.finding->theorem;
+            if (result.finding) script->expected = result.finding->property;
             return shrink_and_print(*script);
         }
         fmt::print("{}{}\n", is_it ? "as expected: " : "", verdict_of(result.finding));

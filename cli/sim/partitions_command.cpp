@@ -1,5 +1,5 @@
 // glasslog sim partitions: runs only the state machines of partitions and the controller, and
-// checks the theorems of replication after every event. Random runs, replays, shrinking.
+// checks the properties of replication after every event. Random runs, replays, shrinking.
 
 #include "cli/common/commands.hpp"
 #include "cli/sim/machine_command.hpp"

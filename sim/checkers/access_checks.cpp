@@ -121,7 +121,9 @@ void AccessChecks::see_event(const trace::Event& event) {
         const std::string& client =
             cluster_.world().name_of(security.ends(login->connection).client);
         if (login->principal != security.principal_of(client))
-            report_(property::acls_respected, client + " has logged in as " + login->principal, {.client = client});
+            report_(property::acls_respected,
+                    client + " has logged in as " + login->principal,
+                    {.client = client});
     }
     const auto denial = trace::decode<kinds::AccessDenied>(event);
     if (!denial || !connections_.contains(denial->connection)) return;
@@ -137,7 +139,8 @@ void AccessChecks::see_event(const trace::Event& event) {
             fmt::format("{} is denied {} on {}, which the ACLs allow",
                         asker.name,
                         denial->operation,
-                        denial->resource), {.client = asker.name});
+                        denial->resource),
+            {.client = asker.name});
 }
 
 void AccessChecks::see_arrival(const trace::kinds::RequestReceived& request) {
@@ -181,7 +184,10 @@ void AccessChecks::see_fetched(const Asker& asker, const Bytes& body, protocol::
         for (const protocol::FetchResponse::Partition& partition : answer.partitions) {
             if (!partition.records || partition.records->empty()) continue;
             const std::string lack = lack_of(asker, AclOperation::read, ResourceType::topic, topic);
-            if (!lack.empty()) report_(property::acls_respected, lack + ", but has received records", {.client = asker.name});
+            if (!lack.empty())
+                report_(property::acls_respected,
+                        lack + ", but has received records",
+                        {.client = asker.name});
             check_stored(value_hashes(topic, partition.records));
         }
     }
@@ -207,7 +213,9 @@ void AccessChecks::see_committed(const Asker& asker,
         if (lack.empty()) lack = lack_of(asker, AclOperation::read, ResourceType::topic, topic);
         for (const protocol::OffsetCommitResponse::Partition& partition : answer.partitions) {
             if (partition.error_code == protocol::WireError::none && !lack.empty())
-                report_(property::acls_respected, lack + ", but has committed an offset", {.client = asker.name});
+                report_(property::acls_respected,
+                        lack + ", but has committed an offset",
+                        {.client = asker.name});
         }
     }
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// AccessChecks: the promise acls-respected. It takes from a broker only its list of ACLs at the
+// AccessChecks: the property acls-respected. It takes from a broker only its list of ACLs at the
 // moment when a request arrives. Who has sent the request follows from the scenario, and what the
 // broker has done from the messages:
 //
@@ -11,13 +11,12 @@
 
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/frame.hpp"
-#include "sim/cluster/scenario_security.hpp"
 #include "sim/checkers/checker.hpp"
+#include "sim/cluster/scenario_security.hpp"
 
 namespace glasslog::sim {
 
 class ScenarioCluster;
-
 
 class AccessChecks final : public Checker {
 public:

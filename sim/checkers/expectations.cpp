@@ -10,15 +10,19 @@ namespace glasslog::sim {
 namespace {
 
 Problem problem_of(const Violation& violation) {
-    return {.text = fmt::format("{} violated at {}: {}", violation.name, violation.at, violation.text()),
-            .property = violation.property,
-            .affected = violation.evidence.affected,
-            .summary = violation.evidence.summary};
+    return {
+        .text =
+            fmt::format("{} violated at {}: {}", violation.name, violation.at, violation.text()),
+        .property = violation.property,
+        .affected = violation.evidence.affected,
+        .summary = violation.evidence.summary};
 }
 
 }  // namespace
 
-const Violation* Expectations::find(std::string_view name, bool is_expected, std::string_view client) const {
+const Violation* Expectations::find(std::string_view name,
+                                    bool is_expected,
+                                    std::string_view client) const {
     const auto found = std::ranges::find_if(violations_, [&](const Violation& one) {
         return one.name == name && one.is_expected == is_expected &&
                (client.empty() || one.evidence.affected.client == client);
@@ -28,11 +32,13 @@ const Violation* Expectations::find(std::string_view name, bool is_expected, std
 
 bool Expectations::is_named(const Property& property) const {
     return is_expected_broken(property) ||
-           std::ranges::any_of(scenario_.always, [&](const Always& always) { return always.name == property.name; });
+           std::ranges::any_of(scenario_.always,
+                               [&](const Always& always) { return always.name == property.name; });
 }
 
 bool Expectations::names_any(const PropertySubject& subject) const {
-    return std::ranges::any_of(subject.properties, [this](const Property* one) { return is_named(*one); });
+    return std::ranges::any_of(subject.properties,
+                               [this](const Property* one) { return is_named(*one); });
 }
 
 bool Expectations::names_part_of(const Property& whole) const {
@@ -58,7 +64,8 @@ bool Expectations::is_expected(const Property& name, const Affected& affected) c
 
 bool Expectations::is_demanded(const Property& name, const Affected& affected) const {
     return std::ranges::any_of(scenario_.always, [&](const Always& always) {
-        const bool has_subject = always.subject.empty() || always.subject == affected.partition || always.subject == affected.client;
+        const bool has_subject = always.subject.empty() || always.subject == affected.partition ||
+                                 always.subject == affected.client;
         return always.name == name.name && has_subject && !excuses_.contains(always.unless);
     });
 }
@@ -69,21 +76,29 @@ void Expectations::report(const Property& property, const Evidence& evidence) {
 }
 
 Reporter Expectations::reporter() {
-    return Reporter([this](const Property& one, const Evidence& evidence) { report(one, evidence); });
+    return Reporter(
+        [this](const Property& one, const Evidence& evidence) { report(one, evidence); });
 }
 
-void Expectations::count_as(const Property& name, const Property& property, const Evidence& evidence) {
+void Expectations::count_as(const Property& name,
+                            const Property& property,
+                            const Evidence& evidence) {
     const bool is_awaited = is_expected(name, evidence.affected);
     if (!is_awaited && !is_demanded(name, evidence.affected)) return;
     // A scenario can expect the same anomaly of several loads.
     const bool is_per_load = is_awaited && is_anomaly(name.name);
     if (find(name.name, is_awaited, is_per_load ? evidence.affected.client : "") != nullptr) return;
-    Violation violation{std::string(name.name), std::string(property.name), evidence, now_(), is_awaited};
+    Violation violation{std::string(name.name),
+                        std::string(property.name),
+                        evidence,
+                        now_(),
+                        is_awaited};
     if (!evidence.summary) violation.evidence.summary = Phrase{property.violated, {}};
     on_violation_(violations_.emplace_back(std::move(violation)));
 }
 
-const Violation& Expectations::see_broken_rule(const std::string& invariants, const Evidence& evidence) {
+const Violation& Expectations::see_broken_rule(const std::string& invariants,
+                                               const Evidence& evidence) {
     violations_.push_back({invariants, invariants, evidence, now_(), false});
     problem(problem_of(violations_.back()));
     return violations_.back();
@@ -99,13 +114,15 @@ void Expectations::check(const ExpectViolation& expect) {
     checked_.push_back({"violation " + name, is_met});
     if (is_met) return;
     const Phrase summary = phrase("expected a violation of %1, but there was none", name);
-    problem({.text = summary.text(), .name = "expected a violation of " + name, .summary = summary});
+    problem(
+        {.text = summary.text(), .name = "expected a violation of " + name, .summary = summary});
 }
 
 void Expectations::conclude(const std::map<std::string, std::int64_t>& bound,
                             const ConditionEvaluator& conditions) {
     for (const Always& always : scenario_.always) {
-        if (const Violation* const violation = find(always.name, false)) problem(problem_of(*violation));
+        if (const Violation* const violation = find(always.name, false))
+            problem(problem_of(*violation));
     }
     for (const Expect& expect : scenario_.expects) {
         if (const auto* const violation = std::get_if<ExpectViolation>(&expect)) {
@@ -115,7 +132,9 @@ void Expectations::conclude(const std::map<std::string, std::int64_t>& bound,
         const auto& [condition, place] = std::get<ExpectCondition>(expect);
         checked_.push_back({print(condition), conditions.holds(condition, bound)});
         if (checked_.back().is_met) continue;
-        problem({.text = "expected " + conditions.why_not(condition, bound), .line = place.line, .name = "expected " + print(condition)});
+        problem({.text = "expected " + conditions.why_not(condition, bound),
+                 .line = place.line,
+                 .name = "expected " + print(condition)});
     }
 }
 

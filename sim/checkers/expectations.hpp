@@ -4,15 +4,15 @@
 // end.
 
 #include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/violation.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
-#include "sim/checkers/violation.hpp"
-#include "sim/specification/catalogue.hpp"
 
 namespace glasslog::sim {
 
@@ -69,8 +69,7 @@ public:
 
     // --- at the end
 
- void conclude(
-                  const std::map<std::string, std::int64_t>& bound,
+    void conclude(const std::map<std::string, std::int64_t>& bound,
                   const ConditionEvaluator& conditions);
 
     const std::vector<Problem>& problems() const { return problems_; }
@@ -88,7 +87,9 @@ private:
     bool is_demanded(const Property& name, const Affected& affected) const;
 
     // client: if not empty, the violation must affect it.
-    const Violation* find(std::string_view name, bool is_expected, std::string_view client = {}) const;
+    const Violation* find(std::string_view name,
+                          bool is_expected,
+                          std::string_view client = {}) const;
 
     const Scenario& scenario_;
     std::set<std::string> excuses_;

@@ -8,17 +8,18 @@
 
 namespace glasslog::sim {
 
-
-
-
-void GroupChecks::note(const Property& property, const std::string& group, std::optional<Evidence> evidence) const {
+void GroupChecks::note(const Property& property,
+                       const std::string& group,
+                       std::optional<Evidence> evidence) const {
     if (!evidence) return;
     evidence->text = group + ": " + evidence->text;
     evidence->affected.group = group;
     report_(property, evidence);
 }
 
-void GroupChecks::note(const Property& property, const std::string& group, const std::optional<std::string>& text) const {
+void GroupChecks::note(const Property& property,
+                       const std::string& group,
+                       const std::optional<std::string>& text) const {
     if (text) note(property, group, Evidence{*text});
 }
 
@@ -29,13 +30,13 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
     kind.match(
         [&](const trace::kinds::GroupChanged& e) {
             note(property::generation_monotonic,
-                   e.group,
-                   generation_monotonic(history.view_at(node, e.group), e));
+                 e.group,
+                 generation_monotonic(history.view_at(node, e.group), e));
         },
         [&](const trace::kinds::MemberAssigned& e) {
             note(property::generation_monotonic,
-                   e.group,
-                   generation_monotonic(history.view_at(node, e.group), e));
+                 e.group,
+                 generation_monotonic(history.view_at(node, e.group), e));
         },
         [&](const trace::kinds::OffsetCommitted& e) {
             if (e.member.empty()) return;
@@ -43,8 +44,8 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
             note(property::commit_fenced, e.group, commit_fenced(view, e));
             note(property::committed_no_regress, e.group, committed_no_regress(view, e));
             note(property::offsets_survive_failover,
-                   e.group,
-                   offsets_survive_failover(groups.at(e.group)));
+                 e.group,
+                 offsets_survive_failover(groups.at(e.group)));
         },
         [&](const trace::kinds::PartitionsChanged& e) { see_change(node, e); },
         [&](const trace::kinds::ReadingResumed& e) {
@@ -52,8 +53,8 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
             const Offset start =
                 std::max(Offset(0), Offset(conditions_.partition(partition_text(e)).log_start));
             note(property::resume_rule,
-                   e.group,
-                   resume_rule(group, group.applications.at(node), e, start));
+                 e.group,
+                 resume_rule(group, group.applications.at(node), e, start));
         },
         [&](const trace::kinds::RecordProcessed& e) {
             note(property::at_most_once, e.group, at_most_once(groups.at(e.group), e));
@@ -70,8 +71,8 @@ void GroupChecks::see_change(NodeId node, const trace::kinds::PartitionsChanged&
         if (!group.is_streams) continue;
         note(property::one_active_task, change.group, second);
         note(property::one_copy_per_process,
-               change.group,
-               one_copy_per_process(group, node, change, name));
+             change.group,
+             one_copy_per_process(group, node, change, name));
     }
 }
 

@@ -1,8 +1,9 @@
 #pragma once
 
-// GroupChecks: checks the theorems of sim/properties/groups during a run and at its end.
+// GroupChecks: checks the properties of sim/properties/groups during a run and at its end.
 
 #include "core/trace/kinds/group.hpp"
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/condition_evaluator.hpp"
 
 #include <functional>
@@ -10,12 +11,8 @@
 #include <string>
 #include <utility>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
-
-
 
 class GroupChecks final : public Checker {
 public:
@@ -33,8 +30,12 @@ public:
 private:
     void see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const;
     std::optional<std::string> missing_of(const std::string& id, const GroupRecord& group) const;
-    void note(const Property& property, const std::string& group, std::optional<Evidence> evidence) const;
- void note(const Property& property, const std::string& group, const std::optional<std::string>& text) const;
+    void note(const Property& property,
+              const std::string& group,
+              std::optional<Evidence> evidence) const;
+    void note(const Property& property,
+              const std::string& group,
+              const std::optional<std::string>& text) const;
 
     const ConditionEvaluator& conditions_;
     Reporter report_;

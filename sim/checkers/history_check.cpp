@@ -290,7 +290,6 @@ private:
 
 }  // namespace
 
-
 void HistoryChecks::conclude() {
     jepsen::Checker checker;
     Expected<void, std::string> added;
@@ -305,12 +304,13 @@ void HistoryChecks::conclude() {
     }
     if (!added || !history_.is_audited()) return;
     // One loss has several anomalies, so a scenario that expects one of them accepts all.
-    const bool is_expected = std::ranges::any_of(anomaly_subject.properties, [&](const Property* one) {
-        return expectations_.is_expected_broken(*one);
-    });
+    const bool is_expected = std::ranges::any_of(
+        anomaly_subject.properties,
+        [&](const Property* one) { return expectations_.is_expected_broken(*one); });
     std::map<std::pair<jepsen::AnomalyKind, std::string>, std::pair<Evidence, bool>> found;
     const auto judged = checker.finish([&](const jepsen::Anomaly& anomaly, bool is_allowed) {
-        const auto [at, is_first] = found.try_emplace({anomaly.kind, translator.load_of(anomaly.process)});
+        const auto [at, is_first] =
+            found.try_emplace({anomaly.kind, translator.load_of(anomaly.process)});
         if (is_first) at->second = {translator.evidence_of(anomaly), is_allowed};
     });
     CHECK(judged.has_value(), "{}", judged.error());
@@ -318,7 +318,8 @@ void HistoryChecks::conclude() {
         const auto& [evidence, is_allowed] = first;
         const Property& anomaly = property_of(key.first);
         expectations_.count_as(anomaly, anomaly, evidence);
-        if (!is_allowed && !is_expected) expectations_.count_as(property::history, anomaly, evidence);
+        if (!is_allowed && !is_expected)
+            expectations_.count_as(property::history, anomaly, evidence);
     }
     is_untested_ = !translator.has_records() && expectations_.names_any(anomaly_subject);
 }

@@ -17,8 +17,14 @@ public:
     using OnOperation = std::function<void(const jepsen::Operation&)>;
 
     // on_operation: optional; receives each entry of the history at the end.
-    HistoryChecks(const Scenario& scenario, const History& history, Expectations& expectations, OnOperation on_operation)
-        : scenario_(scenario), history_(history), expectations_(expectations), on_operation_(std::move(on_operation)) {}
+    HistoryChecks(const Scenario& scenario,
+                  const History& history,
+                  Expectations& expectations,
+                  OnOperation on_operation)
+        : scenario_(scenario),
+          history_(history),
+          expectations_(expectations),
+          on_operation_(std::move(on_operation)) {}
 
     // The audit becomes the final polls.
     void conclude() override;

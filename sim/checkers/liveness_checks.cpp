@@ -11,7 +11,6 @@
 namespace glasslog::sim {
 namespace {
 
-
 constexpr Duration check_interval = Duration::milliseconds(250);
 constexpr std::int64_t election_rounds_max = 2;
 
@@ -27,7 +26,6 @@ Duration recovery_time_max(const broker::Config& config) {
 }
 
 }  // namespace
-
 
 LivenessChecks::LivenessChecks(const Scenario& scenario,
                                ScenarioCluster& cluster,
@@ -58,7 +56,9 @@ void LivenessChecks::check() {
         since_.emplace(shortfall, since);
         const bool is_stall = shortfall.property == &property::no_commit_stall;
         if (now - since > (is_stall ? config_.replica_lag_max / 2 : recovery_time_max(config_)))
-            report_(*shortfall.property, fmt::format("{} (since {})", shortfall.text, since), {.partition = shortfall.partition});
+            report_(*shortfall.property,
+                    fmt::format("{} (since {})", shortfall.text, since),
+                    {.partition = shortfall.partition});
     }
 }
 
@@ -77,7 +77,8 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
     const auto controller = cluster_.controller();
     if (controller && is_linked_to_majority(*controller)) return partition_shortfalls(*controller);
     if (!can_elect_controller()) return {};
-    return {{&property::quorum_available, "a majority of the voters is linked, but has no active controller"}};
+    return {{&property::quorum_available,
+             "a majority of the voters is linked, but has no active controller"}};
 }
 
 // The text has the high watermark, so a stall ends when it moves.
@@ -97,7 +98,8 @@ void LivenessChecks::add_stalls(std::vector<Shortfall>& found) {
                 {&property::no_commit_stall,
                  fmt::format("{}: most replicas are in sync, but the high watermark stays at {}",
                              partition,
-                             log.high_watermark), partition});
+                             log.high_watermark),
+                 partition});
         }
     }
 }
@@ -117,7 +119,8 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
             if (const auto text = partition_available(topology_, controller, state, leader))
-                found.push_back({&property::partitions_available, partition + ": " + *text, partition});
+                found.push_back(
+                    {&property::partitions_available, partition + ": " + *text, partition});
         }
     });
     return found;

@@ -4,18 +4,17 @@
 // what is possible; a property is violated if the cluster has not achieved this after all its
 // timeouts, and the topology has not changed meanwhile.
 
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/condition_evaluator.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/world/network/topology.hpp"
 
 #include <map>
 #include <string>
-#include <vector>
-#include "sim/checkers/checker.hpp"
 #include <tuple>
+#include <vector>
 
 namespace glasslog::sim {
-
 
 class LivenessChecks final : public Checker {
 public:

@@ -12,7 +12,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-
 template <typename Map>
 bool is_unchanged(const Map& before, const Map& after) {
     bool is_same = true;
@@ -55,25 +54,21 @@ std::uint64_t digest_of_image(const metadata::Image& image) {
 
 }  // namespace
 
-
 QuorumChecks::QuorumChecks(ScenarioCluster& cluster, History& history, Reporter report)
     : cluster_(cluster),
       history_(history),
       report_(std::move(report)),
-      raft_(
-          cluster.world(),
-          {.voters = cluster.controllers(),
-           .folder = fmt::format("data/{}-0", metadata::metadata_topic),
-           .state_of =
-               [this](NodeId node) {
-                   metadata::Service* const service = cluster_.metadata(node);
-                   return service == nullptr ? nullptr : &service->log().state();
-               },
-           .on_look =
-               [this](NodeId node) { look_at_image(node, *cluster_.metadata(node)->image()); }},
-          report_) {
-}
-
+      raft_(cluster.world(),
+            {.voters = cluster.controllers(),
+             .folder = fmt::format("data/{}-0", metadata::metadata_topic),
+             .state_of =
+                 [this](NodeId node) {
+                     metadata::Service* const service = cluster_.metadata(node);
+                     return service == nullptr ? nullptr : &service->log().state();
+                 },
+             .on_look =
+                 [this](NodeId node) { look_at_image(node, *cluster_.metadata(node)->image()); }},
+            report_) {}
 
 void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
     raft_.see(node, kind);
@@ -97,19 +92,21 @@ void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
 void QuorumChecks::see_batch(NodeId node, const kinds::BatchAppended& batch) {
     if (batch.topic != metadata::metadata_topic) return;
     report_(property::controller_exclusion,
-         exclusion_.see_batch(node, batch.leader_epoch, batch.base, batch.is_control));
+            exclusion_.see_batch(node, batch.leader_epoch, batch.base, batch.is_control));
 }
 
 void QuorumChecks::look_at_image(NodeId node, const metadata::Image& image) {
     if (image.offset == no_offset) return;
-    report_(property::only_committed_visible, only_committed_visible(node, image.offset + 1, committed_end_));
+    report_(property::only_committed_visible,
+            only_committed_visible(node, image.offset + 1, committed_end_));
     const auto [digested, is_first] = digests_.try_emplace(node);
     if (is_first || !has_same_records(digested->second.image, image))
         digested->second = {image, digest_of_image(image)};
-    report_(property::metadata_log_matching, images_.see_image(node, image.offset, digested->second.digest));
+    report_(property::metadata_log_matching,
+            images_.see_image(node, image.offset, digested->second.digest));
     image.brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
         report_(property::broker_epochs,
-             broker_epochs_.see(image.offset, id, broker->epoch, broker->incarnation_id));
+                broker_epochs_.see(image.offset, id, broker->epoch, broker->incarnation_id));
     });
 }
 
@@ -118,7 +115,8 @@ void QuorumChecks::conclude() {
     for (const std::string& name : cluster_.controllers()) {
         metadata::Service* const service = cluster_.metadata(*cluster_.world().find_node(name));
         if (service != nullptr)
-            report_(property::acked_topics_kept, acked_topics_kept(history_, name, *service->image()));
+            report_(property::acked_topics_kept,
+                    acked_topics_kept(history_, name, *service->image()));
     }
     count_lost_topics();
 }

@@ -1,9 +1,10 @@
 #pragma once
 
-// QuorumChecks: checks a simulated metadata quorum against the theorems in sim/properties. It reads
-// the trace, and the image of each running node whenever its RaftChecks look at the node.
+// QuorumChecks: checks a simulated metadata quorum against the properties in sim/properties. It
+// reads the trace, and the image of each running node whenever its RaftChecks look at the node.
 
 #include "core/trace/kinds.hpp"
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/raft_checks.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/history/history.hpp"
@@ -13,10 +14,8 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
 
 class QuorumChecks final : public Checker {
 public:

@@ -9,7 +9,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-
 constexpr Duration log_check_interval = Duration::milliseconds(1);  // while the log is written
 
 Offset end_of(std::span<const LoggedBatch> log) {
@@ -17,8 +16,6 @@ Offset end_of(std::span<const LoggedBatch> log) {
 }
 
 }  // namespace
-
-
 
 void RaftChecks::see(NodeId node, const trace::AnyKind& kind) {
     kind.match([&](const kinds::QuorumRoleChanged& e) { see_role(node, e); },
@@ -30,7 +27,8 @@ void RaftChecks::see(NodeId node, const trace::AnyKind& kind) {
 }
 
 void RaftChecks::see_role(NodeId node, const kinds::QuorumRoleChanged& role) {
-    report_(property::never_two_leaders_in_same_epoch, beliefs_.see_view(node, role.epoch, role.leader));
+    report_(property::never_two_leaders_in_same_epoch,
+            beliefs_.see_view(node, role.epoch, role.leader));
     if (role.role != "leader") return;
     report_(property::election_safety, elections_.see_leader(node, role.epoch));
     // A leader's vote for itself must be durable by now; before, a power loss may lose it.
@@ -78,10 +76,10 @@ void RaftChecks::look_at_log(NodeId node, const raft::State& state) {
     const auto* const same = committed_.ending_at(last->end);
     if (same != nullptr && same->batch.chain == last->chain) return;
     report_(property::log_matching,
-         fmt::format("the records that node {} considers committed below {} differ from those "
-                     "committed there",
-                     node,
-                     last->end));
+            fmt::format("the records that node {} considers committed below {} differ from those "
+                        "committed there",
+                        node,
+                        last->end));
 }
 
 void RaftChecks::look_at_leader(NodeId node,
@@ -89,7 +87,8 @@ void RaftChecks::look_at_leader(NodeId node,
                                 std::span<const LoggedBatch> log) {
     const Offset begin = log.empty() ? Offset(0) : log.front().base;
     if (complete_.insert(state.epoch).second)
-        report_(property::leader_completeness, leader_completeness(state.epoch, log, begin, committed_));
+        report_(property::leader_completeness,
+                leader_completeness(state.epoch, log, begin, committed_));
     if (!state.leading.has_committed) return;
     const LoggedBatch* const last = batch_ending_at(log, state.high_watermark);
     if (last == nullptr) return;
@@ -99,7 +98,8 @@ void RaftChecks::look_at_leader(NodeId node,
         const Backing before = backing_of(*last, history[history.size() - 2].voters);
         if (!quorum_backed(node, state.high_watermark, before)) return;
     }
-    report_(property::quorum_backed, quorum_backed(node, state.high_watermark, backing_of(*last, state.voters())));
+    report_(property::quorum_backed,
+            quorum_backed(node, state.high_watermark, backing_of(*last, state.voters())));
 }
 
 Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& voters) {
@@ -143,7 +143,7 @@ void RaftChecks::conclude() {
         look(node);
         if (quorum_.state_of(node) == nullptr)
             report_(property::eventual_leader,
-                 fmt::format("{} is not running although all faults are healed", name));
+                    fmt::format("{} is not running although all faults are healed", name));
     }
     report_(property::eventual_leader, eventual_leader(views()));
 }

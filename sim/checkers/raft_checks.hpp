@@ -1,11 +1,12 @@
 #pragma once
 
 // RaftChecks: checks a simulated quorum, of controllers or of ZooKeeper servers, against the
-// theorems of Raft. It reads the trace, the State of each running node, and the log files on each
+// properties of Raft. It reads the trace, the State of each running node, and the log files on each
 // disk. It does this in separate events, never while the code of a node is running.
 
 #include "core/raft/machine/state.hpp"
 #include "core/trace/kinds.hpp"
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/log_on_disk.hpp"
 #include "sim/properties/quorum.hpp"
 #include "sim/world/world.hpp"
@@ -15,10 +16,8 @@
 #include <set>
 #include <string>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
 
 class RaftChecks {
 public:

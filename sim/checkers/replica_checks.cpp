@@ -17,7 +17,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-
 // A write that has failed can leave complete batches in the files, which the trace does not show.
 void add_untraced_batches(ReplicaLog& log, const DiskImage& disk, const kinds::LogOpened& opened) {
     const std::string prefix =
@@ -48,7 +47,6 @@ bool has_role(const zookeeper::kafka::Coordination* mode,
 }
 
 }  // namespace
-
 
 ReplicaChecks::Partition& ReplicaChecks::partition(const std::string& topic, PartitionIndex index) {
     const auto [at, is_new] = partitions_.try_emplace(fmt::format("{}-{}", topic, index));
@@ -109,14 +107,19 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
             changed.leader = e.leader;
             changed.leader_epoch = e.leader_epoch;
             Partition& where = partition(e.topic, e.partition);
-            if (e.leader == node) note(property::one_leader_per_epoch, where, where.leaders.see(node, e.leader_epoch));
+            if (e.leader == node)
+                note(property::one_leader_per_epoch,
+                     where,
+                     where.leaders.see(node, e.leader_epoch));
         },
         // A new topic with this name begins at epoch 0.
         [&](const kinds::PartitionDeleted& e) { partition(e.topic, e.partition).leaders = {}; },
         [&](const kinds::HighWatermarkMoved& e) { see_high_watermark(node, e); },
         [&](const kinds::RecordConsumed& e) {
             const Partition& where = partition(e.topic, e.partition);
-            note(property::consumed_is_committed, where, where.committed.see_consumed(e.from + e.count));
+            note(property::consumed_is_committed,
+                 where,
+                 where.committed.see_consumed(e.from + e.count));
         },
         [&](const kinds::MetadataCommitted&) { see_metadata(); });
 }
@@ -126,7 +129,9 @@ void ReplicaChecks::see_high_watermark(NodeId node, const kinds::HighWatermarkMo
     ReplicaLog& log = where.logs[node];
     const Offset before = std::exchange(log.high_watermark, moved.to);
     const Offset from = std::max(before, where.compacted_end);
-    note(property::committed_records_same, where, where.committed.see(log, from, log.leader == node));
+    note(property::committed_records_same,
+         where,
+         where.committed.see(log, from, log.leader == node));
     if (log.leader == node) check_candidates(where, before);
 }
 

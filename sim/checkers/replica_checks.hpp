@@ -1,8 +1,9 @@
 #pragma once
 
-// ReplicaChecks: the theorems about replicated partitions (sim/properties), checked at the events
+// ReplicaChecks: the properties about replicated partitions (sim/properties), checked at the events
 // of all brokers. Which brokers could be elected is read from the active controller.
 
+#include "sim/checkers/checker.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/properties/replication.hpp"
 
@@ -10,10 +11,8 @@
 #include <set>
 #include <string>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
 
 class ReplicaChecks final : public Checker {
 public:

@@ -18,9 +18,6 @@ namespace {
 namespace kinds = trace::kinds;
 using storage::SegmentFile;
 
-
-
-
 // A setting of topics, and its name in the configuration of a broker.
 struct Limit {
     std::string_view topic_key;
@@ -82,8 +79,9 @@ std::optional<std::string> unsynced(const DiskImage& disk, const std::string& pa
 
 }  // namespace
 
-
-void StorageChecks::note(const Property& property, const Place& where, const std::optional<std::string>& text) {
+void StorageChecks::note(const Property& property,
+                         const Place& where,
+                         const std::optional<std::string>& text) {
     if (text) report_(property, where.text + ": " + *text, where.affected);
 }
 
@@ -313,7 +311,9 @@ void StorageChecks::see_swap(NodeId node, Partition& where, const kinds::Segment
                                    SegmentFile::offset_index,
                                    SegmentFile::time_index,
                                    SegmentFile::txn_index})
-        note(property::synced_is_durable, place(node, where), unsynced(disk, segments.back().path(kind)));
+        note(property::synced_is_durable,
+             place(node, where),
+             unsynced(disk, segments.back().path(kind)));
     const Offset committed_end = inspect(node, where, std::move(segments), swap.upto);
     if (committed_end == swap.upto) return;
     note(property::compaction_keeps_latest,
@@ -385,7 +385,7 @@ void StorageChecks::conclude_producers() {
     for (const auto& [name, where] : partitions_) {
         if (name.topic.starts_with("__")) continue;
         const std::string text = storage::partition_directory_name(name);
- const Place whole{text, {.partition = text}};
+        const Place whole{text, {.partition = text}};
         note(property::no_duplicate_in_log, whole, no_duplicate_record(where.log));
         note(property::sequence_contiguous, whole, sequences_contiguous(where.log));
         note(property::producer_id_unique, whole, ids.see(where.log));
@@ -407,7 +407,8 @@ void StorageChecks::conclude_tables() {
             if (reads_aborted) continue;
             const auto table = consumer->second.tables.find({name.topic, name.index});
             const std::string text = storage::partition_directory_name(name);
-note(property::table_matches_log, {text + " at " + load.client, {.partition = text, .client = load.client}},
+            note(property::table_matches_log,
+                 {text + " at " + load.client, {.partition = text, .client = load.client}},
                  table_matches_log(
                      table == consumer->second.tables.end() ? KeyTable() : table->second,
                      where.log));

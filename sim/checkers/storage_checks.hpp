@@ -1,11 +1,12 @@
 #pragma once
 
-// StorageChecks: the theorems about files, compaction and idempotence (sim/properties/storage). The
-// files of a replica are compared with the uncompacted log when it is opened, before each swap of a
-// compaction, and at the end. docs/explanation/trust.md.
+// StorageChecks: the properties about files, compaction and idempotence (sim/properties/storage).
+// The files of a replica are compared with the uncompacted log when it is opened, before each swap
+// of a compaction, and at the end. docs/explanation/trust.md.
 
 #include "core/trace/kinds.hpp"
 #include "core/trace/kinds/compaction.hpp"
+#include "sim/checkers/checker.hpp"
 #include "sim/history/history.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/properties/uncompacted_log.hpp"
@@ -15,10 +16,8 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
 
 class StorageChecks final : public Checker {
 public:

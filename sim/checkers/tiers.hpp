@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads the simulated store and disks for the promise "tiers-complete" and for conditions
+// Reads the simulated store and disks for the property "tiers-complete" and for conditions
 // (docs/reference/scenario-clusters.md). A partition is named like "orders-0".
 
 #include "sim/properties/uncompacted_log.hpp"

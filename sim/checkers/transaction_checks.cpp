@@ -12,8 +12,6 @@
 
 namespace glasslog::sim {
 
-
-
 void TransactionChecks::note(const Property& property,
                              const Partition& where,
                              const std::optional<std::string>& text) {
@@ -46,7 +44,9 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
             of(e).replicas[node].held_at = e.is_held ? std::optional(e.to) : std::nullopt;
         },
         [&](const kinds::MarkerAppended& e) {
-            note(property::decision_durable, of(e), marker_is_decided(producers_[e.producer_id], e));
+            note(property::decision_durable,
+                 of(e),
+                 marker_is_decided(producers_[e.producer_id], e));
         });
 }
 
@@ -71,7 +71,8 @@ void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset
 void TransactionChecks::see_states(const CommittedBatch& batch) {
     coordinator::transaction::Transactions states;
     const auto applied = apply_batch(*protocol::BatchView::read(batch.bytes.view()), states);
-    if (!applied) report_(property::decision_durable, "__transaction_state: " + applied.error().text());
+    if (!applied)
+        report_(property::decision_durable, "__transaction_state: " + applied.error().text());
     for (const auto& [id, state] : states) {
         // The completion of a transaction that has used the last epoch has the next producer id.
         if (state.previous_id != state.producer.id && producers_.contains(state.previous_id))
@@ -135,11 +136,14 @@ std::optional<Evidence> TransactionChecks::unfinished() const {
         return Evidence{name.text() + ": " + text, {.partition = name.text()}};
     };
     for (const auto& [name, one] : partitions_) {
-        if (const auto text = no_hanging_transaction(producers_, one.ledger)) return in(name, *text);
+        if (const auto text = no_hanging_transaction(producers_, one.ledger))
+            return in(name, *text);
         // The ledger has every marker that was committed, also one that an unclean election lost.
         for (const auto& [node, replica] : one.replicas) {
             if (!replica.is_leader || !replica.held_at) continue;
-            return in(name, fmt::format("the last stable offset of the leader stays at {}", *replica.held_at));
+            return in(
+                name,
+                fmt::format("the last stable offset of the leader stays at {}", *replica.held_at));
         }
     }
     if (const auto text = no_hanging_transaction(producers_)) return Evidence{*text};

@@ -1,11 +1,12 @@
 #pragma once
 
-// TransactionChecks: checks the theorems of sim/properties/transactions during a run and at its
+// TransactionChecks: checks the properties of sim/properties/transactions during a run and at its
 // end. It reads each batch from a broker's disk when it is committed.
 
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/condition_evaluator.hpp"
-#include "sim/properties/uncompacted_log.hpp"
 #include "sim/properties/transactions.hpp"
+#include "sim/properties/uncompacted_log.hpp"
 #include "sim/world/world.hpp"
 
 #include <functional>
@@ -13,10 +14,8 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
 
 class TransactionChecks final : public Checker {
 public:

@@ -1,6 +1,6 @@
 #pragma once
 
-// ObservedTransport: the transport of a ZooKeeper client, which shows every frame to the theorems
+// ObservedTransport: the transport of a ZooKeeper client, which shows every frame to the properties
 // at the moment when the client writes or reads it. It changes neither bytes nor times.
 
 #include "core/runtime/transport.hpp"

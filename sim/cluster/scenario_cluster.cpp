@@ -297,7 +297,7 @@ bool ScenarioCluster::has_disk_fault(NodeId node) {
     });
 }
 
-// A broker whose disk failed is crashed: the scenario may restart it, and the promises are still
+// A broker whose disk failed is crashed: the scenario may restart it, and the properties are still
 // checked. A broker is also rejected while a copy of it has its place in the cluster, or if its
 // release is too old. Without such a fault, the end of a broker is a problem.
 void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {

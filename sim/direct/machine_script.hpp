@@ -35,9 +35,9 @@ template <typename Sim>
 struct MachineScript {
     std::vector<std::string> comments;
     typename Sim::WorldOptions world;
-    std::vector<const Mistake*> planted;            // also in world.rules
-    bool is_expected = false;                       // there is an `expect` line
-    std::optional<typename Sim::Theorem> expected;  // nothing: `expect holds`
+    std::vector<const Mistake*> planted;      // also in world.rules
+    bool is_expected = false;                 // there is an `expect` line
+    std::optional<const Property*> expected;  // nothing: `expect holds`
     std::vector<typename Sim::Command> commands;
 };
 
@@ -64,7 +64,7 @@ std::string script_text(const MachineScript<Sim>& script) {
         out += comment + "\n";
     for (const auto& setting : Sim::settings)
         out += fmt::format("{} {}\n", setting.name, script.world.*setting.field);
-    return out + rules_and_commands(script, Sim::theorem_count);
+    return out + rules_and_commands(script);
 }
 
 template <typename Sim>
@@ -91,7 +91,7 @@ MachineScript<Sim> script_of_run(const typename Sim::RunReport& report,
     script.planted = std::move(planted);
     script.commands = report.commands;
     script.is_expected = report.finding.has_value();
-    if (report.finding) script.expected = report.finding->theorem;
+    if (report.finding) script.expected = report.finding->property;
     return script;
 }
 
@@ -111,8 +111,6 @@ public:
     }
 
 private:
-    using Theorem = typename Sim::Theorem;
-
     Expected<void, InputError> take(std::string_view line) {
         where_ = fmt::format("{}:{}", name_, ++number_);
         if (line.starts_with('#')) {
@@ -158,21 +156,20 @@ private:
         return {};
     }
 
-    Expected<Theorem, InputError> theorem(std::string_view text) const {
-        if (const auto found = Sim::find_theorem(text)) return *found;
-        return refuse(fmt::format("unknown theorem '{}'", text), Sim::theorem_list);
+    Expected<const Property*, InputError> property(std::string_view text) const {
+        if (const auto found = find_property(text, Sim::simulation)) return found;
+        return refuse(fmt::format("unknown property '{}'", text),
+                      "a name from docs/reference/properties.md");
     }
 
     Expected<void, InputError> take_watched(std::string_view text) {
-        const Theorem watched = TRY(theorem(text));
-        if (script_.world.watched == Sim::all_theorems) script_.world.watched = 0;
-        script_.world.watched |= set_of(watched);
+        script_.world.watched.watch(*TRY(property(text)));
         return {};
     }
 
     Expected<void, InputError> take_expected(std::string_view text) {
         script_.is_expected = true;
-        if (text != "holds") script_.expected = TRY(theorem(text));
+        if (text != "holds") script_.expected = TRY(property(text));
         return {};
     }
 
@@ -205,12 +202,12 @@ public:
     }
 
 private:
-    // Keeps the candidate if it breaks the same theorem.
+    // Keeps the candidate if it breaks the same property.
     bool attempt(Script candidate) {
         if (replays_ >= replays_max_) return false;
         ++replays_;
         auto result = replay_commands<Sim>(candidate.world, candidate.commands);
-        if (!result.finding || result.finding->theorem != candidate.expected) return false;
+        if (!result.finding || result.finding->property != candidate.expected) return false;
         candidate.commands = std::move(result.applied);
         best_ = std::move(candidate);
         return true;

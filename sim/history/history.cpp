@@ -104,10 +104,12 @@ void History::consumed(const std::string& name, const client::ConsumedRecord& re
                             !compacting_.contains(topic) && !has_transactions();
         if (is_gap) ++consumer.gaps;
         if (consumer.first_fault.text.empty()) {
-            consumer.first_fault = {fmt::format("{}: received offset {}, expected {}",
-                                               record.partition.text(),
-                                               record.offset,
-                                               next->second), {.partition = record.partition.text(), .offset = record.offset, .client = name}};
+            consumer.first_fault = {
+                fmt::format("{}: received offset {}, expected {}",
+                            record.partition.text(),
+                            record.offset,
+                            next->second),
+                {.partition = record.partition.text(), .offset = record.offset, .client = name}};
         }
     }
     Offset& furthest = consumer.furthest.try_emplace(record.partition, record.offset).first->second;
@@ -308,11 +310,13 @@ void gather(const TopicPartition& partition,
         // A batch that was sent again can be stored a second time, after later ones.
         const bool is_first_copy = gathered.copies[index] == 1;
         if (is_first_copy && record.number < last && audit.out_of_order++ == 0) {
-            audit.first_disorder = {fmt::format("{} offset {}: record {} after record {}",
-                                               partition.text(),
-                                               record.offset,
-                                               record.number,
-                                               last), {.partition = partition.text(), .offset = record.offset, .client = name}};
+            audit.first_disorder = {
+                fmt::format("{} offset {}: record {} after record {}",
+                            partition.text(),
+                            record.offset,
+                            record.number,
+                            last),
+                {.partition = partition.text(), .offset = record.offset, .client = name}};
         }
         last = std::max(last, record.number);
     }
@@ -341,8 +345,12 @@ ProducerAudit audit_producer(const History& history, const std::string& name) {
         const SeenRecord acked{.offset = records[i].offset, .key_hash = records[i].key_hash};
         if (history.is_replaced(records[i].partition, acked)) continue;
         if (out.lost++ > 0) continue;
-        const Affected record{.partition = records[i].partition.text(), .offset = records[i].offset, .client = name};
- out.first_loss = {fmt::format("record {}, acked at {} offset {}", i, record.partition, record.offset), record};
+        const Affected record{.partition = records[i].partition.text(),
+                              .offset = records[i].offset,
+                              .client = name};
+        out.first_loss = {
+            fmt::format("record {}, acked at {} offset {}", i, record.partition, record.offset),
+            record};
     }
     return out;
 }

@@ -7,6 +7,7 @@
 #include "core/client/records.hpp"
 #include "sim/history/journal.hpp"
 #include "sim/history/transaction_history.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <cstdint>
 #include <map>
@@ -14,7 +15,6 @@
 #include <set>
 #include <string>
 #include <vector>
-#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
 
@@ -64,7 +64,7 @@ struct ConsumerHistory {
     std::int64_t repeats = 0;                    // records that were received again
     std::map<std::string, std::int64_t> newest;  // the highest number from each producer
     std::int64_t reordered = 0;  // new records that came after a later one of their producer
-    Evidence first_fault;  // "orders-0: received offset 17, expected 12"
+    Evidence first_fault;        // "orders-0: received offset 17, expected 12"
     std::map<TopicPartition, KeyTable> tables;
     std::map<std::uint64_t, std::int32_t> numbers;  // the values of the tables that are numbers
 };
@@ -251,7 +251,7 @@ struct ProducerAudit {
     std::int64_t lost = 0;          // acked, but not at the acknowledged offset
     std::int64_t duplicated = 0;    // found more than once
     std::int64_t out_of_order = 0;  // found after a later one of the same partition and process
-    Evidence first_loss;         // "record 17, acked at orders-0 offset 12"
+    Evidence first_loss;            // "record 17, acked at orders-0 offset 12"
     Evidence first_disorder;
 };
 

@@ -1,4 +1,5 @@
 #include "sim/history/share_history.hpp"
+
 #include "sim/specification/groups.hpp"
 
 namespace glasslog::sim {
@@ -24,8 +25,6 @@ std::int64_t offset_count(const Pieces& pieces, Counts counts) {
 constexpr auto any_value = [](const auto& /*value*/) { return true; };
 
 }  // namespace
-
-
 
 void ShareHistory::watch(std::int64_t delivery_count_max, Reporter report) {
     delivery_count_max_ = delivery_count_max;
@@ -58,7 +57,10 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     const auto locks = leader.locks.within(range);
     for (const auto& [part, holder] : locks) {
         if (change.member.empty() || change.member == holder) continue;
-        note(property::one_lock_holder, name, part.first, fmt::format("is locked for one member, and {} by another", change.state));
+        note(property::one_lock_holder,
+             name,
+             part.first,
+             fmt::format("is locked for one member, and {} by another", change.state));
     }
     queue.start = std::max(queue.start, change.start);
     leader.locks.erase(range);
@@ -76,14 +78,18 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     if (change.deliveries > 1) group.counts["redeliveries"] += range.count();
     if (change.deliveries > delivery_count_max_) {
         note(property::delivery_limit,
-                name, range.first, fmt::format("is delivered {} times; the limit is {}",
-                            change.deliveries,
-                            delivery_count_max_));
+             name,
+             range.first,
+             fmt::format("is delivered {} times; the limit is {}",
+                         change.deliveries,
+                         delivery_count_max_));
     }
     for (const auto& [part, epoch] : queue.confirmed.within(range)) {
         if (leader.epoch >= epoch)
             note(property::accepted_stays,
-                    name, part.first, "is delivered again after its end was confirmed");
+                 name,
+                 part.first,
+                 "is delivered again after its end was confirmed");
     }
 }
 
@@ -103,18 +109,23 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     ++processed_count_;
     if (!queue.processed.insert(work.offset).second) {
         ++group.counts["worked-twice"];
-        note(property::worked_once,
-                name, work.offset, "is processed a second time");
+        note(property::worked_once, name, work.offset, "is processed a second time");
     } else if (const Offset highest = *queue.processed.rbegin(); highest > work.offset) {
         ++group.counts["overtaken"];
-        note(
-            property::worked_in_order,
-            name, work.offset, fmt::format("is processed after record {}", highest));
+        note(property::worked_in_order,
+             name,
+             work.offset,
+             fmt::format("is processed after record {}", highest));
     }
 }
 
-void ShareHistory::note(const Property& property, const std::string& queue, Offset record, std::string_view what) const {
-    report_(property, fmt::format("{}: record {} {}", queue, record, what), {.partition = queue, .offset = record});
+void ShareHistory::note(const Property& property,
+                        const std::string& queue,
+                        Offset record,
+                        std::string_view what) const {
+    report_(property,
+            fmt::format("{}: record {} {}", queue, record, what),
+            {.partition = queue, .offset = record});
 }
 
 void ShareHistory::check_passed(const std::string& name, const Queue& queue) const {
@@ -128,7 +139,9 @@ void ShareHistory::check_passed(const std::string& name, const Queue& queue) con
         report_(property::no_record_passed,
                 fmt::format("{}: the start offset is {}, but record {} was never finished",
                             name,
-                            queue.start, next), {.partition = name, .offset = next});
+                            queue.start,
+                            next),
+                {.partition = name, .offset = next});
 }
 
 void ShareHistory::conclude() const {

@@ -8,13 +8,12 @@
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/worker.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <functional>
 #include <set>
-#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
-
 
 class ShareHistory {
 public:
@@ -78,8 +77,11 @@ private:
     void see_change(NodeId node, const trace::kinds::ShareChanged& change);
     void see_work(const trace::kinds::WorkReported& work);
     // Reports that a record of a queue violates a property. what: "is processed a second time".
- void note(const Property& property, const std::string& queue, Offset record, std::string_view what) const;
- void check_passed(const std::string& name, const Queue& queue) const;
+    void note(const Property& property,
+              const std::string& queue,
+              Offset record,
+              std::string_view what) const;
+    void check_passed(const std::string& name, const Queue& queue) const;
     void check_letters(const std::string& name,
                        const Queue& queue,
                        const std::set<Offset>& letters) const;

@@ -79,10 +79,12 @@ void TransactionHistory::received(const Receipt& receipt) {
     transaction->isolated_reader = receipt.consumer;
     check_aborted(receipt.producer, *transaction);
     if (transaction->outcome != TransactionOutcome::open || precommitted_read_) return;
-    precommitted_read_ = Evidence{fmt::format("{} received record {} of {} before a commit was requested",
-                                     receipt.consumer,
-                                     receipt.number,
-                                     receipt.producer), {.client = receipt.consumer}};
+    precommitted_read_ =
+        Evidence{fmt::format("{} received record {} of {} before a commit was requested",
+                             receipt.consumer,
+                             receipt.number,
+                             receipt.producer),
+                 {.client = receipt.consumer}};
 }
 
 void TransactionHistory::check_aborted(const std::string& name,
@@ -90,8 +92,9 @@ void TransactionHistory::check_aborted(const std::string& name,
     if (transaction.outcome != TransactionOutcome::aborted) return;
     if (transaction.isolated_reader.empty() || aborted_read_) return;
     aborted_read_ = Evidence{fmt::format("{} is aborted, but {} received it with read_committed",
-                                transaction_text(name, transaction),
-                                transaction.isolated_reader), {.client = transaction.isolated_reader}};
+                                         transaction_text(name, transaction),
+                                         transaction.isolated_reader),
+                             {.client = transaction.isolated_reader}};
 }
 
 const ClientTransaction* TransactionHistory::find(const std::string& name,

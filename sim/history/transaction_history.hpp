@@ -5,13 +5,13 @@
 
 #include "core/base/unique_function.hpp"
 #include "core/client/cluster_view.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
-#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
 

@@ -12,7 +12,7 @@ struct Always {
     std::string name;
     TextPlace place;
     std::string subject;  // the only partition or load that is checked; empty: all
-    std::string unless;   // an event after which the promise no longer counts; may be empty
+    std::string unless;   // an event after which the property no longer counts; may be empty
 };
 
 // Something that a campaign must reach in at least one run: an event, or else a condition.

@@ -11,9 +11,14 @@ namespace {
 
 Evidence loss_of(const ProducerAudit& audit, std::int64_t acked_count) {
     Evidence loss = audit.first_loss;
-    loss.text = fmt::format("{} of {} acked records of {} are lost; the first: {}", audit.lost, acked_count, loss.affected.client, loss.text);
+    loss.text = fmt::format("{} of {} acked records of {} are lost; the first: {}",
+                            audit.lost,
+                            acked_count,
+                            loss.affected.client,
+                            loss.text);
     loss.affected.lost_count = audit.lost;
-    loss.summary = audit.lost == 1 ? phrase("1 acknowledged record was lost") : phrase("%1 acknowledged records were lost", audit.lost);
+    loss.summary = audit.lost == 1 ? phrase("1 acknowledged record was lost")
+                                   : phrase("%1 acknowledged records were lost", audit.lost);
     return loss;
 }
 
@@ -40,19 +45,26 @@ const AuditedRecord* first_skipped(const std::vector<SeenRecord>& seen,
     return nullptr;
 }
 
-std::optional<Evidence> compare_with_log(const History& history, const std::string& name, const TopicPartition& partition) {
+std::optional<Evidence> compare_with_log(const History& history,
+                                         const std::string& name,
+                                         const TopicPartition& partition) {
     const ConsumerHistory& consumer = history.consumers().at(name);
     const std::vector<SeenRecord>& seen = consumer.seen.at(partition);
     const std::vector<AuditedRecord>& records = history.log_for(consumer, partition);
     const auto at = [&](std::string_view verb, Offset offset, std::string_view rest) {
-        return Evidence{fmt::format("{} {} {} offset {}{}", name, verb, partition.text(), offset, rest), {.partition = partition.text(), .offset = offset, .client = name}};
+        return Evidence{
+            fmt::format("{} {} {} offset {}{}", name, verb, partition.text(), offset, rest),
+            {.partition = partition.text(), .offset = offset, .client = name}};
     };
-    if (const AuditedRecord* const skipped = first_skipped(seen, records)) return at("skipped", skipped->offset, "");
+    if (const AuditedRecord* const skipped = first_skipped(seen, records))
+        return at("skipped", skipped->offset, "");
     // Every consumer begins at the earliest record, and the log start never decreases.
     const bool deletes = history.may_be_deleted(partition, Offset(-1));
     if (!deletes && !records.empty() && records.front().offset < seen.front().offset &&
         !history.is_compacted(partition.topic)) {
-        return at("started at", seen.front().offset, fmt::format(", but the log starts at {}", records.front().offset));
+        return at("started at",
+                  seen.front().offset,
+                  fmt::format(", but the log starts at {}", records.front().offset));
     }
     std::vector<SeenRecord> kept;
     std::ranges::copy_if(seen, std::back_inserter(kept), [&](const SeenRecord& record) {
@@ -73,11 +85,16 @@ std::optional<Evidence> acked_records_kept(const History& history) {
         const ProducerAudit audit = audit_producer(history, name);
         if (audit.lost > 0 && producer.is_acked_by_offset) return loss_of(audit, producer.acked);
         if (producer.is_idempotent && audit.duplicated > 0) {
-            return Evidence{fmt::format("{} records of {} are stored twice", audit.duplicated, name), {.client = name}, phrase("records are stored twice")};
+            return Evidence{
+                fmt::format("{} records of {} are stored twice", audit.duplicated, name),
+                {.client = name},
+                phrase("records are stored twice")};
         }
         if (audit.out_of_order > 0) {
             const Evidence& first = audit.first_disorder;
-            return Evidence{fmt::format("records of {} are out of order: {}", name, first.text), first.affected, phrase("records are stored out of order")};
+            return Evidence{fmt::format("records of {} are out of order: {}", name, first.text),
+                            first.affected,
+                            phrase("records are stored out of order")};
         }
     }
     return std::nullopt;
@@ -87,10 +104,11 @@ std::optional<Evidence> consumed_in_order(const History& history) {
     for (const auto& [name, consumer] : history.consumers()) {
         if (consumer.gaps + consumer.repeats == 0) continue;
         return Evidence{fmt::format("{}: {} gaps and {} repetitions; the first: {}",
-                           name,
-                           consumer.gaps,
-                           consumer.repeats,
-                           consumer.first_fault.text), consumer.first_fault.affected};
+                                    name,
+                                    consumer.gaps,
+                                    consumer.repeats,
+                                    consumer.first_fault.text),
+                        consumer.first_fault.affected};
     }
     return std::nullopt;
 }

@@ -5,12 +5,12 @@
 
 #include "core/protocol/acl.hpp"
 #include "sim/history/history.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
-#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
 

@@ -57,7 +57,7 @@ std::optional<std::string> commit_fenced(const CoordinatorView& view,
 }
 
 std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
-                                                const trace::kinds::OffsetCommitted& commit) {
+                                             const trace::kinds::OffsetCommitted& commit) {
     const std::string partition = partition_text(commit);
     const auto last = view.commits.find(partition);
     if (last == view.commits.end() || commit.offset >= last->second.offset ||
@@ -68,20 +68,23 @@ std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
         std::ranges::count(member->second.partitions, partition) > 0)
         return std::nullopt;
     return Evidence{fmt::format("the committed offset of {} goes back from {} to {}",
-                       partition,
-                       last->second.offset,
-                       commit.offset), {.partition = partition}};
+                                partition,
+                                last->second.offset,
+                                commit.offset),
+                    {.partition = partition}};
 }
 
 std::optional<Evidence> offsets_survive_failover(const GroupRecord& group) {
     for (const auto& [name, partition] : group.partitions) {
         const Offset offset = group.newest().committed(name);
         if (partition.is_commit_since(partition.acknowledged, offset)) continue;
-        return Evidence{fmt::format("the commit of {} offset {} was acknowledged, but broker {} has {}",
-                           name,
-                           partition.commits[partition.acknowledged],
-                           group.newest().node,
-                           offset), {.partition = name}};
+        return Evidence{
+            fmt::format("the commit of {} offset {} was acknowledged, but broker {} has {}",
+                        name,
+                        partition.commits[partition.acknowledged],
+                        group.newest().node,
+                        offset),
+            {.partition = name}};
     }
     return std::nullopt;
 }
@@ -108,13 +111,14 @@ std::optional<std::string> generation_monotonic(const CoordinatorView& view,
 }
 
 std::optional<Evidence> resume_rule(const GroupRecord& group,
-                                       const ApplicationView& application,
-                                       const trace::kinds::ReadingResumed& first,
-                                       Offset log_start) {
+                                    const ApplicationView& application,
+                                    const trace::kinds::ReadingResumed& first,
+                                    Offset log_start) {
     const std::string name = partition_text(first);
     const auto owned = application.owned.find(name);
     if (owned == application.owned.end())
-        return Evidence{fmt::format("{} reads {}, which it does not own", application.name, name), {.partition = name}};
+        return Evidence{fmt::format("{} reads {}, which it does not own", application.name, name),
+                        {.partition = name}};
     if (!group.newest().members.contains(application.member)) return std::nullopt;
     const GroupPartition& partition = group.partitions.at(name);
     Offset from = first.offset;  // it may have skipped markers and aborted records
@@ -126,10 +130,11 @@ std::optional<Evidence> resume_rule(const GroupRecord& group,
     if (committed < log_start && (application.starts_at_latest || from <= log_start))
         return std::nullopt;
     return Evidence{fmt::format("{} reads {} from offset {}, but the committed offset is {}",
-                       application.name,
-                       name,
-                       first.offset,
-                       committed), {.partition = name, .offset = first.offset}};
+                                application.name,
+                                name,
+                                first.offset,
+                                committed),
+                    {.partition = name, .offset = first.offset}};
 }
 
 std::optional<std::string> members_converge(const GroupRecord& group) {
@@ -161,16 +166,18 @@ std::optional<std::string> partition_converges(const GroupRecord& group,
 std::optional<Evidence> at_least_once(const GroupRecord& group) {
     for (const auto& [name, partition] : group.partitions) {
         if (group.skipped(name) > 0)
-            return Evidence{fmt::format("{} records of {} were skipped", group.skipped(name), name), {.partition = name}};
+            return Evidence{fmt::format("{} records of {} were skipped", group.skipped(name), name),
+                            {.partition = name}};
     }
     return std::nullopt;
 }
 
 std::optional<Evidence> at_most_once(const GroupRecord& group,
-                                        const trace::kinds::RecordProcessed& record) {
+                                     const trace::kinds::RecordProcessed& record) {
     const std::string name = partition_text(record);
     if (!group.partitions.at(name).processed.contains(record.offset)) return std::nullopt;
-    return Evidence{fmt::format("{} offset {} is processed twice", name, record.offset), {.partition = name, .offset = record.offset}};
+    return Evidence{fmt::format("{} offset {} is processed twice", name, record.offset),
+                    {.partition = name, .offset = record.offset}};
 }
 
 std::optional<std::string> one_copy_per_process(const GroupRecord& group,

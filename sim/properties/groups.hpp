@@ -5,10 +5,10 @@
 
 #include "core/trace/kinds/group.hpp"
 #include "sim/history/group_record.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <optional>
 #include <string>
-#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
 
@@ -33,7 +33,7 @@ std::optional<std::string> commit_fenced(const CoordinatorView& view,
 // The member that has committed the offset is exempt: a request that timed out can arrive late.
 // view: before the commit.
 std::optional<Evidence> committed_no_regress(const CoordinatorView& view,
-                                                const trace::kinds::OffsetCommitted& commit);
+                                             const trace::kinds::OffsetCommitted& commit);
 
 // --- offsets-survive-failover
 
@@ -56,9 +56,9 @@ std::optional<std::string> generation_monotonic(const CoordinatorView& view,
 
 // An expelled member is exempt: it may have read the offset from a former coordinator.
 std::optional<Evidence> resume_rule(const GroupRecord& group,
-                                       const ApplicationView& application,
-                                       const trace::kinds::ReadingResumed& first,
-                                       Offset log_start);
+                                    const ApplicationView& application,
+                                    const trace::kinds::ReadingResumed& first,
+                                    Offset log_start);
 
 // --- groups-converge
 
@@ -77,7 +77,7 @@ std::optional<Evidence> at_least_once(const GroupRecord& group);
 
 // Called before the record counts as processed.
 std::optional<Evidence> at_most_once(const GroupRecord& group,
-                                        const trace::kinds::RecordProcessed& record);
+                                     const trace::kinds::RecordProcessed& record);
 
 // --- one-copy-per-process, tasks-assigned
 

@@ -151,7 +151,7 @@ std::optional<Evidence> LogContiguous::see(NodeId node, const trace::AnyKind& ki
 }
 
 std::optional<Evidence> LogContiguous::append(NodeId node,
-                                                 const trace::kinds::BatchAppended& batch) {
+                                              const trace::kinds::BatchAppended& batch) {
     const Replica replica{node, batch.topic, batch.partition};
     const auto [end, is_new] = ends_.try_emplace(replica, batch.base);
     const Offset expected = std::exchange(end->second, batch.last + 1);
@@ -160,7 +160,12 @@ std::optional<Evidence> LogContiguous::append(NodeId node,
     const bool may_skip = compacted != compacted_ends_.end() && batch.last < compacted->second;
     if (batch.base > expected && may_skip) return std::nullopt;
     const std::string name = fmt::format("{}-{}", batch.topic, batch.partition);
- return Evidence{fmt::format("{} on node {}: batch at {}, but the log ends at {}", name, node, batch.base, expected), {.partition = name}};
+    return Evidence{fmt::format("{} on node {}: batch at {}, but the log ends at {}",
+                                name,
+                                node,
+                                batch.base,
+                                expected),
+                    {.partition = name}};
 }
 
 std::optional<Evidence> HighWatermarkSound::see(NodeId node, const trace::AnyKind& kind) {
@@ -182,12 +187,14 @@ std::optional<Evidence> HighWatermarkSound::see(NodeId node, const trace::AnyKin
 }
 
 std::optional<Evidence> HighWatermarkSound::move(NodeId node,
-                                                    const trace::kinds::HighWatermarkMoved& moved) {
+                                                 const trace::kinds::HighWatermarkMoved& moved) {
     Marks& marks = replicas_[{node, moved.topic, moved.partition}];
     const Offset before = std::exchange(marks.high_watermark, moved.to);
     if (before <= moved.to && moved.to <= marks.log_end) return std::nullopt;
     const std::string name = fmt::format("{}-{}", moved.topic, moved.partition);
-    const std::string what = moved.to < before ? fmt::format("decreased from {} to {}", before, moved.to) : fmt::format("{} is above the log end {}", moved.to, marks.log_end);
+    const std::string what =
+        moved.to < before ? fmt::format("decreased from {} to {}", before, moved.to)
+                          : fmt::format("{} is above the log end {}", moved.to, marks.log_end);
     return Evidence{fmt::format("{} on node {}: {}", name, node, what), {.partition = name}};
 }
 

@@ -9,6 +9,7 @@
 #include "core/trace/kinds.hpp"
 #include "core/trace/kinds/compaction.hpp"
 #include "sim/properties/replica_log.hpp"
+#include "sim/specification/evidence.hpp"
 #include "sim/world/network/topology.hpp"
 
 #include <cstdint>
@@ -19,7 +20,6 @@
 #include <string_view>
 #include <utility>
 #include <vector>
-#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
 

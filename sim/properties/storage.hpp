@@ -14,9 +14,9 @@
 
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
-#include <span>
 
 namespace glasslog::sim {
 

@@ -1,10 +1,11 @@
 #include "sim/properties/transactions.hpp"
 
+#include "sim/specification/transactions.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
-#include "sim/specification/transactions.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -37,9 +38,9 @@ private:
 
 // A commit without a result may have had either outcome.
 std::optional<Evidence> all_or_nothing(const History& history,
-                                          const VisibleRecords& visible,
-                                          const std::string& name,
-                                          const ClientTransaction& transaction) {
+                                       const VisibleRecords& visible,
+                                       const std::string& name,
+                                       const ClientTransaction& transaction) {
     if (!visible.has_effect(name, transaction)) return std::nullopt;
     const bool may_commit = transaction.outcome == TransactionOutcome::committed ||
                             transaction.outcome == TransactionOutcome::in_doubt;
@@ -47,10 +48,11 @@ std::optional<Evidence> all_or_nothing(const History& history,
         if (visible.has(name, number) == may_commit) continue;
         if (may_commit && history.may_be_removed(name, number)) continue;
         return Evidence{fmt::format("{} is {}, but record {} is {}",
-                           transaction_text(name, transaction),
-                           may_commit ? "committed" : "aborted",
-                           number,
-                           may_commit ? "missing" : "visible"), {.client = name}};
+                                    transaction_text(name, transaction),
+                                    may_commit ? "committed" : "aborted",
+                                    number,
+                                    may_commit ? "missing" : "visible"),
+                        {.client = name}};
     }
     return std::nullopt;
 }
@@ -58,7 +60,7 @@ std::optional<Evidence> all_or_nothing(const History& history,
 // Up to its last record, the visible log is the log without some records of transactions. The two
 // were read at different times, so this does not hold if records can be removed.
 std::optional<Evidence> only_transactions_are_hidden(const History& history,
-                                                        const TopicPartition& partition) {
+                                                     const TopicPartition& partition) {
     const auto visible = history.visible_log().find(partition);
     if (visible == history.visible_log().end() || history.is_compacted(partition.topic) ||
         history.may_be_deleted(partition, no_offset))
@@ -69,14 +71,16 @@ std::optional<Evidence> only_transactions_are_hidden(const History& history,
         for (; next != log.end() && next->offset < record.offset; ++next) {
             if (history.transactions().find(next->producer, next->number) == nullptr)
                 return Evidence{fmt::format("{} offset {} is in no transaction, but hidden",
-                                   partition.text(),
-                                   next->offset), {.partition = partition.text(), .offset = next->offset}};
+                                            partition.text(),
+                                            next->offset),
+                                {.partition = partition.text(), .offset = next->offset}};
         }
         if (next == log.end() || next->offset != record.offset ||
             next->value_hash != record.value_hash)
             return Evidence{fmt::format("{} offset {} is visible, but not in the log",
-                               partition.text(),
-                               record.offset), {.partition = partition.text(), .offset = record.offset}};
+                                        partition.text(),
+                                        record.offset),
+                            {.partition = partition.text(), .offset = record.offset}};
         ++next;
     }
     return std::nullopt;
@@ -111,15 +115,16 @@ const std::string* successor_of(const TransactionHistory& history,
 }
 
 std::optional<Evidence> zombie_fenced(const TransactionHistory& history,
-                                         const VisibleRecords& visible) {
+                                      const VisibleRecords& visible) {
     for (const auto& [name, client] : history.clients()) {
         for (const ClientTransaction& transaction : client.transactions) {
             const std::string* const successor = successor_of(history, client, transaction);
             if (successor == nullptr || !visible.has_effect(name, transaction)) continue;
             return Evidence{fmt::format("{} was committed after {} had taken over the id {}",
-                               transaction_text(name, transaction),
-                               *successor,
-                               client.transactional_id), {.client = name}};
+                                        transaction_text(name, transaction),
+                                        *successor,
+                                        client.transactional_id),
+                            {.client = name}};
         }
     }
     return std::nullopt;
@@ -203,33 +208,38 @@ ProcessedOffsets processed_offsets(const History& history, const VisibleRecords&
 
 // Inputs below the first one that the group has received do not count: it may start at `latest`.
 std::optional<Evidence> exactly_once(const std::map<Offset, int>& processed,
-                                        const std::vector<AuditedRecord>& inputs,
-                                        Offset committed) {
+                                     const std::vector<AuditedRecord>& inputs,
+                                     Offset committed) {
     for (const auto& [offset, count] : processed) {
-        if (count > 1) return Evidence{fmt::format("offset {} has {} committed results", offset, count), {.offset = offset}};
+        if (count > 1)
+            return Evidence{fmt::format("offset {} has {} committed results", offset, count),
+                            {.offset = offset}};
         if (count == 1) committed = std::max(committed, offset + 1);
     }
     for (const AuditedRecord& input : inputs) {
         if (input.offset < processed.begin()->first || input.offset >= committed) continue;
         const auto found = processed.find(input.offset);
         if (found == processed.end() || found->second == 0)
-            return Evidence{fmt::format("offset {} has no committed result", input.offset), {.offset = input.offset}};
+            return Evidence{fmt::format("offset {} has no committed result", input.offset),
+                            {.offset = input.offset}};
     }
     return std::nullopt;
 }
 
 std::optional<Evidence> exactly_once(const History& history,
-                                        const VisibleRecords& visible,
-                                        const GroupPositions& committed) {
+                                     const VisibleRecords& visible,
+                                     const GroupPositions& committed) {
     static const std::vector<AuditedRecord> empty;
     for (const auto& [key, processed] : processed_offsets(history, visible)) {
         const auto log = history.visible_log().find(key.second);
         const auto position = committed.find(key);
         const auto found = exactly_once(processed,
-                                       log == history.visible_log().end() ? empty : log->second,
-                                       position == committed.end() ? no_offset : position->second);
+                                        log == history.visible_log().end() ? empty : log->second,
+                                        position == committed.end() ? no_offset : position->second);
         if (!found) continue;
-        return Evidence{fmt::format("{}: {} {}", key.first, key.second.text(), found->text), {.partition = key.second.text(), .offset = found->affected.offset, .group = key.first}};
+        return Evidence{
+            fmt::format("{}: {} {}", key.first, key.second.text(), found->text),
+            {.partition = key.second.text(), .offset = found->affected.offset, .group = key.first}};
     }
     return std::nullopt;
 }
@@ -240,10 +250,9 @@ const char* decision_text(log::EndMarker::Kind kind) {
 
 }  // namespace
 
-explicit 
-
-
-void check_transactions(const History& history, const GroupPositions& committed, const Reporter& report) {
+void check_transactions(const History& history,
+                        const GroupPositions& committed,
+                        const Reporter& report) {
     const VisibleRecords visible(history);
     report(property::no_precommitted_read, history.transactions().precommitted_read());
     report(property::no_aborted_read, history.transactions().aborted_read());

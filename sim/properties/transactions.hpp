@@ -8,6 +8,7 @@
 #include "core/log/batch_facts.hpp"
 #include "core/trace/kinds/markers.hpp"
 #include "sim/history/history.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <cstdint>
 #include <map>
@@ -16,17 +17,17 @@
 #include <string>
 #include <utility>
 #include <vector>
-#include "sim/specification/evidence.hpp"
 
 namespace glasslog::sim {
-
 
 // The offset that each group has committed for each partition.
 using GroupPositions = std::map<std::pair<std::string, TopicPartition>, Offset>;
 
 // Decides the properties that need only the History, after the audit; so they also apply to real
 // clusters. committed: the positions at the end, as far as they are known.
-void check_transactions(const History& history, const GroupPositions& committed, const Reporter& report);
+void check_transactions(const History& history,
+                        const GroupPositions& committed,
+                        const Reporter& report);
 
 // --- the transactions of a cluster, as its committed logs show them
 

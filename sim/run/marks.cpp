@@ -97,8 +97,11 @@ void Marks::give_up(std::size_t at) {
     const bool has_failed = is_open_[at] && !is_reached(goal);
     is_open_[at] = false;
     if (!has_failed) return;
-    context_.expectations.problem(
-        fmt::format("line {}: expected {}, but it never was so", goal.place.line, print(goal)));
+    const std::string name = "expected " + print(goal);
+    context_.expectations.problem({.text = name + ", but it never was so",
+                                   .line = goal.place.line,
+                                   .name = name,
+                                   .affected = {.partition = goal.equal_partition}});
 }
 
 Duration Marks::time_left() const {

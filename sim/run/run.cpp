@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/writer.hpp"
+#include "sim/checkers/checkers.hpp"
 #include "sim/checkers/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
 #include "sim/checkers/queue_checks.hpp"
@@ -17,7 +18,6 @@
 #include <algorithm>
 #include <list>
 #include <utility>
-#include "sim/checkers/checkers.hpp"
 
 namespace glasslog::sim {
 
@@ -33,12 +33,25 @@ struct Run::Parts {
         conditions.measure_in(cluster.world());
         add_applications();
         watch_workers(scenario, conditions.share_history(), expectations.reporter());
-        checkers.emplace(Checkers::Context{scenario, cluster, history, conditions, expectations, options.on_operation});
+        checkers.emplace(Checkers::Context{scenario,
+                                           cluster,
+                                           history,
+                                           conditions,
+                                           expectations,
+                                           options.on_operation});
         if (has_marks(scenario)) {
-            marks.emplace(Marks::Context{scenario, cluster, conditions, steps, expectations, checkers->replicas});
+            marks.emplace(Marks::Context{scenario,
+                                         cluster,
+                                         conditions,
+                                         steps,
+                                         expectations,
+                                         checkers->replicas});
         }
         checkers->start_timers();
     }
+
+    // The checkers refer to the cluster, whose programs can emit events while they are destroyed.
+    ~Parts() { checkers.reset(); }
 
     // Destroyed after the world, because callbacks of stopped programs refer to them.
     Scenario scenario;
@@ -48,10 +61,10 @@ struct Run::Parts {
     ConditionEvaluator conditions;
     std::optional<trace::TraceWriter> writer;
     std::list<Testbed> testbeds;
+    std::optional<Checkers> checkers;  // empty while the cluster is destroyed
     ScenarioCluster cluster;
     Expectations expectations;
     StepRunner steps;
-    std::optional<Checkers> checkers;
     std::optional<Marks> marks;  // only if the scenario has some
 
     void poke() {
@@ -60,6 +73,7 @@ struct Run::Parts {
     }
 
     void see(const trace::Event& event) {
+        if (!checkers) return;
         if (writer) writer->add(event);
         if (options.observe) options.observe(event);
         if (event.id == options.last_event) is_aborted = true;
@@ -110,7 +124,6 @@ constexpr Duration converge_limit = Duration::seconds(120);  // several sessions
 constexpr Duration converge_step = Duration::milliseconds(50);
 constexpr Duration audit_limit = Duration::seconds(30);
 
-
 // The settings of a topic, with the defaults of the cluster for the removal of records.
 Settings removal_settings(const Scenario& scenario, const TopicSpec& topic) {
     std::map<std::string, std::string> all;
@@ -148,6 +161,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
     }
     parts.cluster.world().observe([&parts](const trace::Event& event) { parts.see(event); });
     parts.history.on_change([&parts] {
+        if (!parts.checkers) return;
         parts.checkers->see_history();
         parts.poke();
     });
@@ -200,17 +214,24 @@ void Run::Parts::wait_for_queues() {
             continue;
         const auto queued = [&] { return conditions.of_queue("queued", worker->group); };
         if (run_until([&] { return queued() == 0; }, converge_limit) || is_aborted) continue;
-        expectations.report(property::queue_drains, {fmt::format("{}: {} records are unfinished {} after the end",
-                                            worker->group,
-                                            queued(),
-                                            converge_limit), {.group = worker->group}});
+        expectations.report(property::queue_drains,
+                            {fmt::format("{}: {} records are unfinished {} after the end",
+                                         worker->group,
+                                         queued(),
+                                         converge_limit),
+                             {.group = worker->group}});
         break;
     }
     conclude_queues(scenario, conditions, cluster.world());
 }
 
 void Run::Parts::attach_extensions() {
-    const Testbed::Context context{scenario, history, cluster, expectations, *checkers, writer.has_value()};
+    const Testbed::Context context{scenario,
+                                   history,
+                                   cluster,
+                                   expectations,
+                                   *checkers,
+                                   writer.has_value()};
     for (const Use& use : scenario.uses)
         testbeds.emplace_back(context, use).attach();
 }
@@ -295,12 +316,13 @@ void Run::Parts::wait_for_quiet() {
               ready_limit);
     if (!run_until([this] { return cluster.are_loads_idle(); }, idle_limit)) {
         expectations.problem({fmt::format("{} still wait for responses {} after the end",
-                                         scenario.ensemble.empty() ? "producers" : "clients",
-                                         idle_limit)});
+                                          scenario.ensemble.empty() ? "producers" : "clients",
+                                          idle_limit)});
     }
     if (!run_until([this] { return cluster.is_metadata_quiet(); }, quiet_limit)) {
-        expectations.problem({fmt::format("controllers and brokers have different metadata {} after the end",
-                        quiet_limit)});
+        expectations.problem(
+            {fmt::format("controllers and brokers have different metadata {} after the end",
+                         quiet_limit)});
     }
     if (checkers->quorum)
         run_until([this] { return checkers->quorum->has_common_leader(); }, leader_limit);
@@ -317,7 +339,8 @@ void Run::Parts::wait_for_quiet() {
     run_until([this] { return cluster.are_replicas_in_sync() && are_records_committed(); },
               in_sync_limit);
     if (!is_aborted && !cluster.are_replicas_in_sync()) {
-        expectations.problem({fmt::format("some replicas are not in sync {} after the end", in_sync_limit)});
+        expectations.problem(
+            {fmt::format("some replicas are not in sync {} after the end", in_sync_limit)});
     }
 }
 
@@ -397,7 +420,9 @@ std::optional<Problem> Run::Parts::audit() {
     if (is_done && !problem) return std::nullopt;
     const Phrase summary = phrase("the log cannot be read");
     if (!is_done) {
-        problem = fmt::format("the log could not be read within {}: {}", audit_limit, cluster.audit_progress());
+        problem = fmt::format("the log could not be read within {}: {}",
+                              audit_limit,
+                              cluster.audit_progress());
         world.crash(*world.find_node("auditor"));  // its callback refers to this call
     }
     return Problem{.text = *problem, .name = summary.text(), .summary = summary};
@@ -432,8 +457,8 @@ void Run::Parts::check_final_state() {
     checkers->conclude();
     for (const std::string& problem : cluster.problems())
         expectations.problem({problem});
- if (unread) expectations.problem(*unread);
- expectations.conclude( steps.bound(), conditions);
+    if (unread) expectations.problem(*unread);
+    expectations.conclude(steps.bound(), conditions);
     cluster.world().run_for(Duration());  // emits the violations before the verdict
 }
 
@@ -485,7 +510,9 @@ void Run::Parts::end_of_run(RunReport& report) {
         report.verdict = expectations.summary();
     }
     world.emit(no_node,
-               report.problems.empty() ? trace::kinds::Verdict{report.code == RunCode::holds, report.verdict} : expectations.problems().front().verdict());
+               report.problems.empty()
+                   ? trace::kinds::Verdict{report.code == RunCode::holds, report.verdict}
+                   : expectations.problems().front().verdict());
     report.hash = world.hash();
     report.event_count = world.event_count();
     count_records(report);

@@ -4,6 +4,7 @@
 // by step (serve.hpp).
 
 #include "core/trace/file/sink.hpp"
+#include "sim/checkers/violation.hpp"
 #include "sim/history/operation.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/world/world.hpp"
@@ -13,7 +14,6 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "sim/checkers/violation.hpp"
 
 namespace glasslog::sim {
 
@@ -36,10 +36,10 @@ struct RunReport {
     std::string title;
     std::uint64_t seed = 0;
     RunCode code = RunCode::holds;
-    std::string verdict;                // one sentence
-    std::vector<std::string> problems;  // why it is not `holds`
-    std::vector<Violation> violations;  // expected ones too
- std::vector<Problem> other_problems;  // those of `problems` that are not violations
+    std::string verdict;                  // one sentence
+    std::vector<std::string> problems;    // why it is not `holds`
+    std::vector<Violation> violations;    // expected ones too
+    std::vector<Problem> other_problems;  // those of `problems` that are not violations
     std::vector<Mark> marks;
     std::vector<FaultReport> faults;
     std::vector<std::string> fault_texts;  // of `faults`, in the scenario language

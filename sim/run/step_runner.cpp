@@ -130,18 +130,22 @@ void StepRunner::give_up(std::size_t block) {
     const When& when = std::get<When>(scenario_.blocks[block].trigger);
     is_waiting_ = false;
     const std::string why = conditions_.why_not(when.condition, bound());
-    expectations_.problem(fmt::format("line {}: the condition was not met within {}: {}{}",
-                                      scenario_.blocks[block].place.line,
-                                      when.within,
-                                      why,
-                                      when.fail.empty() ? "" : " (" + when.fail + ")"));
+    const std::string late = fmt::format("the condition was not met within {}: ", when.within);
+    Problem problem{.text = late + why,
+                    .line = scenario_.blocks[block].place.line,
+                    .name = late + print(when.condition)};
+    if (!when.fail.empty()) {
+        problem.text += " (" + when.fail + ")";
+        problem.summary = Phrase{when.fail, {}};
+    }
+    expectations_.problem(std::move(problem));
     next_ = scenario_.blocks.size();  // the blocks below depend on it
 }
 
 void StepRunner::end() {
     if (next_ < scenario_.blocks.size()) {
-        expectations_.problem(fmt::format("line {}: the scenario ended before this block began",
-                                          scenario_.blocks[next_].place.line));
+        expectations_.problem(
+            {"the scenario ended before this block began", scenario_.blocks[next_].place.line});
     }
     is_waiting_ = false;
     next_ = scenario_.blocks.size();
@@ -213,15 +217,16 @@ void StepRunner::perform(const Step& step) {
                         end_fault(fault);
                 } else {
                     expectations_.problem(
-                        fmt::format("heal {}: there is no fault with this name yet", s.label));
+                        {fmt::format("heal {}: there is no fault with this name yet", s.label)});
                 }
             },
             [&](const LetStep& s) { define(s); },
             [&](const CheckStep& s) {
                 if (conditions_.holds(s.condition, bound())) return;
-                expectations_.problem(fmt::format("line {}: expected {}",
-                                                  s.place.line,
-                                                  conditions_.why_not(s.condition, bound())));
+                expectations_.problem(
+                    {.text = "expected " + conditions_.why_not(s.condition, bound()),
+                     .line = s.place.line,
+                     .name = "expected " + print(s.condition)});
             },
             [&](const auto& s) { narrator_.perform(s); }},
         step);
@@ -230,9 +235,8 @@ void StepRunner::perform(const Step& step) {
 void StepRunner::define(const LetStep& step) {
     const auto value = conditions_.value(step.value, bound());
     if (!value) {
-        return expectations_.problem(fmt::format("line {}: {}: this value does not exist yet",
-                                                 step.place.line,
-                                                 print(Step(step))));
+        return expectations_.problem(
+            {fmt::format("{}: this value does not exist yet", print(Step(step))), step.place.line});
     }
     bound_.emplace(step.name, *value);
     bound_.emplace("{" + step.name + "}", *value);
@@ -242,7 +246,7 @@ void StepRunner::define(const LetStep& step) {
 void StepRunner::reassign(const ReassignStep& step) {
     if (const auto refusal = refusal_of(Step(step))) {
         return expectations_.problem(
-            fmt::format("line {}: {}: {}", step.place.line, print(Step(step)), *refusal));
+            {fmt::format("{}: {}", print(Step(step)), *refusal), step.place.line});
     }
     ReassignStep resolved{step.partition, {}, step.place};
     std::vector<NodeId> replicas;
@@ -258,7 +262,7 @@ void StepRunner::reassign(const ReassignStep& step) {
 
 void StepRunner::request(const ZnodeStep& step) {
     if (const auto refusal = refusal_of(Step(step)))
-        return expectations_.problem(fmt::format("{}: {}", print(Step(step)), *refusal));
+        return expectations_.problem({fmt::format("{}: {}", print(Step(step)), *refusal)});
     cluster_.ensemble().perform(step);
 }
 
@@ -366,10 +370,10 @@ void StepRunner::inject(const FaultStep& step) {
     const bool lacks_second =
         is_security_fault(step.verb) && !step.second.empty() && !node_of(step.second);
     if (!node || lacks_second || (!fault && !is_of_cluster(step.verb) && step.verb != "resume")) {
-        expectations_.problem(fmt::format("line {}: {}: {}",
-                                          step.place.line,
-                                          print(Step(step)),
-                                          missing_node(node ? step.second : step.first)));
+        expectations_.problem({fmt::format("{}: {}",
+                                           print(Step(step)),
+                                           missing_node(node ? step.second : step.first)),
+                               step.place.line});
         return;
     }
     if (step.verb == "resume") {
@@ -393,8 +397,7 @@ void StepRunner::change_cluster(const FaultStep& step, NodeId node) {
     const std::string name = world.name_of(node);
     if (step.verb == "stop") return cluster_.stop(node);
     const auto problem = [&](const std::string& what) {
-        expectations_.problem(
-            fmt::format("line {}: {}: {}", step.place.line, print(Step(step)), what));
+        expectations_.problem({fmt::format("{}: {}", print(Step(step)), what), step.place.line});
     };
     const std::vector<std::string> servers =
         step.verb == "clone" ? server_names(scenario_) : all_server_names(scenario_);

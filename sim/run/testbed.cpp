@@ -1,12 +1,12 @@
 #include "sim/run/testbed.hpp"
 
+#include "sim/checkers/checkers.hpp"
 #include "sim/checkers/expectations.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include "sim/checkers/checkers.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -40,7 +40,8 @@ void Testbed::violate(const std::string& text, const Affected& affected) {
 }
 
 void Testbed::reject(const std::string& expected) {
-    context_.expectations.problem({fmt::format("the line '{}' is invalid; expected {}", print(use_), expected)});
+    context_.expectations.problem(
+        {fmt::format("the line '{}' is invalid; expected {}", print(use_), expected)});
 }
 
 NodeId Testbed::add_client(const std::string& name, ClientFactory factory) {
@@ -68,6 +69,5 @@ void Testbed::end() {
     for (const auto& stop : std::exchange(stops_, {}))
         stop();
 }
-
 
 }  // namespace glasslog::sim

@@ -4,12 +4,12 @@
 // end of the run, so callbacks may refer to it.
 
 #include "core/client/cluster.hpp"
+#include "sim/checkers/checker.hpp"
 #include "sim/history/history.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/world/world.hpp"
 
 #include <memory>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
@@ -28,7 +28,7 @@ public:
         const History& history;
         ScenarioCluster& cluster;
         Expectations& expectations;
- Checkers& checkers;
+        Checkers& checkers;
         bool is_traced = false;
     };
 
@@ -77,7 +77,7 @@ public:
     }
 
     // Adds a Checker whose conclude() calls `check`.
- void at_verdict(std::function<void()> check);
+    void at_verdict(std::function<void()> check);
 
     // Fails the run, in the name of the extension. Only the first call counts.
     void violate(const std::string& text, const Affected& affected = {});
@@ -98,14 +98,14 @@ public:
 
     void attach();
     void end();
-    
+
 private:
- void watch(Checker& checker);
+    void watch(Checker& checker);
 
     Context context_;
     Use use_;
     std::vector<std::shared_ptr<void>> kept_;
     std::vector<std::function<void()>> stops_;
-    };
+};
 
 }  // namespace glasslog::sim

@@ -9,9 +9,13 @@ namespace glasslog::sim {
 std::optional<Failure> first_failure(const RunReport& report) {
     if (report.code != RunCode::violated) return std::nullopt;
     const auto first = std::ranges::find(report.violations, false, &Violation::is_expected);
-    if (first != report.violations.end()) return Failure{first->property, first->evidence.text, first->at, first->evidence.affected};
+    if (first != report.violations.end())
+        return Failure{first->property, first->evidence.text, first->at, first->evidence.affected};
     const Problem& problem = report.other_problems.front();
-    return Failure{problem.name.empty() ? problem.text : problem.name, problem.text_with_line(), std::nullopt, problem.affected};
+    return Failure{problem.name.empty() ? problem.text : problem.name,
+                   problem.text_with_line(),
+                   std::nullopt,
+                   problem.affected};
 }
 
 // A failed assertion prints "core/log/epoch_cache.cpp:12: CHECK failed: a < b (7, 5)".
@@ -26,6 +30,5 @@ Failure abort_failure(std::string_view output, const std::string& status) {
     }
     return {"a crash of the simulator", "its process " + status, std::nullopt};
 }
-
 
 }  // namespace glasslog::sim

@@ -8,14 +8,14 @@ namespace glasslog::sim {
 
 // The first thing that has gone wrong in a run.
 struct Failure {
-    std::string name;  // the promise, or what was expected; the same for every seed
+    std::string name;  // the property, or what was expected; the same for every seed
     std::string text;
     std::optional<Instant> at;  // of a violation
- Affected affected = {};
+    Affected affected = {};
 };
 
 // Empty if the scenario holds. For a group such as replication-sound, the name is that of the
-// promise in it.
+// property in it.
 std::optional<Failure> first_failure(const RunReport& report);
 
 // The failure of a run that has ended its process. output: what the process has written to

@@ -122,8 +122,7 @@ private:
         if (is_stopped_) return false;
         Trial trial = run(*candidate);
         if (!trial.failure || trial.failure->name != trial_.failure->name) return false;
-        if (subject_of(*trial.failure, *candidate) != subject_of(*trial_.failure))
-            return false;
+        if (subject_of(*trial.failure) != subject_of(*trial_.failure)) return false;
         if (trial.other_problem_count > trial_.other_problem_count) return false;
         if (needs_mistake_ && !holds_without_mistake(*candidate)) return false;
         best_ = std::move(*candidate);
@@ -289,7 +288,7 @@ Trial run_trial(const Scenario& scenario, const std::function<void(const std::st
     };
     const RunReport report = run_scenario(scenario, scenario.seed, std::move(options));
     trial.failure = first_failure(report);
-    trial.other_problem_count = other_problem_count(report);
+    trial.other_problem_count = report.other_problems.size();
     return trial;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// From the faults of a run to its first broken promise, in plain words.
+// From the faults of a run to its first violation, in plain words.
 
 #include "core/timeline/snapshot/timeline.hpp"
 

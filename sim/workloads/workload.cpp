@@ -220,7 +220,7 @@ ProducerProgram::~ProducerProgram() {
     clear_in_order(producers_);
 }
 
-// The promises for all records of a load are those of its weakest settings.
+// The properties for all records of a load are those of its weakest settings.
 void ProducerProgram::open_producer() {
     const client::ProducerConfig config = producer_config(work_);
     producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));

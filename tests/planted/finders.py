@@ -79,7 +79,7 @@ def verdicts(scratch, arguments, seeds):
 
 
 def rule_of(verdict):
-    """The name of the violated theorem or promise."""
+    """The name of the violated property."""
     return re.sub(r"^\S+-sound violated at \S+ ", "", verdict).split()[0].rstrip(":")
 
 
@@ -165,7 +165,7 @@ def storage_tests(scratch, _mutant, options):
                           program_probe(scratch, "failed-sync.scenario", scenario)])
 
 
-def theorems(verb, seeds_default):
+def direct_properties(verb, seeds_default):
     """The finder that counts the failing runs of `glasslog sim VERB`, and shrinks the first."""
     def find(scratch, _mutant, options):
         seeds = range(1, (options.seeds or seeds_default) + 1)
@@ -180,7 +180,7 @@ def theorems(verb, seeds_default):
     return find
 
 
-def promises(scratch, mutant, options):
+def scenario_properties(scratch, mutant, options):
     """Counts the failing runs of the swarm of transactions or of compaction."""
     swarm = "compaction" if "/compaction/" in mutant.file else "transactions"
     seeds = range(1, (options.seeds or 40) + 1)

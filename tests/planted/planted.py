@@ -20,17 +20,17 @@ from scratch import ROOT, Error, Scratch  # noqa: E402
 from tables import Mutant, basic, partitions, raft, rooms, security, simulator, storage, transactions, zookeeper  # noqa: E402
 
 Table = collections.namedtuple("Table", "mutants find columns")
-THEOREM_COLUMNS = ["first seed", "found in", "theorem", "commands left"]
+PROPERTY_COLUMNS = ["first seed", "found in", "property", "commands left"]
 TABLES = {
     "rooms": Table(rooms.MUTANTS, finders.fast_tests_then_campaign, ["room", "kind", "found by"]),
     "basic": Table(basic.MUTANTS, finders.all_failing_tests, ["tests that fail"]),
     "simulator": Table(simulator.MUTANTS, finders.first_failing_run, ["room", "search", "seeds", "first violation"]),
     "storage": Table(storage.MUTANTS, finders.storage_tests, ["found by"]),
-    "raft": Table(raft.MUTANTS, finders.theorems("direct", 20_000), THEOREM_COLUMNS),
-    "partitions": Table(partitions.MUTANTS, finders.theorems("partitions", 2_000), THEOREM_COLUMNS),
-    "transactions": Table(transactions.MUTANTS, finders.promises, ["found in", "first violation"]),
+    "raft": Table(raft.MUTANTS, finders.direct_properties("direct", 20_000), PROPERTY_COLUMNS),
+    "partitions": Table(partitions.MUTANTS, finders.direct_properties("partitions", 2_000), PROPERTY_COLUMNS),
+    "transactions": Table(transactions.MUTANTS, finders.scenario_properties, ["found in", "first violation"]),
     "security": Table(security.MUTANTS, finders.access, ["found in", "first seed", "violation"]),
-    "zookeeper": Table(zookeeper.MUTANTS, finders.theorems("zookeeper", 2_000), THEOREM_COLUMNS),
+    "zookeeper": Table(zookeeper.MUTANTS, finders.direct_properties("zookeeper", 2_000), PROPERTY_COLUMNS),
 }
 
 

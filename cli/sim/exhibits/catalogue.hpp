@@ -18,7 +18,7 @@ struct Exhibit {
     std::string kind;      // "rule", "config", "environment" or "application"
     std::string source;    // "KIP-101"
     std::string file;      // relative to the catalogue; its ending names the simulation
-    std::string detector;  // the promise or theorem that the file breaks
+    std::string detector;  // the property that the file breaks
     std::string wrong;     // the words of the file that cause the bug
     std::string right;     // replace them to correct it; may be empty
     std::string search;    // lines that replace the steps of a scenario, or the `watch` of a script

@@ -24,7 +24,7 @@ it with as few steps as we could find, and passes when it is corrected. `glasslo
 A *rule* is a mistake that can be switched on in the real code. A *config* is a legal setting, an
 *environment* a clock or disk that misbehaves, and an *application* what a client does. Files of the
 depth *full* are [scenarios](scenario.md). Those of *raft* and *partitions* are scripts of the
-[direct simulations](simulator.md#direct-simulation), whose theorems have ids such as R4. To add an
+[direct simulations](simulator.md#direct-simulation). To add an
 exhibit, write its file, and an entry in `scenarios/exhibits/catalogue.json`.
 )";
 

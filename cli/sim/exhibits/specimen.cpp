@@ -24,7 +24,7 @@ Showing show_scenario(const sim::Scenario& scenario) {
     Showing showing{.verdict = run.report.verdict};
     showing.holds = run.report.code != sim::RunCode::violated;
     for (const sim::Violation& violation : run.report.violations)
-        showing.detectors.push_back(violation.promise);
+        showing.detectors.push_back(violation.name);
     trace::Timeline timeline;
     if (!showing.holds && timeline.append(std::move(run.events)))
         showing.story = sim::story_of(timeline);
@@ -46,7 +46,7 @@ sim::Scenario narrated(sim::Scenario scenario, const Exhibit& exhibit) {
     return scenario;
 }
 
-// The search for a bug demands only its detector, and else all promises of the scenario.
+// The search for a bug demands only its detector, and else all properties of the scenario.
 Expected<Specimen, InputError> of_scenario(const Exhibit& exhibit,
                                            const std::string& text,
                                            Variant variant) {
@@ -93,17 +93,14 @@ Expected<Specimen, InputError> of_scenario(const Exhibit& exhibit,
 
 // --- scripts of the direct simulations
 
-template <typename Finding>
-std::optional<std::string> text_of(const std::optional<Finding>& finding) {
+std::optional<std::string> text_of(const std::optional<sim::Finding>& finding) {
     if (!finding) return std::nullopt;
-    const sim::TheoremName name = name_of(finding->theorem);
-    return fmt::format("{} {}: {}", name.id, name.name, finding->text);
+    return fmt::format("{}: {}", finding->property->name, finding->text);
 }
 
-template <typename Finding>
-Showing showing_of(const std::optional<Finding>& finding) {
-    if (!finding) return {{}, "every theorem holds", true};
-    return {{std::string(name_of(finding->theorem).id)}, *text_of(finding), false};
+Showing showing_of(const std::optional<sim::Finding>& finding) {
+    if (!finding) return {{}, "every property holds", true};
+    return {{std::string(finding->property->name)}, *text_of(finding), false};
 }
 
 // The script's text, with a comment for each command.
@@ -121,8 +118,8 @@ std::string with_comments(const std::string& text, const auto& commands, const a
     return commented;
 }
 
-// The search for a mistake watches these theorems, and else all. Options: the ExploreOptions of its
-// simulation.
+// The search for a mistake watches these properties, and else all. Options: the ExploreOptions of
+// its simulation.
 template <typename Options, std::size_t strategy_count>
 auto add_search(Specimen& specimen,
                 const auto& script,

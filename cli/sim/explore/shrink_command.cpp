@@ -46,7 +46,10 @@ sim::Trial trial_apart(const sim::Scenario& scenario, const std::function<bool()
         });
         Json json{{"other_problems", trial.other_problem_count}};
         if (!trial.failure) return json;
-        json.update({{"name", trial.failure->name}, {"text", trial.failure->text}});
+        json.update({{"name", trial.failure->name},
+                     {"text", trial.failure->text},
+                     {"client", trial.failure->affected.client},
+                     {"partition", trial.failure->affected.partition}});
         if (trial.failure->at) json["at"] = trial.failure->at->nanoseconds();
         return json;
     };
@@ -62,7 +65,11 @@ sim::Trial trial_apart(const sim::Scenario& scenario, const std::function<bool()
     }
     const Json json = Json::parse(*result.line);
     json["other_problems"].get_to(trial.other_problem_count);
-    if (json.contains("name")) trial.failure = {json["name"], json["text"], std::nullopt};
+    if (json.contains("name")) {
+        trial.failure = {json["name"], json["text"], std::nullopt};
+        json["client"].get_to(trial.failure->affected.client);
+        json["partition"].get_to(trial.failure->affected.partition);
+    }
     if (json.contains("at")) trial.failure->at = Instant::from_nanoseconds(json["at"]);
     return trial;
 }

@@ -43,7 +43,7 @@ public:
             [&](const kinds::Revealed&) { reveal(); },
             [&](const kinds::InvariantViolated& e) {
                 const std::string what = fmt::format("{}: {}", e.name, e.text);
-                say(Colour::red, "Broken promise " + what, "Promessa quebrada " + what);
+                say(Colour::red, "Violated property " + what, "Propriedade violada " + what);
             });
     }
 

@@ -10,6 +10,7 @@
 #include "sim/properties/anomalies/checker.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/properties/transactions.hpp"
+#include "sim/specification/clients.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +20,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include "sim/specification/clients.hpp"
 
 namespace glasslog::cli {
 namespace {
@@ -134,7 +134,6 @@ void print_counts(const sim::History& history) {
         fmt::print("{}: {} records consumed\n", name, consumer.consumed);
 }
 
-
 ExitCode check_history_file(const HistoryFlags& flags) {
     const std::string& path = flags.file;
     if (flags.is_jepsen || path.ends_with(".edn")) return check_edn(flags);
@@ -145,10 +144,11 @@ ExitCode check_history_file(const HistoryFlags& flags) {
     if (!read) return complain("sim history", read.error());
     print_counts(history);
     ExitCode code = ExitCode::done;
-    const sim::Reporter report([&code](const sim::Property& property, const sim::Evidence& evidence) {
-        fmt::print("{} violated: {}\n", property.name, evidence.text);
-        code = ExitCode::failed;
-    });
+    const sim::Reporter report(
+        [&code](const sim::Property& property, const sim::Evidence& evidence) {
+            fmt::print("{} violated: {}\n", property.name, evidence.text);
+            code = ExitCode::failed;
+        });
     report(sim::property::acked_records_kept, sim::acked_records_kept(history));
     report(sim::property::consumed_in_order, sim::consumed_in_order(history));
     report(sim::property::consumed_in_order, sim::consumed_is_in_log(history));
@@ -186,7 +186,7 @@ void add_history_command(CLI::App& sim, Action& action) {
         "NAME\n"
         "  read-committed NAME                       before the first record of this consumer\n"
         "  visible TOPIC PARTITION OFFSET VALUE      like log, but read with read_committed\n"
-        "Exit codes: 0 all promises hold, 1 one is violated, 2 invalid file,\n"
+        "Exit codes: 0 all properties hold, 1 one is violated, 2 invalid file,\n"
         "4 a history of Jepsen has no value that is ok.");
     command->callback(
         [flags, &action] { action = [flags] { return check_history_file(*flags); }; });

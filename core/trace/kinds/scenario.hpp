@@ -3,11 +3,11 @@
 // Narration, faults and checks of a scenario; the node of the event is -1.
 
 #include "core/base/ids.hpp"
+#include "core/protocol/codec/walk.hpp"
 #include "core/trace/kinds/kind.hpp"
 
 #include <cstdint>
 #include <string>
-#include "core/protocol/codec/walk.hpp"
 
 namespace glasslog::trace::kinds {
 

@@ -7,7 +7,6 @@
 namespace glasslog::sim {
 namespace {
 
-
 // The number after "key":, with or without quotes; -1 if the key is absent.
 std::int64_t field_of(const std::string& json, const char* key) {
     const std::string label = fmt::format("\"{}\":", key);
@@ -18,7 +17,6 @@ std::int64_t field_of(const std::string& json, const char* key) {
 }
 
 }  // namespace
-
 
 void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
@@ -92,11 +90,13 @@ void ModeChecks::see_state(const zk::Request& write, NodeId writer, const std::s
                             controller_));
     if (before.empty()) return;
     if (write.version == zookeeper::any_version)
-        report_(property::partition_epoch_cas, fmt::format("broker {} writes {} at any version", writer, write.path));
+        report_(property::partition_epoch_cas,
+                fmt::format("broker {} writes {} at any version", writer, write.path));
     const std::string& after = *write.data;
     const std::int64_t step = field_of(after, "leader") == field_of(before, "leader") ? 0 : 1;
     if (field_of(after, "leader_epoch") < field_of(before, "leader_epoch") + step)
-        report_(property::leader_epoch_monotonic, fmt::format("{} changes from {} to {}", write.path, before, after));
+        report_(property::leader_epoch_monotonic,
+                fmt::format("{} changes from {} to {}", write.path, before, after));
 }
 
 }  // namespace glasslog::sim

@@ -1,9 +1,10 @@
 #pragma once
 
-// ModeChecks: the theorems about a controller in ZooKeeper mode. They read the trace and the model
-// of the tree, and share no code with the brokers.
+// ModeChecks: the properties about a controller in ZooKeeper mode. They read the trace and the
+// model of the tree, and share no code with the brokers.
 
 #include "core/trace/kinds.hpp"
+#include "sim/checkers/checker.hpp"
 #include "sim/history/ensemble_history.hpp"
 #include "sim/properties/zookeeper/tree_model.hpp"
 
@@ -12,10 +13,8 @@
 #include <set>
 #include <string>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
 
 class ModeChecks {
 public:

@@ -1,8 +1,8 @@
 #pragma once
 
-// SessionsKept, the promise "sessions-kept": no session expires while its client is healthy and can
-// reach the ensemble. Servers may crash and stop at any time: their clients notice it at once, and
-// nobody expires without a leader. Any other fault of the client or of the ensemble excuses an
+// SessionsKept, the property "sessions-kept": no session expires while its client is healthy and
+// can reach the ensemble. Servers may crash and stop at any time: their clients notice it at once,
+// and nobody expires without a leader. Any other fault of the client or of the ensemble excuses an
 // expiry for two session timeouts after its end.
 
 #include "sim/history/ensemble_history.hpp"

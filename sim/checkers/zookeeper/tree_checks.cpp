@@ -11,10 +11,6 @@
 namespace glasslog::sim {
 namespace {
 
-
-
-
-
 void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& znode) {
     hash.add(path).add(znode.data.value_or("")).add(std::uint64_t{znode.acl.size()});
     for (const std::int64_t field : {znode.czxid.value(),
@@ -31,8 +27,6 @@ void add_znode(StableHash& hash, std::string_view path, const zookeeper::Znode& 
 }
 
 }  // namespace
-
-
 
 TreeChecks::TreeChecks(const Scenario& scenario,
                        World& world,
@@ -59,18 +53,19 @@ EnsembleObservers TreeChecks::observers() {
         .on_granted = [this](const std::string& znode, zk::Zxid at) { see_granted(znode, at); }};
 }
 
-
 void TreeChecks::report_finding() {
-    if (const auto& finding = frames_.finding())
-        report_(*finding->property, finding->text);
+    if (const auto& finding = frames_.finding()) report_(*finding->property, finding->text);
 }
 
 void TreeChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
     if (scenario_.is_zookeeper_mode) mode_.see(node, kind);
-    kind.match([&](const kinds::SessionChanged& e) { report_(property::sessions_kept, sessions_kept_.see(e)); },
-               [&](const kinds::TokenChecked& e) { see_write(e); },
-               [&](const kinds::WatchFired& e) { see_wake_up(e); });
+    kind.match(
+        [&](const kinds::SessionChanged& e) {
+            report_(property::sessions_kept, sessions_kept_.see(e));
+        },
+        [&](const kinds::TokenChecked& e) { see_write(e); },
+        [&](const kinds::WatchFired& e) { see_wake_up(e); });
 }
 
 void TreeChecks::see_applied(NodeId server,

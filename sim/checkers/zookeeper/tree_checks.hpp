@@ -1,8 +1,9 @@
 #pragma once
 
 // TreeChecks: checks the trees of the servers, the frames of the clients, and the locks against the
-// theorems in sim/properties/zookeeper; in ZooKeeper mode also what the controllers do.
+// properties in sim/properties/zookeeper; in ZooKeeper mode also what the controllers do.
 
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/zookeeper/mode_checks.hpp"
 #include "sim/checkers/zookeeper/sessions_kept.hpp"
 #include "sim/cluster/observed_transport.hpp"
@@ -12,15 +13,13 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
 
-
-
 class TreeChecks {
 public:
-    // Among the properties that EnsembleChecks decides, only the first violation of a watched one is reported.
+    // Among the properties that EnsembleChecks decides, only the first violation of a watched one
+    // is reported.
     TreeChecks(const Scenario& scenario,
                World& world,
                const EnsembleHistory& history,

@@ -1,10 +1,10 @@
 #include "sim/checkers/zookeeper/zookeeper_checks.hpp"
 
+#include "core/base/check.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/properties/controller.hpp"
 
 #include <algorithm>
-#include "core/base/check.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -30,7 +30,6 @@ PropertySet watched_in(const Scenario& scenario, const Expectations& expectation
 
 }  // namespace
 
-
 bool wants_zookeeper_checks(const Scenario& scenario, const Expectations& expectations) {
     if (scenario.ensemble.empty()) return false;
     return expectations.names_any(zookeeper_subject) ||
@@ -47,7 +46,7 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
       cluster_(cluster),
       history_(history),
       expectations_(expectations),
- report_([this](const Property& one, const Evidence& evidence) { report(one, evidence); }),
+      report_([this](const Property& one, const Evidence& evidence) { report(one, evidence); }),
       raft_(cluster.world(),
             {.voters = scenario.ensemble,
              .folder = ensemble_log_folder,
@@ -58,15 +57,12 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
                                                                           : &server->log()->state();
                  },
              .on_look = {}},
-            Reporter([this](const Property& one, const Evidence& evidence) { report_raft(one, evidence); })),
-      trees_(
-          scenario,
-          cluster.world(),
-          sessions,
-          watched_in(scenario, expectations), report_) {
+            Reporter([this](const Property& one, const Evidence& evidence) {
+                report_raft(one, evidence);
+            })),
+      trees_(scenario, cluster.world(), sessions, watched_in(scenario, expectations), report_) {
     cluster.ensemble().observe(trees_.observers());
 }
-
 
 void ZooKeeperChecks::report(const Property& property, const Evidence& evidence) {
     expectations_.report(property, evidence);
@@ -76,7 +72,8 @@ void ZooKeeperChecks::report(const Property& property, const Evidence& evidence)
 
 // The ensemble has its own name for each property of Raft.
 void ZooKeeperChecks::report_raft(const Property& property, const Evidence& evidence) {
-    const Property* const own = find_property(fmt::format("ensemble-{}", property.name), Simulation::scenario);
+    const Property* const own =
+        find_property(fmt::format("ensemble-{}", property.name), Simulation::scenario);
     CHECK(own != nullptr, "{}", property.name);
     report(*own, evidence);
     if (scenario_.is_zookeeper_mode) expectations_.count_as(property, property, evidence);

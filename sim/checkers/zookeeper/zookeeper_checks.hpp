@@ -4,6 +4,7 @@
 // TreeChecks. They run only if the scenario names one of them, since they cost a pass over the tree
 // for each transaction.
 
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/expectations.hpp"
 #include "sim/checkers/raft_checks.hpp"
 #include "sim/checkers/zookeeper/tree_checks.hpp"
@@ -11,10 +12,8 @@
 
 #include <string>
 #include <vector>
-#include "sim/checkers/checker.hpp"
 
 namespace glasslog::sim {
-
 
 // True if the scenario names one of the checks.
 bool wants_zookeeper_checks(const Scenario& scenario, const Expectations& expectations);
@@ -34,18 +33,18 @@ public:
 
     void conclude() override;
 
-bool watches_ensemble() const override { return true; }
+    bool watches_ensemble() const override { return true; }
 
 private:
     void report(const Property& property, const Evidence& evidence);
- void report_raft(const Property& property, const Evidence& evidence);
+    void report_raft(const Property& property, const Evidence& evidence);
 
     const Scenario& scenario_;
     ScenarioCluster& cluster_;
     History& history_;
     Expectations& expectations_;
     Reporter report_;
- RaftChecks raft_;
+    RaftChecks raft_;
     TreeChecks trees_;
 };
 

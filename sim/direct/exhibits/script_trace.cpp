@@ -15,12 +15,6 @@ namespace {
 constexpr std::int16_t fetch_key = 1;
 constexpr std::int16_t alter_partition_key = 56;
 
-template <typename Finding>
-void judge(Stage& stage, const std::optional<Finding>& finding) {
-    stage.judge(finding ? std::string(name_of(finding->theorem).name) : "",
-                finding ? finding->text : "");
-}
-
 // --- Raft
 
 std::vector<StagedNode> staged(const direct::World& world) {
@@ -147,7 +141,7 @@ Expected<void, IoError> write_trace(const direct::Script& script,
         if (!is_routine(command.verb))
             stage.say(narration_of(command, script.world.voters + script.world.spares));
     }
-    judge(stage, world.finding());
+    stage.judge(world.finding());
     return stage.finish();
 }
 
@@ -167,7 +161,7 @@ Expected<void, IoError> write_trace(const partitions::Script& script,
         stage.show(staged(world), command.verb == partitions::Verb::power ? "power" : "process");
         if (!is_routine(command.verb)) stage.say(narration_of(command));
     }
-    judge(stage, world.finding());
+    stage.judge(world.finding());
     return stage.finish();
 }
 

@@ -149,12 +149,14 @@ void Stage::say(std::string sentence) {
     emit(no_node, kinds::Said{sentence + ".", {}});
 }
 
-void Stage::judge(const std::string& theorem, const std::string& violation) {
-    verdict_ = {violation.empty(),
-                violation.empty() ? "every theorem holds" : theorem + " is violated"};
-    if (violation.empty()) return;
-    emit(no_node, kinds::InvariantViolated{theorem, violation});
-    say("here a rule breaks: " + violation);
+void Stage::judge(const std::optional<Finding>& finding) {
+    verdict_ = {true, "every property holds"};
+    if (!finding) return;
+    const std::string name(finding->property->name);
+    const std::string summary = Phrase{finding->property->violated, {}}.packed();
+    verdict_ = {false, name + " is violated", name, summary};
+    emit(no_node, kinds::InvariantViolated{name, finding->text, name, summary});
+    say("here a rule breaks: " + finding->text);
 }
 
 Expected<void, IoError> Stage::finish() {

@@ -5,6 +5,7 @@
 
 #include "core/trace/file/writer.hpp"
 #include "sim/properties/replica_log.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <map>
 #include <optional>
@@ -63,8 +64,8 @@ public:
     // A stop of the narration. sentence: without a capital and a full stop.
     void say(std::string sentence);
 
-    // Called once, before finish(). violation: may be empty.
-    void judge(const std::string& theorem, const std::string& violation);
+    // Sets the verdict, and reports the violation if there is one.
+    void judge(const std::optional<Finding>& finding);
     Expected<void, IoError> finish();
 
 private:

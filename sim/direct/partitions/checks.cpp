@@ -1,18 +1,18 @@
-// The theorems that a world of partitions checks, and the losses that they allow.
+// The properties that a world of partitions checks, and the losses that they allow.
 
 #include "core/metadata/image/node_sets.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "sim/direct/partitions/world.hpp"
-#include "sim/properties/storage.hpp"
 #include "sim/properties/replication.hpp"
+#include "sim/properties/storage.hpp"
 
 #include <utility>
 
 namespace glasslog::sim::partitions {
 
-void World::note(Theorem theorem, std::optional<std::string> breach) {
-    if (!breach || finding_ || (options_.watched & set_of(theorem)) == 0) return;
-    finding_ = Finding{theorem, std::move(*breach), steps_};
+void World::note(const Property& property, std::optional<std::string> violation) {
+    if (!violation || finding_ || !options_.watched.contains(property)) return;
+    finding_ = Finding{&property, std::move(*violation), steps_};
 }
 
 // The controller knows the running process of the broker.
@@ -31,8 +31,8 @@ bool World::leads_now(const Place& place) const {
 void World::check_step(const Place& place, const replication::Mark& before) {
     Replica& replica = place.replica();
     const replication::State& state = replica.state();
-    note(Theorem::partition_sanity, partition_sanity(place.broker.id, before, state));
-    note(Theorem::committed_records,
+    note(property::partition_sanity, partition_sanity(place.broker.id, before, state));
+    note(property::committed_records_same,
          deletion_requested(place.broker.id, state.log_start, partitions_.at(place.index).deleted));
     replica.log.high_watermark = state.high_watermark;
     if (state.high_watermark > before.high_watermark)
@@ -42,11 +42,11 @@ void World::check_step(const Place& place, const replication::Mark& before) {
 
 void World::check_high_watermark(const Place& place, Offset before) {
     const Replica& replica = place.replica();
-    note(Theorem::committed_records,
+    note(property::committed_records_same,
          partitions_.at(place.index).committed.see(replica.log, before, replica.leads()));
     if (!replica.leads()) return;
     const replication::State& state = replica.state();
-    note(Theorem::min_isr_respected,
+    note(property::min_isr_respected,
          min_isr_respected(place.broker.id,
                            "commits",
                            state.high_watermark,
@@ -59,18 +59,18 @@ void World::check_new_leader(const Place& place) {
     if (!leads_now(place)) return;
     const Partition& partition = partitions_.at(place.index);
     const ReplicaLog& log = place.replica().log;
-    note(Theorem::acked_record_not_lost,
+    note(property::acked_records_kept,
          partition.acked.see_leader(place.broker.id, log, partition.committed.end()));
-    note(Theorem::consumed_stable, partition.read.see_leader(place.broker.id, log));
+    note(property::consumed_stable, partition.read.see_leader(place.broker.id, log));
     check_producers(place);
 }
 
 void World::check_producers(const Place& place) {
     if (!place.replica().is_running()) return;
-    note(Theorem::producer_state_is_a_fold,
+    note(property::producer_state_kept,
          epoch_cache_exact(place.broker.id, place.replica().state().epochs, place.replica().log));
     if (partitions_.at(place.index).is_pruned()) return;
-    note(Theorem::producer_state_is_a_fold,
+    note(property::producer_state_kept,
          producer_state_is_a_fold(place.broker.id,
                                   place.replica().state().producers,
                                   fold(place.replica().log, place.index)));
@@ -80,7 +80,7 @@ void World::check_producers(const Place& place) {
 void World::check_stored(const Place& place, const StoredBatch& batch) {
     Partition& partition = partitions_.at(place.index);
     const ReplicaLog& log = place.replica().log;
-    note(Theorem::epoch_offset_unique,
+    note(property::epoch_offset_unique,
          partition.unique.see_sent(place.broker.id,
                                    {.base = batch.base,
                                     .end = batch.last + 1,
@@ -88,7 +88,7 @@ void World::check_stored(const Place& place, const StoredBatch& batch) {
                                     .digest = static_cast<std::uint64_t>(batch.crc)}));
     const SentBatch& sent = partition.sent.at(static_cast<std::size_t>(batch.crc - 1));
     if (sent.sequence == no_sequence) return;
-    note(Theorem::no_duplicate_in_log, no_duplicate_in_log(log, batch));
+    note(property::no_duplicate_in_log, no_duplicate_in_log(log, batch));
     if (partition.is_pruned() || !leads_now(place)) return;
     Sequence expected(0);
     for (const StoredBatch& stored : log.batches) {
@@ -96,7 +96,7 @@ void World::check_stored(const Place& place, const StoredBatch& batch) {
         if (other.client == sent.client)
             expected = log::sequence_after(other.sequence, other.record_count);
     }
-    note(Theorem::sequence_contiguous,
+    note(property::sequence_contiguous,
          sequence_contiguous(ProducerId(sent.client), expected, sent.sequence));
 }
 
@@ -104,7 +104,7 @@ void World::check_stored(const Place& place, const StoredBatch& batch) {
 void World::check_acked(const Place& place, const StoredBatch& batch) {
     const replication::State& state = place.replica().state();
     partitions_.at(place.index).acked.see_ack(batch);
-    note(Theorem::min_isr_respected,
+    note(property::min_isr_respected,
          min_isr_respected(place.broker.id,
                            "acknowledges",
                            batch.last + 1,
@@ -113,7 +113,7 @@ void World::check_acked(const Place& place, const StoredBatch& batch) {
     for (const Broker& other : brokers()) {
         const Replica& replica = other.replicas.at(place.index);
         if (!replica.leads() || replica.state().leader_epoch <= state.leader_epoch) continue;
-        note(Theorem::stale_leader_fenced,
+        note(property::stale_leader_fenced,
              stale_leader_fenced(place.broker.id, batch, replica.log));
     }
 }
@@ -127,7 +127,7 @@ void World::check_candidates(std::size_t index, Offset from) {
                                   metadata::contains(state.eligible_leader_replicas, broker.id);
         const Replica& replica = broker.replicas.at(index);
         if (!is_candidate || !is_registered(broker) || !replica.is_running()) continue;
-        note(Theorem::leader_candidate_complete,
+        note(property::leader_candidate_complete,
              leader_candidate_complete(fmt::format("broker {}", broker.id),
                                        replica.log,
                                        partitions_.at(index).committed,
@@ -146,13 +146,13 @@ void World::check_quorum(std::size_t index) {
     std::vector<NodeId> counted = leading.isr;
     if (leading.proposed && counts_proposed)
         counted.insert(counted.end(), leading.proposed->isr.begin(), leading.proposed->isr.end());
-    note(Theorem::replication_quorum_superset,
+    note(property::replication_quorum_superset,
          replication_quorum_superset(leader.id, counted, state.isr));
 }
 
 // Called after every request to the controller.
 void World::check_metadata() {
-    note(Theorem::controller_sanity, controller_.broken());
+    note(property::controller_sanity, controller_.broken());
     const std::size_t last = controller_.versions().size() - 1;
     if (std::exchange(checked_version_, last) == last) return;
     for (std::size_t index = 0; index < static_cast<std::size_t>(options_.partitions); ++index) {
@@ -163,7 +163,7 @@ void World::check_metadata() {
                          state.eligible_leader_replicas.end());
         for (const Broker& broker : brokers()) {
             if (broker.is_suspect.at(index) && is_registered(broker))
-                note(Theorem::unclean_exclusion, unclean_exclusion(broker.id, electable));
+                note(property::unclean_exclusion, unclean_exclusion(broker.id, electable));
         }
         check_candidates(index, Offset(0));
         check_quorum(index);

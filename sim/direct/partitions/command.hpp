@@ -48,7 +48,7 @@ enum class Verb : std::uint8_t {
     power,     // a power loss: of the unsynced batches, the first `count` remain
     shutdown,  // begins a controlled shutdown, which `beat` continues
     start,     // the broker starts and registers
-    settle,    // ends all faults, runs until all is quiet, and checks the liveness theorems
+    settle,    // ends all faults, runs until all is quiet, and checks the liveness properties
 };
 
 inline constexpr std::size_t verb_count = 26;

@@ -82,7 +82,7 @@ void World::answer_produce(const Place& place, const replication::Reply& reply) 
     SentBatch& sent = partition.sent.at(static_cast<std::size_t>(reply.token.value() - 1));
     const bool is_lost = answer.error == protocol::WireError::out_of_order_sequence_number;
     if (is_lost && leads_now(place) && !partition.is_pruned())
-        note(Theorem::sequence_contiguous, "the leader lacks an earlier batch of the producer");
+        note(property::sequence_contiguous, "the leader lacks an earlier batch of the producer");
     if (answer.error != protocol::WireError::none) return;
     sent.is_acked = true;
     const bool needs_all = sent.client < idempotent_count;

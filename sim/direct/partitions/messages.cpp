@@ -50,7 +50,7 @@ bool World::fetch(const Place& place) {
                     .last_fetched_epoch = replication::last_fetched_epoch(state),
                     .reader = {.node = place.broker.id, .broker_epoch = place.broker.epoch},
                     .log_start = state.log_start};
-    note(Theorem::prefix_after_reconcile,
+    note(property::prefix_after_reconcile,
          fetch_names_last_epoch(replica.log, flight.fetch.last_fetched_epoch));
     return true;
 }
@@ -108,11 +108,11 @@ FetchAnswer World::answer(const FetchFlight& flight, std::size_t index) {
     step(place, fetch);
     out.reply = fetched_;
     if (out.reply.error != WireError::none || out.reply.diverging) return out;
-    note(Theorem::prefix_after_reconcile,
+    note(property::prefix_after_reconcile,
          reconciled_in_epoch(fetch.reader.node,
                              fetch.current_leader_epoch,
                              place.replica().state().leader_epoch));
-    note(Theorem::prefix_after_reconcile,
+    note(property::prefix_after_reconcile,
          fetch_of_latest_incarnation(fetch.reader.broker_epoch, latest));
     const ReplicaLog& log = place.replica().log;
     const auto count_max = static_cast<std::size_t>(options_.batch_count);
@@ -151,7 +151,7 @@ bool World::take(const Place& place) {
     const Offset before = replica.log.end;
     step(place, response);
     if (before < replica.log.end)
-        note(Theorem::prefix_after_reconcile,
+        note(property::prefix_after_reconcile,
              response_of_current_epoch(flight.requested.epoch, state.leader_epoch));
     if (!is_current || state.is_truncating) return true;
     const Replica& leader =
@@ -159,7 +159,7 @@ bool World::take(const Place& place) {
     const bool still_leads =
         leader.leads() && leader.state().leader_epoch == flight.requested.epoch;
     if (still_leads && (before < replica.log.end || !answer.batches.empty()))
-        note(Theorem::prefix_after_reconcile,
+        note(property::prefix_after_reconcile,
              prefix_after_reconcile(place.broker.id, replica.log, leader.log));
     return true;
 }

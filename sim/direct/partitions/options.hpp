@@ -19,7 +19,7 @@ struct WorldOptions {
     int flush = 0;        // flush.messages; 0: the logs are not synced
     int batch_count = 2;  // batches in a response to a follower
     PlantedRules rules;
-    TheoremSet watched = all_theorems;
+    PropertySet watched;
 };
 
 }  // namespace glasslog::sim::partitions

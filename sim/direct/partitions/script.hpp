@@ -12,8 +12,8 @@
 //   flush 0                   flush.messages; 0: the logs are not synced
 //   batches 2                 in a response to a follower
 //   rule commit=isr_before    a planted mistake; can be repeated
-//   watch K3                  check only this theorem; can be repeated; default: all
-//   expect K3                 the theorem that must be violated; or `expect holds`
+//   watch K3                  check only this property; can be repeated; default: all
+//   expect K3                 the property that must be violated; or `expect holds`
 //   produce 1
 //   fetch 2
 
@@ -32,8 +32,7 @@ struct Simulation {
     using WorldOptions = partitions::WorldOptions;
     using Command = partitions::Command;
     using Verb = partitions::Verb;
-    using Theorem = partitions::Theorem;
-    using Finding = partitions::Finding;
+    using Finding = sim::Finding;
     using ExploreOptions = partitions::ExploreOptions;
     using RunReport = partitions::RunReport;
 
@@ -44,15 +43,11 @@ struct Simulation {
          {"min-isr", &WorldOptions::min_isr, 1, brokers_max, false},
          {"flush", &WorldOptions::flush, 0, 1'000, false},
          {"batches", &WorldOptions::batch_count, 1, 1'000, false}}};
-    static constexpr std::size_t theorem_count = partitions::theorem_count;
-    static constexpr TheoremSet all_theorems = partitions::all_theorems;
-    static constexpr const char* theorem_list =
-        "K1, K3 … K8, K10, K11, K13 … K16, K-L1, I1, I2 or I5";
+    static constexpr auto simulation = sim::Simulation::partitions;
     static constexpr const char* strategy_list =
         "uniform, swarm, metadata-cuts, leader-shuffle, slow-answers";
     static constexpr auto parse_command = partitions::parse_command;
     static constexpr sim::Simulation site = sim::Simulation::partitions;
-    static constexpr auto find_theorem = partitions::find_theorem;
     static constexpr auto find_strategy = partitions::find_strategy;
 
     static bool is_possible(const WorldOptions& world) { return world.replicas <= world.brokers; }

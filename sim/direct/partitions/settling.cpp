@@ -95,13 +95,13 @@ bool World::is_last_acked(std::size_t index) const {
 
 void World::check_settled(std::size_t index) {
     const metadata::PartitionState& state = controller_.latest().partition(index);
-    note(Theorem::isr_heals, isr_heals(state, is_last_acked(index)));
+    note(property::isr_heals, isr_heals(state, is_last_acked(index)));
     if (finding_ || state.leader == no_node) return;
     const auto replica = [&](NodeId node) -> Broker& {
         return brokers_.at(static_cast<std::size_t>(node.value() - 1));
     };
     for (const NodeId node : state.replicas) {
-        note(Theorem::isr_heals,
+        note(property::isr_heals,
              replicas_equal(replica(state.leader).replicas.at(index).log,
                             replica(node).replicas.at(index).log));
         check_producers({replica(node), index});

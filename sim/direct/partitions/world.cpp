@@ -166,7 +166,7 @@ bool World::consume(const Place& place, std::size_t consumer) {
     if (fetched_.error != protocol::WireError::none) return true;
     for (auto batch = log.from(position); batch != log.batches.end(); ++batch) {
         if (batch->last >= fetched_.upto) break;
-        note(Theorem::consumed_stable, partition.read.see_read(*batch, partition.committed.end()));
+        note(property::consumed_stable, partition.read.see_read(*batch, partition.committed.end()));
         position = batch->last + 1;
     }
     return true;
@@ -181,7 +181,7 @@ bool World::list(const Place& place) {
          replication::ListOffset{.token = {}, .current_leader_epoch = partition.known_epoch});
     if (listed_.error != protocol::WireError::none) return true;
     partition.known_epoch = listed_.leader_epoch;
-    note(Theorem::end_offset_monotonic, partition.ends.see(place.broker.id, listed_.offset));
+    note(property::end_offset_monotonic, partition.ends.see(place.broker.id, listed_.offset));
     return true;
 }
 

@@ -3,7 +3,7 @@
 // A world of partitions: the Partition machines of some brokers, which exchange typed messages, and
 // the real controller. No bytes, no files, no scheduler: every change is caused by a Command. The
 // world executes the effects of a machine like its driver (core/replication/replica.hpp), and
-// checks the theorems after every step.
+// checks the properties after every step.
 
 #include "sim/direct/partitions/command.hpp"
 #include "sim/direct/partitions/controller_host.hpp"
@@ -76,7 +76,7 @@ public:
     std::uint64_t digest() const { return digest_.value(); }
 
 private:
-    // The clients and theorems of one partition.
+    // The clients and properties of one partition.
     struct Partition {
         std::array<std::uint32_t, client_count> last_sent{};  // number of the batch; 0: none
         std::array<Offset, 2> consumed{};                     // positions
@@ -148,7 +148,7 @@ private:
     log::ProducerState fold(const ReplicaLog& log, std::size_t index) const;
 
     // --- checks.cpp
-    void note(Theorem theorem, std::optional<std::string> breach);
+    void note(const Property& property, std::optional<std::string> violation);
     void check_step(const Place& place, const replication::Mark& before);
     void check_high_watermark(const Place& place, Offset before);
     void check_new_leader(const Place& place);

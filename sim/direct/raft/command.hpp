@@ -45,7 +45,7 @@ enum class Verb : std::uint8_t {
     run,      // without faults for `count` milliseconds
     steady,   // like run, then checks that the leader is the same (no_disruption)
     alone,    // like run, with node cut off; then checks that it is not leader (progress)
-    settle,   // heals all links, starts all nodes, runs, checks the liveness theorems
+    settle,   // heals all links, starts all nodes, runs, checks the liveness properties
 };
 
 // Identifies a message: number n of its kind on a link; n 0: the oldest in flight. kind: the index

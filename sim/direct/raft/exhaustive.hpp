@@ -21,7 +21,7 @@ struct ExhaustiveOptions {
     std::uint64_t states_max = 2'000'000;
     bool begins_led = false;  // start with a leader and its followers
     PlantedRules rules;
-    TheoremSet watched = all_theorems;
+    PropertySet watched;
 };
 
 struct ExhaustiveReport {

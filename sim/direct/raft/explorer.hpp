@@ -1,7 +1,7 @@
 #pragma once
 
 // One random run of a direct world: first with the faults of a plan (plan.hpp), then without faults
-// to check the liveness theorems. The report lists all commands, so that the run can be replayed
+// to check the liveness properties. The report lists all commands, so that the run can be replayed
 // and shrunk.
 
 #include "sim/direct/raft/plan.hpp"

@@ -168,7 +168,7 @@ bool Pacer::run_steady(Duration duration) {
     for (const ReplicaView& view : views()) {
         if (view.epoch > now.epoch) now = {view.leader, view.epoch};
     }
-    world_->note(Theorem::no_disruption, no_disruption(led, now));
+    world_->note(property::no_disruption, no_disruption(led, now));
     return true;
 }
 
@@ -191,7 +191,7 @@ bool Pacer::run_isolated(std::size_t number, Duration duration) {
     run_for(duration);
     const bool still_leads =
         node.is_up() && node.state().role == raft::Role::leader && node.state().epoch == epoch;
-    world_->note(Theorem::progress, lonely_leader_resigns(node.id, still_leads));
+    world_->note(property::progress, lonely_leader_resigns(node.id, still_leads));
     world_->apply({.verb = Verb::heal});
     return true;
 }
@@ -216,7 +216,7 @@ bool Pacer::run_until_committed(std::size_t leader, Instant end) {
         run_for(slice);
         if (!progress(views(), proposed)) return true;
     }
-    if (now_ >= end) world_->note(Theorem::progress, progress(views(), proposed));
+    if (now_ >= end) world_->note(property::progress, progress(views(), proposed));
     return false;
 }
 
@@ -233,8 +233,8 @@ bool Pacer::settle(Duration duration) {
         if (leader != 0 && run_until_committed(leader, end)) return true;
     }
     const std::vector<ReplicaView> all = views();
-    world_->note(Theorem::eventual_leader, eventual_leader(all));
-    world_->note(Theorem::reconfig_not_stuck, reconfig_not_stuck(all));
+    world_->note(property::eventual_leader, eventual_leader(all));
+    world_->note(property::reconfig_not_stuck, reconfig_not_stuck(all));
     return true;
 }
 

@@ -2,7 +2,7 @@
 
 // Pacer: runs a direct world in virtual time without faults. Messages and syncs take a random time;
 // timers expire on time. It also executes the commands with a duration (run, steady, alone, settle)
-// and checks the liveness theorems.
+// and checks the liveness properties.
 //
 // Each random time depends only on the link, the kind and the number of the message, so an
 // additional message does not change the times of others.

@@ -74,7 +74,7 @@ struct ExploreOptions {
     std::optional<int> voters;
     std::optional<Strategy> strategy;
     PlantedRules rules;
-    TheoremSet watched = all_theorems;
+    PropertySet watched;
     bool has_faults = true;
 };
 

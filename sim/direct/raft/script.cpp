@@ -96,24 +96,22 @@ private:
         return true;
     }
 
-    Expected<Theorem, InputError> theorem(std::string_view word) {
-        if (const auto found = find_theorem(word)) return *found;
+    Expected<const Property*, InputError> property(std::string_view word) {
+        if (const auto found = find_property(word, Simulation::raft)) return found;
         return refuse(where_,
-                      fmt::format("unknown theorem '{}'", word),
+                      fmt::format("unknown property '{}'", word),
                       "R1 … R18, M1 … M7, R-L1 …");
     }
 
     Expected<bool, InputError> take_watch(std::string_view word) {
-        const Theorem watched = TRY(theorem(word));
-        if (script_.world.watched == all_theorems) script_.world.watched = 0;
-        script_.world.watched |= set_of(watched);
+        script_.world.watched.watch(*TRY(property(word)));
         return true;
     }
 
     Expected<bool, InputError> take_expected(std::string_view word) {
         script_.is_expected = true;
         if (word == "holds") return true;
-        script_.expected = TRY(theorem(word));
+        script_.expected = TRY(property(word));
         return true;
     }
 
@@ -163,7 +161,7 @@ std::string text(const Script& script) {
     if (world.joins_by_itself) out += "joins yes\n";
     if (world.snapshot_chunks != WorldOptions().snapshot_chunks)
         out += fmt::format("chunks {}\n", world.snapshot_chunks);
-    return out + rules_and_commands(script, theorem_count);
+    return out + rules_and_commands(script);
 }
 
 Replay replay(const WorldOptions& options, const Pace& pace, std::span<const Command> commands) {
@@ -188,7 +186,7 @@ Script script_of(const RunReport& report, std::vector<const Mistake*> planted) {
     script.planted = std::move(planted);
     script.commands = report.commands;
     script.is_expected = report.finding.has_value();
-    if (report.finding) script.expected = report.finding->theorem;
+    if (report.finding) script.expected = report.finding->property;
     return script;
 }
 

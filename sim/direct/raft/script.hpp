@@ -12,8 +12,8 @@
 //   fast 50                   milliseconds of fast_election_delay_max; 0: no fast detection
 //   joins yes                 spares join as voters automatically
 //   mistake raft-figure-8     a planted mistake; can be repeated
-//   watch R4                  check only this theorem; can be repeated; default: all
-//   expect R4                 the theorem that must be violated; or `expect holds`
+//   watch R4                  check only this property; can be repeated; default: all
+//   expect R4                 the property that must be violated; or `expect holds`
 //   tick 1
 //   deliver 1>2 vote
 
@@ -30,9 +30,9 @@ struct Script {
     std::vector<std::string> comments;
     WorldOptions world;
     Pace pace;
-    std::vector<const Mistake*> planted;  // also in world.rules
-    bool is_expected = false;             // there is an `expect` line
-    std::optional<Theorem> expected;      // nothing: `expect holds`
+    std::vector<const Mistake*> planted;      // also in world.rules
+    bool is_expected = false;                 // there is an `expect` line
+    std::optional<const Property*> expected;  // nothing: `expect holds`
     std::vector<Command> commands;
 };
 

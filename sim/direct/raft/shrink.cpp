@@ -31,12 +31,12 @@ public:
 private:
     bool is_at_limit() const { return replays_ >= replays_max_; }
 
-    // Keeps the candidate if it breaks the same theorem.
+    // Keeps the candidate if it breaks the same property.
     bool attempt(Script candidate) {
         if (is_at_limit()) return false;
         ++replays_;
         const Replay result = replay(candidate.world, candidate.pace, candidate.commands);
-        if (!result.finding || result.finding->theorem != candidate.expected) return false;
+        if (!result.finding || result.finding->property != candidate.expected) return false;
         candidate.commands.resize(result.used);
         best_ = std::move(candidate);
         return true;
@@ -52,7 +52,7 @@ private:
         return attempt(std::move(candidate));
     }
 
-    // Removes observers, then spares, as long as the theorem still breaks.
+    // Removes observers, then spares, as long as the property still breaks.
     bool drop_nodes() {
         bool has_dropped = false;
         for (const auto field : {&WorldOptions::observers, &WorldOptions::spares}) {

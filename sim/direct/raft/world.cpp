@@ -36,7 +36,6 @@ void count(Bites& bites, Bite bite) {
 
 World::World(const WorldOptions& options) : options_(options) {
     CHECK(options.nodes() <= static_cast<int>(nodes_max), "{} nodes", options.nodes());
-    theorems_.watched = options.watched;
     const auto total = static_cast<std::size_t>(options.nodes());
     nodes_.resize(total);
     sent_.resize(total * total * 32);
@@ -209,7 +208,7 @@ bool World::apply_to_node(Node& node, const Command& command) {
             return true;
         }
         case Verb::read:
-            reads_.push_back(theorems_.committed.end());
+            reads_.push_back(committed_.end());
             step(node, raft::Read{pack(client_token(reads_.size() - 1))});
             return true;
         case Verb::upgrade:
@@ -235,7 +234,7 @@ bool World::tick(Node& node, Instant at) {
 void World::check_durable_vote(const Node& node) {
     if (!node.can_vote) return;
     const raft::QuorumState& quorum = node.disk.durable_quorum();
-    note(Theorem::vote_once, theorems_.votes.see_durable(node.id, quorum.epoch, quorum.voted.id));
+    note(property::vote_once, votes_.see_durable(node.id, quorum.epoch, quorum.voted.id));
 }
 
 bool World::complete_sync(Node& node, Instant at) {
@@ -276,7 +275,7 @@ bool World::wipe(Node& node) {
     node.snapshots.clear();
     node.key.directory = directory_of(node.id, ++node.wipes);
     node.configured = {no_offset, raft::VoterSet(), 0};
-    theorems_.votes.see_wiped(node.id);
+    votes_.see_wiped(node.id);
     return true;
 }
 
@@ -389,8 +388,8 @@ bool World::take_snapshot(Node& node) {
     for (const raft::VotersAt& one : node.state().voter_history) {
         if (one.offset < end) snapshot.voters = one;
     }
-    note(Theorem::snapshot_prefix,
-         snapshot_prefix(node.id, {end, last->epoch, node.fold}, theorems_.committed));
+    note(property::snapshot_prefix,
+         snapshot_prefix(node.id, {end, last->epoch, node.fold}, committed_));
     count(bites_, Bite::snapshot);
     const raft::SnapshotId id = snapshot.id;
     node.snapshots.push_back(std::move(snapshot));

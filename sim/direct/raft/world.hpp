@@ -21,6 +21,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim::direct {
@@ -39,7 +40,7 @@ struct WorldOptions {
     raft::Timing timing;
     PlantedRules rules;
     std::uint64_t seed = 1;
-    TheoremSet watched = all_theorems;
+    PropertySet watched;
 
     int nodes() const { return voters + spares + observers; }
 };
@@ -130,13 +131,15 @@ public:
     // The leader; if there are several, the one with the highest epoch; 0 without a leader.
     std::size_t leader() const;
 
-    const std::optional<Finding>& finding() const { return theorems_.first; }
+    const std::optional<Finding>& finding() const { return finding_; }
 
-    void note(Theorem theorem, std::optional<std::string> breach) {
-        theorems_.note(theorem, std::move(breach), steps_);
+    // Records the first violation of a watched property.
+    void note(const Property& property, std::optional<std::string> violation) {
+        if (!violation || finding_ || !options_.watched.contains(property)) return;
+        finding_ = Finding{&property, std::move(*violation), steps_};
     }
 
-    const CommittedPrefix& committed() const { return theorems_.committed; }
+    const CommittedPrefix& committed() const { return committed_; }
 
     std::uint64_t steps() const { return steps_; }
 
@@ -227,7 +230,13 @@ private:
     std::optional<Snapshot> arriving_;  // in the response being delivered
     std::uint64_t operations_ = 0;      // number of client requests
     std::uint64_t steps_ = 0;
-    Theorems theorems_;
+    std::optional<Finding> finding_;
+    CommittedPrefix committed_;
+    ElectionSafety elections_;
+    NeverTwoLeadersInSameEpoch beliefs_;
+    VoteOnce votes_;
+    LogMatching logs_;
+    EpochOffsetUnique sent_batches_;
     Bites bites_{};
     Coverage coverage_;
     StableHash digest_;

@@ -1,4 +1,4 @@
-// Checks the theorems after each step of a direct world.
+// Checks the properties after each step of a direct world.
 
 #include "sim/direct/raft/world.hpp"
 #include "sim/properties/quorum.hpp"
@@ -20,33 +20,33 @@ bool holds_durably(const NodeDisk& disk, Offset end, std::uint64_t chain) {
 
 // When a vote or a vote request leaves the node.
 void World::check_vote(const Node& node, LeaderEpoch epoch, NodeId candidate) {
-    note(Theorem::vote_once, theorems_.votes.see_vote(node.id, epoch, candidate));
+    note(property::vote_once, votes_.see_vote(node.id, epoch, candidate));
     const raft::QuorumState& durable = node.disk.durable_quorum();
-    note(Theorem::vote_durable,
+    note(property::vote_durable,
          vote_durable(node.id, {epoch, candidate}, {durable.epoch, durable.voted.id}));
 }
 
 // When a node becomes leader, before it writes the first batch of its epoch.
 void World::check_leader(const Node& node) {
     const LeaderEpoch epoch = node.state().epoch;
-    note(Theorem::election_safety, theorems_.elections.see_leader(node.id, epoch));
-    note(Theorem::leader_completeness,
-         leader_completeness(epoch, node.disk.log(), node.disk.log_start(), theorems_.committed));
+    note(property::election_safety, elections_.see_leader(node.id, epoch));
+    note(property::leader_completeness,
+         leader_completeness(epoch, node.disk.log(), node.disk.log_start(), committed_));
 }
 
 void World::check_high_watermark(const Node& node, const raft::Mark& before) {
     const raft::State& state = node.state();
     const Offset upto = state.high_watermark;
-    note(Theorem::commit_monotonic, commit_monotonic(node.id, before.high_watermark, upto));
+    note(property::commit_monotonic, commit_monotonic(node.id, before.high_watermark, upto));
     // A leader that has removed itself resigns in the step that commits the removal.
     const bool led = before.role == raft::Role::leader || state.role == raft::Role::leader;
     if (!led) return;
     if (state.role == raft::Role::leader && !state.is_voter()) {
-        note(Theorem::removed_leader_resigns,
+        note(property::removed_leader_resigns,
              removed_leader_resigns(node.id, state.voter_history.back().offset, upto));
     }
     if (state.leading.has_committed) {
-        note(Theorem::ready_at_epoch_start,
+        note(property::ready_at_epoch_start,
              ready_at_epoch_start(node.id, state.leading.epoch_start, upto));
     }
     const LoggedBatch* const last = batch_ending_at(node.disk.log(), upto);
@@ -64,11 +64,10 @@ void World::check_high_watermark(const Node& node, const raft::Mark& before) {
         // log.
         if (is_lost && holds_durably(one.lost_disk, upto, last->chain)) ++backing.durable_count;
     }
-    note(Theorem::quorum_backed, quorum_backed(node.id, upto, backing));
+    note(property::quorum_backed, quorum_backed(node.id, upto, backing));
     if (state.leading.has_committed)
-        note(Theorem::commit_monotonic, commit_kept(state.epoch, upto, theorems_.committed));
-    note(Theorem::state_machine_safety,
-         theorems_.committed.commit(state.epoch, node.disk.log(), upto));
+        note(property::commit_monotonic, commit_kept(state.epoch, upto, committed_));
+    note(property::state_machine_safety, committed_.commit(state.epoch, node.disk.log(), upto));
 }
 
 VoterMask World::mask_of(const raft::VoterSet& voters) const {
@@ -112,7 +111,7 @@ void World::check_added_voter(const Node& leader, const raft::Voter& voter) {
     const Node& added = node(number);
     const bool is_lost = voter.voter_directory_id == added.lost_directory;
     const NodeDisk& disk = is_lost ? added.lost_disk : added.disk;
-    note(Theorem::voter_caught_up,
+    note(property::voter_caught_up,
          voter_caught_up(added.id, leader.state().leading.epoch_start, disk.durable_end()));
 }
 
@@ -121,7 +120,7 @@ void World::check_voters(const Node& node) {
     ++bites_[static_cast<std::size_t>(Bite::voters_change)];
     const auto& history = node.state().voter_history;
     if (history.size() > 1) {
-        note(Theorem::config_overlap,
+        note(property::config_overlap,
              one_uncommitted_config(node.id,
                                     history[history.size() - 2].offset,
                                     node.state().high_watermark));
@@ -136,7 +135,7 @@ void World::check_voters(const Node& node) {
     std::array<ConfigHolder, nodes_max> holders;
     for (std::size_t i = 0; i < nodes_.size(); ++i)
         holders[i] = holder(nodes_[i]);
-    note(Theorem::config_overlap,
+    note(property::config_overlap,
          config_overlap(std::span(holders.data(), nodes_.size()),
                         static_cast<std::size_t>(node.id.value() - 1)));
 }
@@ -146,23 +145,23 @@ void World::check_step(Node& node, const raft::Mark& before, const raft::Effects
     const bool has_new_view = state.epoch != before.epoch || state.leader != before.leader ||
                               state.role != before.role || state.voted != before.voted;
     if (has_new_view && !effects.has_role_changed && !effects.fatal)
-        note(Theorem::local_sanity,
+        note(property::local_sanity,
              fmt::format(
                  "node {} has a new role, epoch, leader or vote, but has_role_changed is false",
                  node.id));
     if (effects.has_role_changed) {
-        note(Theorem::never_two_leaders_in_same_epoch,
-             theorems_.beliefs.see_view(node.id, state.epoch, state.leader));
+        note(property::never_two_leaders_in_same_epoch,
+             beliefs_.see_view(node.id, state.epoch, state.leader));
         const VisibleState now = visible_state(state);
         coverage_.add_move(node.visible, now);
         node.visible = now;
     }
-    if (options_.is_checked) note(Theorem::local_sanity, local_sanity(node.id, before, state));
+    if (options_.is_checked) note(property::local_sanity, local_sanity(node.id, before, state));
     if (state.log_start != before.log_start) {
         const bool has_snapshot = std::ranges::any_of(node.snapshots, [&](const Snapshot& one) {
             return one.id.end == state.log_start;
         });
-        note(Theorem::snapshot_at_log_start,
+        note(property::snapshot_at_log_start,
              snapshot_at_log_start(node.id, state.log_start, has_snapshot));
     }
     digest_.add(static_cast<std::uint64_t>(node.id.value()) << 56 |

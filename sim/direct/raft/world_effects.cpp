@@ -47,7 +47,7 @@ void World::step(Node& node, const raft::Event& event) {
     if (effects.wake_at) node.wake_at = *effects.wake_at;
     check_step(node, before, effects);
     if (!effects.fatal) return;
-    note(Theorem::no_committed_truncation,
+    note(property::no_committed_truncation,
          fmt::format("the leader makes node {} truncate below its high watermark {}",
                      node.id,
                      node.state().high_watermark));
@@ -61,8 +61,8 @@ void World::truncate(Node& node, Offset to) {
     const std::span<const LoggedBatch> log = node.disk.log();
     const auto first = std::ranges::upper_bound(log, to, {}, &LoggedBatch::end);
     if (first != log.end()) {
-        note(Theorem::no_committed_truncation,
-             no_committed_truncation(node.id, state.epoch, *first, theorems_.committed));
+        note(property::no_committed_truncation,
+             no_committed_truncation(node.id, state.epoch, *first, committed_));
     }
     node.disk.truncate(to);
     drop_waiting(node, to);
@@ -83,13 +83,13 @@ bool World::change_log(Node& node, const raft::Effects& effects, const raft::Eve
     const raft::State& state = node.state();
     if (effects.truncate) {
         const bool leads = state.role == raft::Role::leader;
-        note(Theorem::leader_append_only, leader_append_only(node.id, leads, *effects.truncate));
+        note(property::leader_append_only, leader_append_only(node.id, leads, *effects.truncate));
         truncate(node, *effects.truncate);
     }
     bool has_new_voters = false;
     for (const raft::Append& append : effects.append) {
         if (append.base != node.disk.log_end()) {
-            note(Theorem::local_sanity,
+            note(property::local_sanity,
                  fmt::format("node {} appends at {}, but its log ends at {}",
                              node.id,
                              append.base,
@@ -100,9 +100,9 @@ bool World::change_log(Node& node, const raft::Effects& effects, const raft::Eve
         has_new_voters |= std::holds_alternative<raft::VotersChange>(append.content);
         const LoggedBatch batch = batch_of(node, append, event);
         if (is_own) {
-            theorems_.logs.see_written(batch);
+            logs_.see_written(batch);
         } else {
-            note(Theorem::log_matching, theorems_.logs.see_copied(node.id, batch));
+            note(property::log_matching, logs_.see_copied(node.id, batch));
         }
         node.disk.append(batch);
     }
@@ -210,7 +210,7 @@ void World::reply(Node& node, raft::Reply reply) {
     const auto* const read = std::get_if<raft::ReadReply>(&reply.answer);
     if (read == nullptr || read->error != protocol::WireError::none) return;
     const Offset asked = reads_[static_cast<std::size_t>(unpack(reply.token).request)];
-    note(Theorem::linearizable_read, linearizable_read(node.id, asked, read->high_watermark));
+    note(property::linearizable_read, linearizable_read(node.id, asked, read->high_watermark));
 }
 
 void World::answer(Node& node,
@@ -235,7 +235,7 @@ void World::reply_from_log(Node& node, raft::ReplyFromLog& reply) {
     const std::span<const LoggedBatch> log = node.disk.log();
     auto at = std::ranges::lower_bound(log, reply.offset, {}, &LoggedBatch::base);
     if (at == log.end() || at->base != reply.offset) {
-        note(Theorem::local_sanity,
+        note(property::local_sanity,
              fmt::format("node {} sends records from {}, where no batch begins",
                          node.id,
                          reply.offset));
@@ -243,9 +243,9 @@ void World::reply_from_log(Node& node, raft::ReplyFromLog& reply) {
     }
     const bool is_lone = node.state().voters().size() == 1 && node.state().is_voter();
     for (; at != log.end() && at->end <= reply.upto; ++at) {
-        note(Theorem::epoch_offset_unique, theorems_.sent.see_sent(node.id, *at));
+        note(property::epoch_offset_unique, sent_batches_.see_sent(node.id, *at));
         if (is_lone) {
-            note(Theorem::lone_voter_durable,
+            note(property::lone_voter_durable,
                  lone_voter_durable(node.id, at->end, node.disk.durable_end()));
         }
         reply.head.batches.push_back(batch_from(*at));
@@ -276,7 +276,7 @@ void World::reply_from_snapshot(Node& node, raft::ReplyFromSnapshot& reply) {
 
 void World::write_snapshot(Node& node, const raft::WriteSnapshot& write) {
     if (!arriving_ || (write.position != 0 && write.position != node.partial)) {
-        note(Theorem::local_sanity, fmt::format("node {} writes a snapshot with a gap", node.id));
+        note(property::local_sanity, fmt::format("node {} writes a snapshot with a gap", node.id));
         return;
     }
     node.partial = write.position + 1;
@@ -291,9 +291,9 @@ void World::write_snapshot(Node& node, const raft::WriteSnapshot& write) {
 void World::install(Node& node, const Snapshot& snapshot) {
     const Offset end = snapshot.id.end;
     const SnapshotFacts facts{end, snapshot.id.epoch, snapshot.fold};
-    note(Theorem::snapshot_prefix, snapshot_prefix(node.id, facts, theorems_.committed));
-    note(Theorem::snapshot_prefix,
-         keeps_matching_suffix(node.id, end, node.disk.log(), theorems_.committed));
+    note(property::snapshot_prefix, snapshot_prefix(node.id, facts, committed_));
+    note(property::snapshot_prefix,
+         keeps_matching_suffix(node.id, end, node.disk.log(), committed_));
     node.disk.begin_at(end, snapshot.chain);
     drop_waiting(node, end);
     node.snapshots.assign(1, snapshot);
@@ -304,18 +304,16 @@ void World::install(Node& node, const Snapshot& snapshot) {
 }
 
 void World::apply_records(Node& node, Offset upto) {
-    note(Theorem::only_committed_visible,
-         only_committed_visible(node.id, upto, theorems_.committed.end()));
+    note(property::only_committed_visible, only_committed_visible(node.id, upto, committed_.end()));
     const std::span<const LoggedBatch> log = node.disk.log();
     auto at = std::ranges::lower_bound(log, node.applied, {}, &LoggedBatch::base);
     for (; at != log.end() && at->end <= upto; ++at) {
-        note(Theorem::state_machine_safety,
-             state_machine_safety(node.id, *at, theorems_.committed));
+        note(property::state_machine_safety, state_machine_safety(node.id, *at, committed_));
         node.fold = fold_after(node.fold, *at);
         node.applied = at->end;
     }
-    note(Theorem::replica_determinism,
-         replica_determinism(node.id, node.applied, node.fold, theorems_.committed));
+    note(property::replica_determinism,
+         replica_determinism(node.id, node.applied, node.fold, committed_));
 }
 
 }  // namespace glasslog::sim::direct

@@ -171,7 +171,7 @@ std::uint64_t World::fingerprint() const {
     }
     for (const std::uint32_t row : cuts_)
         words.add(row);
-    return words.add(in_flight).add(theorems_.committed.end()).value();
+    return words.add(in_flight).add(committed_.end()).value();
 }
 
 }  // namespace glasslog::sim::direct

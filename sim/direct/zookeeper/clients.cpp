@@ -64,14 +64,14 @@ bool World::apply_to_recipe(Client& client, Verb verb) {
     if (verb == Verb::act) {
         const Fencing fencing = fencing_unless(options_.rules.ignores_lock_tokens);
         if (lock.token() && resource_.accepts(lock.token()->value(), fencing))
-            checks_.report(Theorem::lock_exclusion, lock_exclusion_.see_accepted(*lock.token()));
+            checks_.report(property::lock_exclusion, lock_exclusion_.see_accepted(*lock.token()));
         return lock.token().has_value();
     }
     if (verb == Verb::direct) {
         const std::optional<std::int32_t> epoch = election.epoch();
         const bool is_ignored = mode.controller_epoch == kafka::ControllerEpochRule::ignored;
         if (epoch && broker_.accepts(*epoch, fencing_unless(is_ignored)))
-            checks_.report(Theorem::controller_fencing, controller_fencing_.see_accepted(*epoch));
+            checks_.report(property::controller_fencing, controller_fencing_.see_accepted(*epoch));
         return epoch.has_value();
     }
     if (!client.is_connected || client.unanswered.size() >= unanswered_count_max) return false;
@@ -171,7 +171,7 @@ bool World::take(Client& client) {
     }
     const auto reply = zookeeper::decode_reply(output.frame.view(), output.header.op);
     if (!reply) {
-        checks_.report(Theorem::replies_match_model, "invalid reply: " + reply.error().text());
+        checks_.report(property::replies_match_model, "invalid reply: " + reply.error().text());
         return cut(client);
     }
     checks_.see_reply(connection.link, *reply);
@@ -216,13 +216,13 @@ void World::take_reply(Client& client, const Reply& reply) {
     if (sender == Sender::lock) {
         send(client, session.lock.on_reply(request, reply), sender);
         if (request.op == OpCode::exists && session.lock.token())
-            checks_.report(Theorem::lock_exclusion,
+            checks_.report(property::lock_exclusion,
                            lock_exclusion_.see_granted(checks_.model(), request.path, reply.zxid));
     } else if (sender == Sender::election) {
         const std::optional<std::int32_t> before = client.election.epoch();
         send(client, client.election.on_reply(request, reply), sender);
         if (const auto epoch = client.election.epoch(); epoch && epoch != before)
-            checks_.report(Theorem::controller_exclusion,
+            checks_.report(property::controller_exclusion,
                            sole_controller_.see_elected(session.id, *epoch));
     } else if (reply.error == Error::ok && request.op == OpCode::close_session) {
         cut(client);

@@ -28,7 +28,7 @@ std::optional<Strategy> find_strategy(std::string_view text);
 struct ExploreOptions {
     std::optional<Strategy> strategy;
     PlantedRules rules;
-    TheoremSet watched = all_theorems;
+    PropertySet watched;
 };
 
 struct RunReport {

@@ -14,7 +14,7 @@ struct WorldOptions {
     int servers = 3;
     int clients = 3;
     PlantedRules rules;
-    TheoremSet watched = all_theorems;
+    PropertySet watched;
 };
 
 }  // namespace glasslog::sim::zk

@@ -7,8 +7,8 @@
 //   servers 3
 //   clients 2
 //   rule last_zxid=ignored    a planted mistake; can be repeated
-//   watch Z5                  check only this theorem; can be repeated; default: all
-//   expect Z5                 the theorem that must be violated; or `expect holds`
+//   watch Z5                  check only this property; can be repeated; default: all
+//   expect Z5                 the property that must be violated; or `expect holds`
 //   connect 1 2
 //   deliver
 
@@ -24,27 +24,19 @@ struct Simulation {
     using WorldOptions = zk::WorldOptions;
     using Command = zk::Command;
     using Verb = zk::Verb;
-    using Theorem = zk::Theorem;
-    using Finding = zk::Finding;
+    using Finding = sim::Finding;
     using ExploreOptions = zk::ExploreOptions;
     using RunReport = zk::RunReport;
 
     static constexpr std::array<direct::Setting<WorldOptions>, 2> settings{
         {{"servers", &WorldOptions::servers, 1, servers_max, true},
          {"clients", &WorldOptions::clients, 1, clients_max, true}}};
-    static constexpr std::size_t theorem_count = zk::theorem_count;
-    static constexpr TheoremSet all_theorems = zk::all_theorems;
-    static constexpr const char* theorem_list = "Z2, Z4 … Z9, Z-L1, M9 or M13";
+    static constexpr auto simulation = sim::Simulation::zookeeper;
     static constexpr const char* strategy_list =
         "uniform, swarm, reconnects, lossy-log, long-pauses";
     static constexpr auto parse_command = zk::parse_command;
     static constexpr sim::Simulation site = sim::Simulation::zookeeper;
     static constexpr auto find_strategy = zk::find_strategy;
-
-    static std::optional<Theorem> find_theorem(std::string_view text) {
-        const auto found = find_theorem_name(theorem_names, text);
-        return found ? std::optional(static_cast<Theorem>(*found)) : std::nullopt;
-    }
 
     static bool is_possible(const WorldOptions&) { return true; }
 

@@ -1,4 +1,4 @@
-// `deliver`, `settle`, and the liveness theorem Z-L1 "ensemble_serves": after the faults have
+// `deliver`, `settle`, and the liveness property Z-L1 "ensemble_serves": after the faults have
 // ended, every client can write, the sessions of clients that send pings live on, and all others
 // expire.
 
@@ -36,7 +36,7 @@ bool World::deliver() {
             has_delivered |= apply_log(server, log_.size());
         if (!has_delivered) return round > 0;
     }
-    checks_.report(Theorem::ensemble_serves, "the clients and servers never stop sending");
+    checks_.report(property::ensemble_serves, "the clients and servers never stop sending");
     return true;
 }
 
@@ -47,7 +47,7 @@ void World::settle() {
         keep_alive();
     for (std::size_t i = 0; i < clients_.size() && !checks_.finding(); ++i) {
         if (can_write(clients_[i])) continue;
-        checks_.report(Theorem::ensemble_serves,
+        checks_.report(property::ensemble_serves,
                        fmt::format("client {} cannot write after the faults have ended", i + 1));
     }
     check_sessions();
@@ -102,12 +102,12 @@ void World::check_sessions() {
     }
     for (const SessionId session : alive) {
         if (open.contains(session)) continue;
-        checks_.report(Theorem::ensemble_serves,
+        checks_.report(property::ensemble_serves,
                        fmt::format("session {} expires although it sends pings", hex(session)));
     }
     for (const auto& [session, unused] : open) {
         if (alive.contains(session)) continue;
-        checks_.report(Theorem::ensemble_serves,
+        checks_.report(property::ensemble_serves,
                        fmt::format("session {} has no client, but does not expire", hex(session)));
     }
 }

@@ -141,7 +141,7 @@ void World::execute(Server& server, zookeeper::MemberEffects effects) {
     if (server.id != leader_) return;
     for (zookeeper::Command& command : effects.propose) {
         if (command.kind == CommandKind::expire_session)
-            checks_.report(Theorem::no_early_expiry,
+            checks_.report(property::no_early_expiry,
                            no_early_expiry_.see_expiry(command.session, now_, session_timeout));
         server.outbox.push_back({std::move(command), {}});
     }
@@ -165,7 +165,8 @@ void World::check_controller_write() {
     const zookeeper::Znode* const state = tree.znodes.find(partition_state_path);
     if (state == nullptr || state->mzxid != tree.zxid) return;
     const zookeeper::Znode* const epoch = tree.znodes.find(controller_epoch_path);
-    checks_.report(Theorem::controller_exclusion, written_in_own_epoch(*state->data, *epoch->data));
+    checks_.report(property::controller_exclusion,
+                   written_in_own_epoch(*state->data, *epoch->data));
 }
 
 bool World::forward(Server& server, std::size_t index) {
@@ -218,7 +219,7 @@ void World::check_tree(const Server& server) {
     const Zxid expected = server.applied_end == 0 ? Zxid(0) : log_[server.applied_end - 1].zxid;
     checks_.see_server(server.id, expected, ephemerals_of(tree));
     if (tree.zxid == expected) return;
-    checks_.report(Theorem::history_contiguous,
+    checks_.report(property::history_contiguous,
                    fmt::format("server {} has zxid {} after {} records, but the history has {}",
                                server.id,
                                hex(tree.zxid),
@@ -231,7 +232,7 @@ void World::check_tree(const Server& server) {
 void World::load(Server& server, const Snapshot& snapshot) {
     auto tree = zookeeper::Tree::of_snapshot(snapshot.records, options_.rules.ensemble);
     if (!tree)
-        return checks_.report(Theorem::ensemble_serves,
+        return checks_.report(property::ensemble_serves,
                               "a snapshot cannot be loaded: " + tree.error().text());
     server.applied_end = snapshot.end;
     execute(server, server.member.load(now_, std::move(*tree)));

@@ -3,15 +3,15 @@
 // World: the Members of an ensemble on one ideal log, and their clients. There are no sockets, no
 // files and no Raft: a record is committed when the leader receives it, and each server applies the
 // log at its own pace. The world executes effects like core/zookeeper/server, changes only by
-// commands, and checks the theorems after every step.
+// commands, and checks the properties after every step.
 
 #include "core/base/random.hpp"
 #include "core/zookeeper/member/member.hpp"
 #include "sim/direct/zookeeper/command.hpp"
 #include "sim/direct/zookeeper/recipes.hpp"
-#include "sim/properties/zookeeper/recipes.hpp"
-#include "sim/properties/zookeeper/ensemble_checks.hpp"
 #include "sim/properties/zookeeper/ensemble.hpp"
+#include "sim/properties/zookeeper/ensemble_checks.hpp"
+#include "sim/properties/zookeeper/recipes.hpp"
 
 namespace glasslog::sim::zk {
 

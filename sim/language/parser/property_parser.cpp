@@ -4,12 +4,12 @@
 #include "core/base/text/parse.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/parser/security_parser.hpp"
+#include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include "sim/specification/catalogue.hpp"
 
 namespace glasslog::sim {
 namespace {
@@ -17,7 +17,7 @@ namespace {
 template <typename T>
 using Read = Expected<T, InputError>;
 
-// A promise about one partition, as a sentence. "*" stands for the partition.
+// A property about one partition, as a sentence. "*" stands for the partition.
 struct Sentence {
     const Property& property;
     std::string_view words;
@@ -146,7 +146,7 @@ Read<void> take_expect(TokenReader& line, const Vocabulary& words, std::vector<E
     const TextPlace place = line.place();
     if (line.skip("violation")) {
         std::vector<std::string> names = property_names(Simulation::scenario);
- std::erase(names, property::history.name);
+        std::erase(names, property::history.name);
         ExpectViolation violation{TRY(line.take_one_of(names)), place};
         if (is_anomaly(violation.name))
             violation.load = TRY(take_owner(line, violation.name, words));

@@ -381,7 +381,7 @@ private:
         return {};
     }
 
-    // The coordinator would refuse the member, and every promise about its group would hold.
+    // The coordinator would refuse the member, and every property about its group would hold.
     Read<void> check_session(const TokenReader& line, const LoadSpec& load) const {
         const auto& member = std::get<MemberLoad>(load.work);
         if (member.protocol == "streams" && scenario_.is_zookeeper_mode)

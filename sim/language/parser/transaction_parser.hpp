@@ -27,7 +27,7 @@ std::string print_transaction_options(const TransactionOptions& options);
 // nullptr if the load has no transactions.
 const TransactionOptions* transactions_of(const LoadSpec& load);
 
-// Why the promises of transactions cannot be checked with this load after the earlier ones; empty
+// Why the properties of transactions cannot be checked with this load after the earlier ones; empty
 // if they can.
 std::string conflict_of(const LoadSpec& load, const std::vector<LoadSpec>& earlier);
 

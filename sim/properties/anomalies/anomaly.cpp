@@ -8,24 +8,29 @@
 namespace glasslog::sim::jepsen {
 namespace {
 
-// In the order of AnomalyKind. text: {0} is the key, {1} and {2} the value and its offset, {3} and {4} the other ones.
+// In the order of AnomalyKind. text: {0} is the key, {1} and {2} the value and its offset, {3} and
+// {4} the other ones.
 struct Description {
     const Property* property;
     const char* text;
 };
 
 constexpr std::array<Description, 20> descriptions{{
-    {&property::lost_write, "nobody has read {1} from offset {2} of {0}, although polls have reached it"},
+    {&property::lost_write,
+     "nobody has read {1} from offset {2} of {0}, although polls have reached it"},
     {&property::g1a, "a poll has returned {1} from {0}, although its send has failed"},
     {&property::precommitted_read, "a transaction has polled its own value {1} from {0}"},
     {&property::duplicate, "{1} is at the offsets {2} and {4} of {0}"},
     {&property::inconsistent_offsets, "offset {2} of {0} has both {1} and {3}"},
     {&property::unseen, "{1} was acknowledged for {0}, but no poll has returned it"},
     {&property::never_sent, "a poll has returned {1} from {0}, which no process has sent"},
-    {&property::int_poll_skip, "one operation has polled {3} and then {1}, and skipped records of {0}"},
-    {&property::int_nonmonotonic_poll, "one operation has polled {3} and then {1}, and gone back in {0}"},
+    {&property::int_poll_skip,
+     "one operation has polled {3} and then {1}, and skipped records of {0}"},
+    {&property::int_nonmonotonic_poll,
+     "one operation has polled {3} and then {1}, and gone back in {0}"},
     {&property::int_send_skip, "other records are between {3} and {1} of one transaction in {0}"},
-    {&property::int_nonmonotonic_send, "one transaction has sent {3} and then {1}, which is earlier in {0}"},
+    {&property::int_nonmonotonic_send,
+     "one transaction has sent {3} and then {1}, which is earlier in {0}"},
     {&property::poll_skip, "a consumer has polled {3} and then {1}, and skipped records of {0}"},
     {&property::nonmonotonic_poll, "a consumer has polled {3} and then {1}, and gone back in {0}"},
     {&property::nonmonotonic_send, "a producer has sent {3} and then {1}, which is earlier in {0}"},
@@ -46,9 +51,8 @@ const Property& property_of(AnomalyKind kind) {
 }
 
 std::string name_of(AnomalyKind kind) {
- return std::string(property_of(kind).name);
+    return std::string(property_of(kind).name);
 }
-
 
 std::string describe(const Anomaly& anomaly, const Names& names) {
     const char* const pattern = descriptions.at(static_cast<std::size_t>(anomaly.kind)).text;

@@ -1,13 +1,14 @@
 #pragma once
 
-// The anomalies of a Kafka history, with Jepsen's names. sim/specification/anomalies.hpp defines them.
+// The anomalies of a Kafka history, with Jepsen's names. sim/specification/anomalies.hpp defines
+// them.
 
 #include "sim/history/operation.hpp"
+#include "sim/specification/anomalies.hpp"
 
 #include <functional>
 #include <string>
 #include <vector>
-#include "sim/specification/anomalies.hpp"
 
 namespace glasslog::sim::jepsen {
 

@@ -1,4 +1,4 @@
-"""Mutants from the protocol in core/replication, for the theorems of the simulation of partitions."""
+"""Mutants from the protocol in core/replication, for the properties of the simulation of partitions."""
 
 MUTANTS = {
     "a follower appends a response from before a change of the leader": (

@@ -1,4 +1,4 @@
-"""Mutants from the protocol in core/raft, for the theorems of the direct simulation."""
+"""Mutants from the protocol in core/raft, for the properties of the direct simulation."""
 
 MUTANTS = {
     "two of four voters are a majority": (

@@ -1,4 +1,4 @@
-"""Mistakes in logins and ACLs, for the promise acls-respected."""
+"""Mistakes in logins and ACLs, for the property acls-respected."""
 
 MUTANTS = {
     "an ACL that allows wins over one that denies": (

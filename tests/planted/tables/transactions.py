@@ -1,4 +1,4 @@
-"""Mistakes in transactions and compaction, for the promises of the swarm scenarios."""
+"""Mistakes in transactions and compaction, for the properties of the swarm scenarios."""
 
 MUTANTS = {
     "an added partition replaces the others of its topic": (

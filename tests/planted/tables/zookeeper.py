@@ -1,4 +1,4 @@
-"""Mutants in core/zookeeper/tree and member, for the theorems of the direct simulation of ZooKeeper."""
+"""Mutants in core/zookeeper/tree and member, for the properties of the direct simulation of ZooKeeper."""
 
 MUTANTS = {
     "a request that is forwarded twice is applied twice": (

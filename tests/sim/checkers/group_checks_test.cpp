@@ -1,4 +1,4 @@
-// Each theorem about groups is violated by a short history, and holds in a similar legal one.
+// Each property about groups is violated by a short history, and holds in a similar legal one.
 
 #include "sim/checkers/group_checks.hpp"
 
@@ -59,9 +59,9 @@ protected:
     std::vector<std::string> broken_;
     History history_;
     ConditionEvaluator conditions_{history_};
-    GroupChecks checks_{conditions_, [this](const std::string& promise, const std::string&) {
-                            broken_.push_back(promise);
-                        }};
+    GroupChecks checks_{conditions_, Reporter([this](const Property& one, const Evidence&) {
+                            broken_.emplace_back(one.name);
+                        })};
 };
 
 TEST_F(GroupChecksTest, FindsTwoOwners) {
@@ -111,7 +111,7 @@ TEST_F(GroupChecksTest, FindsAGenerationThatGoesBack) {
 TEST_F(GroupChecksTest, FindsAnAcknowledgedCommitThatAFailOverLost) {
     load_at(new_, LeaderEpoch(1));
 
-    checks_.conclude();
+    checks_.check_convergence();
 
     EXPECT_THAT(broken_, ElementsAre("offsets-survive-failover"));
 }
@@ -122,7 +122,7 @@ TEST_F(GroupChecksTest, WhatAFormerCoordinatorAppendsMayBeLost) {
     commit(old_, "a", Offset(9));
     see(old_, kinds::MemberRemoved{"g", "a", ""});
 
-    checks_.conclude();
+    checks_.check_convergence();
 
     EXPECT_THAT(broken_, IsEmpty());
 }
@@ -130,7 +130,7 @@ TEST_F(GroupChecksTest, WhatAFormerCoordinatorAppendsMayBeLost) {
 TEST_F(GroupChecksTest, FindsACommitBeyondTheProcessedRecords) {
     commit(old_, "a", Offset(6));
 
-    checks_.conclude();
+    checks_.check_convergence();
 
     EXPECT_THAT(broken_, ElementsAre("at-least-once"));
 }
@@ -138,7 +138,7 @@ TEST_F(GroupChecksTest, FindsACommitBeyondTheProcessedRecords) {
 TEST_F(GroupChecksTest, FindsAPartitionWithoutOwnerAtTheEnd) {
     see(a_, kinds::PartitionsChanged{"g", "a", "lost", "t-0"});
 
-    checks_.conclude();
+    checks_.check_convergence();
 
     EXPECT_THAT(broken_, ElementsAre("groups-converge"));
 }

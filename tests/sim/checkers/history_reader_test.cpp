@@ -11,7 +11,10 @@ namespace glasslog::sim {
 namespace {
 
 using testing::HasSubstr;
-using testing::Optional;
+
+auto says(const std::string& words) {
+    return testing::Optional(testing::Field(&Evidence::text, HasSubstr(words)));
+}
 
 class HistoryReaderTest : public testing::Test {
 protected:
@@ -52,13 +55,12 @@ TEST_F(HistoryReaderTest, ReportsAnAcknowledgedRecordThatIsNotInTheLog) {
           "acked java 1 orders 2 1",
           "log orders 2 0 java/0 "});
 
-    EXPECT_THAT(acked_records_kept(history_),
-                Optional(HasSubstr("record 1, acked at orders-2 offset 1")));
+    EXPECT_THAT(acked_records_kept(history_), says("record 1, acked at orders-2 offset 1"));
 }
 
 TEST_F(HistoryReaderTest, FindsARecordThatWasAcknowledgedWithoutAnOffset) {
     read({"producer java 1 idempotent", "acked java 0 orders 2 -1"});
-    EXPECT_THAT(acked_records_kept(history_), Optional(HasSubstr("are lost")));
+    EXPECT_THAT(acked_records_kept(history_), says("are lost"));
 
     read({"log orders 2 0 java/0 "});
     EXPECT_EQ(acked_records_kept(history_), std::nullopt);
@@ -69,7 +71,7 @@ TEST_F(HistoryReaderTest, ReportsAConsumedRecordWithAnotherValueInTheLog) {
           "consumed reader orders 2 0 java/0 a",
           "log orders 2 0 java/0 b"});
 
-    EXPECT_THAT(consumed_is_in_log(history_), Optional(HasSubstr("orders-2 offset 0")));
+    EXPECT_THAT(consumed_is_in_log(history_), says("orders-2 offset 0"));
 }
 
 TEST_F(HistoryReaderTest, RejectsInvalidLines) {

@@ -1,4 +1,4 @@
-// Each promise is broken once here: a checker that never reports anything proves nothing.
+// Each property is broken once here: a checker that never reports anything proves nothing.
 
 #include "sim/properties/clients.hpp"
 #include "sim/properties/controller.hpp"
@@ -13,6 +13,10 @@ namespace {
 namespace kinds = trace::kinds;
 using testing::HasSubstr;
 using testing::Optional;
+
+auto says(const std::string& words) {
+    return testing::Optional(testing::Field(&Evidence::text, HasSubstr(words)));
+}
 
 constexpr NodeId b1{1};
 constexpr PartitionIndex zero{0};
@@ -30,51 +34,50 @@ kinds::LogOpened opened(std::int64_t end) {
 }
 
 TEST(LogContiguousTest, ReportsAGap) {
-    LogContiguous promise;
-    EXPECT_EQ(promise.see(b1, opened(0)), std::nullopt);
-    EXPECT_EQ(promise.see(b1, batch(0, 4)), std::nullopt);
-    EXPECT_EQ(promise.see(NodeId(2), batch(9, 9)), std::nullopt) << "another replica";
+    LogContiguous check;
+    EXPECT_EQ(check.see(b1, opened(0)), std::nullopt);
+    EXPECT_EQ(check.see(b1, batch(0, 4)), std::nullopt);
+    EXPECT_EQ(check.see(NodeId(2), batch(9, 9)), std::nullopt) << "another replica";
 
-    EXPECT_THAT(promise.see(b1, batch(6, 6)),
-                Optional(HasSubstr("batch at 6, but the log ends at 5")));
+    EXPECT_THAT(check.see(b1, batch(6, 6)), says("batch at 6, but the log ends at 5"));
 }
 
 TEST(LogContiguousTest, FollowsATruncation) {
-    LogContiguous promise;
-    ignore(promise.see(b1, batch(0, 9)), "the beginning");
-    ignore(promise.see(b1, kinds::LogTruncated{"orders", zero, Offset(5), 0}), "cut");
+    LogContiguous check;
+    ignore(check.see(b1, batch(0, 9)), "the beginning");
+    ignore(check.see(b1, kinds::LogTruncated{"orders", zero, Offset(5), 0}), "cut");
 
-    EXPECT_EQ(promise.see(b1, batch(5, 5)), std::nullopt);
+    EXPECT_EQ(check.see(b1, batch(5, 5)), std::nullopt);
 }
 
 TEST(HighWatermarkSoundTest, ReportsAHighWatermarkThatFallsOrPassesTheLogEnd) {
-    HighWatermarkSound promise;
-    ignore(promise.see(b1, opened(0)), "the beginning");
-    ignore(promise.see(b1, batch(0, 9)), "ten records");
-    EXPECT_EQ(promise.see(b1, watermark(10)), std::nullopt);
+    HighWatermarkSound check;
+    ignore(check.see(b1, opened(0)), "the beginning");
+    ignore(check.see(b1, batch(0, 9)), "ten records");
+    EXPECT_EQ(check.see(b1, watermark(10)), std::nullopt);
 
-    EXPECT_THAT(promise.see(b1, watermark(9)), Optional(HasSubstr("decreased from 10 to 9")));
-    EXPECT_THAT(promise.see(b1, watermark(11)), Optional(HasSubstr("above the log end 10")));
+    EXPECT_THAT(check.see(b1, watermark(9)), says("decreased from 10 to 9"));
+    EXPECT_THAT(check.see(b1, watermark(11)), says("above the log end 10"));
 }
 
 TEST(HighWatermarkSoundTest, StartsAgainAfterARestart) {
-    HighWatermarkSound promise;
-    ignore(promise.see(b1, batch(0, 9)), "ten records");
-    ignore(promise.see(b1, watermark(10)), "all of them");
-    ignore(promise.see(b1, kinds::NodeCrashed{"power"}), "gone");
-    ignore(promise.see(b1, opened(4)), "back");
+    HighWatermarkSound check;
+    ignore(check.see(b1, batch(0, 9)), "ten records");
+    ignore(check.see(b1, watermark(10)), "all of them");
+    ignore(check.see(b1, kinds::NodeCrashed{"power"}), "gone");
+    ignore(check.see(b1, opened(4)), "back");
 
-    EXPECT_EQ(promise.see(b1, watermark(4)), std::nullopt);
+    EXPECT_EQ(check.see(b1, watermark(4)), std::nullopt);
 }
 
 TEST(CommittedRecordsTest, ReportsChangedAndUncommittedRecords) {
-    CommittedRecords promise;
+    CommittedRecords check;
     ReplicaLog leader;
     leader.append(batch(0, 4));
     leader.high_watermark = Offset(5);
-    EXPECT_EQ(promise.see(leader, Offset(0), true), std::nullopt);
-    EXPECT_EQ(promise.see_consumed(Offset(5)), std::nullopt);
-    EXPECT_THAT(promise.see_consumed(Offset(6)),
+    EXPECT_EQ(check.see(leader, Offset(0), true), std::nullopt);
+    EXPECT_EQ(check.see_consumed(Offset(5)), std::nullopt);
+    EXPECT_THAT(check.see_consumed(Offset(6)),
                 Optional(HasSubstr("received offset 5, but only offsets below 5 are committed")));
 
     ReplicaLog other;
@@ -82,45 +85,45 @@ TEST(CommittedRecordsTest, ReportsChangedAndUncommittedRecords) {
     changed.crc = 7;
     other.append(changed);
     other.high_watermark = Offset(5);
-    EXPECT_THAT(promise.see(other, Offset(0), false), Optional(HasSubstr("CRC 7")));
+    EXPECT_THAT(check.see(other, Offset(0), false), Optional(HasSubstr("CRC 7")));
 }
 
 TEST(MetadataLogMatchingTest, ReportsTwoImagesAtOneOffset) {
-    MetadataLogMatching promise;
-    EXPECT_EQ(promise.see_image(b1, Offset(7), 1), std::nullopt);
-    EXPECT_EQ(promise.see_image(NodeId(2), Offset(8), 2), std::nullopt);
-    EXPECT_EQ(promise.see_image(NodeId(2), Offset(7), 1), std::nullopt);
+    MetadataLogMatching check;
+    EXPECT_EQ(check.see_image(b1, Offset(7), 1), std::nullopt);
+    EXPECT_EQ(check.see_image(NodeId(2), Offset(8), 2), std::nullopt);
+    EXPECT_EQ(check.see_image(NodeId(2), Offset(7), 1), std::nullopt);
 
-    EXPECT_THAT(promise.see_image(NodeId(3), Offset(8), 3),
+    EXPECT_THAT(check.see_image(NodeId(3), Offset(8), 3),
                 Optional(HasSubstr("at offset 8 nodes 2 and 3 have different metadata")));
 }
 
 TEST(BrokerEpochsTest, ReportsAReusedEpochAndOneThatFalls) {
-    BrokerEpochs promise;
+    BrokerEpochs check;
     const Uuid first = Uuid::version_4(1, 1);
     const Uuid second = Uuid::version_4(2, 2);
-    EXPECT_EQ(promise.see(Offset(10), b1, BrokerEpoch(5), first), std::nullopt);
-    EXPECT_EQ(promise.see(Offset(20), b1, BrokerEpoch(15), second), std::nullopt);
-    EXPECT_EQ(promise.see(Offset(12), b1, BrokerEpoch(5), first), std::nullopt) << "a slow node";
+    EXPECT_EQ(check.see(Offset(10), b1, BrokerEpoch(5), first), std::nullopt);
+    EXPECT_EQ(check.see(Offset(20), b1, BrokerEpoch(15), second), std::nullopt);
+    EXPECT_EQ(check.see(Offset(12), b1, BrokerEpoch(5), first), std::nullopt) << "a slow node";
 
-    EXPECT_THAT(promise.see(Offset(21), b1, BrokerEpoch(15), first),
+    EXPECT_THAT(check.see(Offset(21), b1, BrokerEpoch(15), first),
                 Optional(HasSubstr("two incarnations of one")));
-    EXPECT_THAT(promise.see(Offset(30), b1, BrokerEpoch(5), first),
+    EXPECT_THAT(check.see(Offset(30), b1, BrokerEpoch(5), first),
                 Optional(HasSubstr("has epoch 15 at 20 and 5 at 30")));
 }
 
 TEST(ControllerExclusionTest, ReportsADecisionBeforeTheFirstCommitOfTheEpoch) {
-    ControllerExclusion promise;
+    ControllerExclusion check;
     const LeaderEpoch three(3);
-    EXPECT_THAT(promise.see_batch(b1, three, Offset(4), true),
+    EXPECT_THAT(check.see_batch(b1, three, Offset(4), true),
                 Optional(HasSubstr("which has had no leader")));
-    promise.see_leader(b1, three);
-    EXPECT_EQ(promise.see_batch(b1, three, Offset(4), true), std::nullopt);
+    check.see_leader(b1, three);
+    EXPECT_EQ(check.see_batch(b1, three, Offset(4), true), std::nullopt);
 
-    EXPECT_THAT(promise.see_batch(b1, three, Offset(5), false),
+    EXPECT_THAT(check.see_batch(b1, three, Offset(5), false),
                 Optional(HasSubstr("node 1 writes metadata at 5 before")));
-    promise.see_committed(b1, three, Offset(5));
-    EXPECT_EQ(promise.see_batch(b1, three, Offset(6), false), std::nullopt);
+    check.see_committed(b1, three, Offset(5));
+    EXPECT_EQ(check.see_batch(b1, three, Offset(6), false), std::nullopt);
 }
 
 TEST(AckedTopicsKeptTest, ReportsAMissingTopicAndOneWithAnotherId) {
@@ -169,14 +172,19 @@ TEST_F(HistoryTest, AMissingAckedRecordIsLost) {
     history_.audited(record(0, 0));
 
     EXPECT_THAT(acked_records_kept(history_),
-                Optional(HasSubstr("1 of 2 acked records of p1 are lost; the first: record 1")));
+                says("1 of 2 acked records of p1 are lost; the first: record 1"));
+    const Evidence loss = *acked_records_kept(history_);
+    EXPECT_EQ(loss.affected.client, "p1");
+    EXPECT_EQ(loss.affected.partition, "orders-0");
+    EXPECT_EQ(loss.affected.lost_count, 1);
+    EXPECT_EQ(loss.summary->text(), "1 acknowledged record was lost");
 }
 
 TEST_F(HistoryTest, AnAckedRecordAtAnotherOffsetIsLost) {
     ack(0);
     history_.audited(record(1, 0));
 
-    EXPECT_THAT(acked_records_kept(history_), Optional(HasSubstr("are lost")));
+    EXPECT_THAT(acked_records_kept(history_), says("are lost"));
 }
 
 TEST_F(HistoryTest, OnlyAnIdempotentProducerMustNotBeStoredTwice) {
@@ -187,7 +195,7 @@ TEST_F(HistoryTest, OnlyAnIdempotentProducerMustNotBeStoredTwice) {
 
     history_.producer("p1").is_idempotent = true;
 
-    EXPECT_THAT(acked_records_kept(history_), Optional(HasSubstr("stored twice")));
+    EXPECT_THAT(acked_records_kept(history_), says("stored twice"));
 }
 
 TEST_F(HistoryTest, ReportsReorderedRecords) {
@@ -196,7 +204,7 @@ TEST_F(HistoryTest, ReportsReorderedRecords) {
     history_.audited(record(0, 1));
     history_.audited(record(1, 0));
 
-    EXPECT_THAT(acked_records_kept(history_), Optional(HasSubstr("are out of order")));
+    EXPECT_THAT(acked_records_kept(history_), says("are out of order"));
 }
 
 TEST_F(HistoryTest, ReportsGapsAndRepeatsOfAConsumer) {
@@ -208,8 +216,8 @@ TEST_F(HistoryTest, ReportsGapsAndRepeatsOfAConsumer) {
     history_.consumed("c1", record(8, 2));
     history_.consumed("c1", record(8, 2));
 
-    EXPECT_THAT(consumed_in_order(history_), Optional(HasSubstr("1 gaps and 1 repetitions")));
-    EXPECT_THAT(consumed_in_order(history_), Optional(HasSubstr("received offset 8, expected 7")));
+    EXPECT_THAT(consumed_in_order(history_), says("1 gaps and 1 repetitions"));
+    EXPECT_THAT(consumed_in_order(history_), says("received offset 8, expected 7"));
 }
 
 TEST_F(HistoryTest, EachRecordReceivedAgainIsARepeat) {
@@ -227,7 +235,7 @@ TEST_F(HistoryTest, ReportsAConsumerThatMissedTheFirstRecords) {
     EXPECT_EQ(consumed_in_order(history_), std::nullopt);
 
     EXPECT_THAT(consumed_is_in_log(history_),
-                Optional(HasSubstr("started at orders-0 offset 5, but the log starts at 4")));
+                says("started at orders-0 offset 5, but the log starts at 4"));
 }
 
 TEST_F(HistoryTest, AConsumerMayStartAtTheLogStart) {
@@ -241,7 +249,7 @@ TEST_F(HistoryTest, ReportsAConsumedRecordThatTheLogDoesNotHold) {
     history_.consumed("c1", record(0, 0));
     history_.audited(record(0, 7));
 
-    EXPECT_THAT(consumed_is_in_log(history_), Optional(HasSubstr("which is not in the log")));
+    EXPECT_THAT(consumed_is_in_log(history_), says("which is not in the log"));
 }
 
 TEST(CommittedRecordsRecoveredTest, ReportsALogThatEndsBelowItsHighWatermark) {
@@ -269,7 +277,7 @@ TEST(PartitionAvailableTest, DemandsOnlyWhatTheLinksAllow) {
     EXPECT_EQ(under(Cut{b1, b2}, {b1}), std::nullopt);
 }
 
-TEST(AckedRecordsKeptTest, PromisesNothingToAProducerWithoutAcknowledgements) {
+TEST(AckedRecordsKeptTest, GuaranteesNothingToAProducerWithoutAcknowledgements) {
     History history;
     history.acked("p1", history.produced("p1"), {.partition = {"orders", zero}});
     history.audit_is_complete();

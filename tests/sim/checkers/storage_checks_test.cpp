@@ -1,4 +1,4 @@
-// Each promise about storage and idempotence is violated by a small scenario, and holds after one
+// Each property about storage and idempotence is violated by a small scenario, and holds after one
 // correction. The exhibits of docs/explanation/trust.md are such scenarios.
 
 #include "sim/language/parser/scenario_parser.hpp"
@@ -19,7 +19,7 @@ struct Correction {
     std::string right = {};
 };
 
-// The first promise of the scenario is the one that must be violated.
+// The first property of the scenario is the one that must be violated.
 void expect_violation_until(std::string text, const Correction& correction) {
     const auto wrong = parse_scenario(text, "wrong");
     ASSERT_TRUE(wrong.has_value()) << wrong.error().text();
@@ -30,8 +30,7 @@ void expect_violation_until(std::string text, const Correction& correction) {
     const RunReport broken = run_scenario(*wrong, wrong->seed);
     const RunReport corrected = run_scenario(*right, right->seed);
 
-    EXPECT_EQ(std::ranges::count(broken.violations, wrong->always.at(0).name, &Violation::promise),
-              1)
+    EXPECT_EQ(std::ranges::count(broken.violations, wrong->always.at(0).name, &Violation::name), 1)
         << report_text(broken);
     EXPECT_EQ(corrected.code, RunCode::holds) << report_text(corrected);
 }

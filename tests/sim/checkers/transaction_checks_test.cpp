@@ -1,4 +1,4 @@
-// The exhibits of transactions, and the theorems that no exhibit violates.
+// The exhibits of transactions, and the properties that no exhibit violates.
 
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/properties/transactions.hpp"
@@ -21,7 +21,7 @@ RunReport run_text(const std::string& text) {
     return run_scenario(*scenario, scenario->seed);
 }
 
-TEST(TransactionChecksTest, EachExhibitViolatesAllItsPromisesAndHoldsWithItsCorrection) {
+TEST(TransactionChecksTest, EachExhibitViolatesAllItsPropertiesAndHoldsWithItsCorrection) {
     for (const auto& [name, wrong] :
          {std::pair{"hanging-txn-late-produce", "transaction.partition.verification.enable=false"},
           std::pair{"late-produce-joins-next-txn", "release 3.9"},

@@ -1,5 +1,5 @@
 glasslog_test(direct_test LABEL fast
-    SOURCES raft/commands_test.cpp raft/exhibits_test.cpp raft/runs_test.cpp raft/script_test.cpp raft/theorems_test.cpp
+    SOURCES raft/commands_test.cpp raft/exhibits_test.cpp raft/runs_test.cpp raft/script_test.cpp raft/properties_test.cpp
     DEPENDS sim_direct rapidcheck)
 glasslog_test(partitions_test LABEL fast
     SOURCES partitions/partition_exhibits_test.cpp partitions/partition_runs_test.cpp partitions/partition_script_test.cpp

@@ -1,5 +1,5 @@
 // Runs of small clusters with controllers: steps and conditions of the scenario language, and the
-// theorems about quorums.
+// properties about quorums.
 
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/run/run.hpp"
@@ -179,7 +179,7 @@ TEST(QuorumRunTest, RandomFaultsDependOnTheSeedAndKeepTheirBudget) {
     }
 }
 
-TEST(QuorumRunTest, ReportsABrokenTheorem) {
+TEST(QuorumRunTest, ReportsABrokenProperty) {
     const RunReport report = run("mistake kraft-no-flush\n" + three +
                                  "when topics-acked(a1) >= 5 within 20s power-loss c1 for 1s\n"
                                  "     power-loss c2 for 1s\n"
@@ -189,7 +189,7 @@ TEST(QuorumRunTest, ReportsABrokenTheorem) {
                                  "end at 8s\n");
 
     EXPECT_THAT(report.violations,
-                testing::Contains(testing::Field(&Violation::promise, "quorum-backed")));
+                testing::Contains(testing::Field(&Violation::name, "quorum-backed")));
     EXPECT_THAT(report_text(report), HasSubstr("acked-topics-kept violated"));
     EXPECT_THAT(report_text(report), testing::Not(HasSubstr("expected topics-lost")));
 }

@@ -32,7 +32,7 @@ void expect_holds(const Scenario& scenario) {
     EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
 }
 
-TEST(ZooKeeperScenarioTest, EachExhibitViolatesAllItsPromisesAndHoldsWithoutItsMistake) {
+TEST(ZooKeeperScenarioTest, EachExhibitViolatesAllItsPropertiesAndHoldsWithoutItsMistake) {
     for (const auto& entry : std::filesystem::directory_iterator(exhibits)) {
         Scenario scenario = exhibit(entry.path());
         if (entry.path().stem() == "lease-clock-drift")

@@ -111,7 +111,7 @@ TEST(MarksTest, ReportsWhichMarksARunHasReached) {
     EXPECT_THAT(reached, ElementsAre(true, false, true, true, false, false));
 }
 
-TEST(MarksTest, APromiseCountsForItsPartitionUntilItsExcuse) {
+TEST(MarksTest, APropertyCountsForItsPartitionUntilItsExcuse) {
     const auto code_with = [](const char* partition, const char* unless) {
         return run(fmt::format("{}topic other\nalways committed prefix of {} is immutable {}",
                                unclean,
@@ -138,12 +138,12 @@ TEST(MarksTest, EventuallyWaitsBeyondTheEndButNotBeyondItsTime) {
 }
 
 TEST(OneLeaderPerEpochTest, RejectsASecondLeader) {
-    OneLeaderPerEpoch theorem;
+    OneLeaderPerEpoch property;
 
-    EXPECT_FALSE(theorem.see(NodeId(1), LeaderEpoch(0)));
-    EXPECT_FALSE(theorem.see(NodeId(1), LeaderEpoch(0)));
-    EXPECT_FALSE(theorem.see(NodeId(2), LeaderEpoch(1)));
-    EXPECT_TRUE(theorem.see(NodeId(2), LeaderEpoch(0)));
+    EXPECT_FALSE(property.see(NodeId(1), LeaderEpoch(0)));
+    EXPECT_FALSE(property.see(NodeId(1), LeaderEpoch(0)));
+    EXPECT_FALSE(property.see(NodeId(2), LeaderEpoch(1)));
+    EXPECT_TRUE(property.see(NodeId(2), LeaderEpoch(0)));
 }
 
 }  // namespace

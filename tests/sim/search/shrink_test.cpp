@@ -89,7 +89,7 @@ Trial made_up(const Scenario& scenario) {
     const bool is_cut = text.find("cut b2") != text.npos;
     const bool is_paused = text.find("pause b3") != text.npos;
     if (!is_cut || (is_paused && scenario.mistake.empty())) return {};
-    return {.failure = Failure{"promise", "", Instant() + Duration::seconds(9)}};
+    return {.failure = Failure{"property", "", Instant() + Duration::seconds(9)}};
 }
 
 const std::string four_faults =
@@ -118,13 +118,14 @@ TEST(ShrinkTest, HasNothingToDoIfTheScenarioHolds) {
     EXPECT_FALSE(shrink(parsed(three_brokers + "always acked-records-kept\nend at 3s")));
 }
 
-TEST(FailureTest, IsNamedAfterThePromiseWithinAGroupOrWhatWasExpected) {
-    RunReport report{.code = RunCode::violated,
-                     .verdict = "line 9: expected lost(p1) == 0, but the left side was 3"};
-    EXPECT_EQ(first_failure(report)->name, "expected lost(p1) == 0");
+TEST(FailureTest, IsNamedAfterThePropertyWithinAGroupOrWhatWasExpected) {
+    RunReport report =
+        run_scenario(parsed(three_brokers + "expect log-end(orders-0) < 0\nend at 1s"), 1);
+    EXPECT_EQ(first_failure(report)->name, "expected log-end(orders-0) < 0");
 
-    report.violations = {{"acked-records-kept", "lost", {}, true},
-                         {"replication-sound", "replicas-equal: orders-0: they differ", {}, false}};
+    report.violations = {
+        {"acked-records-kept", "acked-records-kept", {"lost"}, {}, true},
+        {"replication-sound", "replicas-equal", {"orders-0: they differ"}, {}, false}};
     EXPECT_EQ(first_failure(report)->name, "replicas-equal");
     EXPECT_EQ(first_failure(report)->text, "orders-0: they differ");
     EXPECT_EQ(abort_failure("x\n/a/log.cpp:12: CHECK failed: a < b (7)\n", "").name,

@@ -28,7 +28,8 @@ public:
         const auto change = glasslog::trace::decode<glasslog::trace::kinds::IsrChanged>(event);
         if (!change || std::ranges::count(change->isr, ',') + 1 >= least_) return;
         const std::string partition = fmt::format("{}-{}", change->topic, change->partition);
-        testbed_.violate(partition + ": the ISR has only the node ids " + change->isr, {.partition = partition});
+        testbed_.violate(partition + ": the ISR has only the node ids " + change->isr,
+                         {.partition = partition});
     }
 
 private:

@@ -1,5 +1,5 @@
 // Each planted mistake of partitions has a script in scenarios/exhibits/partitions: with the
-// mistake, the script breaks the named theorem; without it, all theorems hold. Random runs find
+// mistake, the script breaks the named property; without it, all properties hold. Random runs find
 // each mistake, too.
 
 #include "sim/direct/partitions/script.hpp"
@@ -32,7 +32,7 @@ Script script_of_exhibit(const Mistake& mistake) {
 
 class PartitionExhibitTest : public testing::TestWithParam<const Mistake*> {};
 
-TEST_P(PartitionExhibitTest, BreaksItsTheoremWithTheMistake) {
+TEST_P(PartitionExhibitTest, BreaksItsPropertyWithTheMistake) {
     const Script script = script_of_exhibit(*GetParam());
 
     const Replay result = replay(script.world, script.commands);
@@ -41,13 +41,13 @@ TEST_P(PartitionExhibitTest, BreaksItsTheoremWithTheMistake) {
     EXPECT_EQ(script.planted[0]->name, GetParam()->name);
     ASSERT_TRUE(result.finding);
     ASSERT_TRUE(script.expected);
-    EXPECT_EQ(name_of(result.finding->theorem).id, name_of(*script.expected).id);
+    EXPECT_EQ(result.finding->property->name, (*script.expected)->name);
 }
 
 TEST_P(PartitionExhibitTest, HoldsWithoutTheMistake) {
     Script script = script_of_exhibit(*GetParam());
     script.world.rules = {};
-    script.world.watched = all_theorems;
+    script.world.watched = {};
     script.commands.push_back({.verb = Verb::settle});
 
     const Replay result = replay(script.world, script.commands);

@@ -1,5 +1,5 @@
-// Random runs of the correct protocol: all theorems hold, runs are reproducible, and every command
-// occurs.
+// Random runs of the correct protocol: all properties hold, runs are reproducible, and every
+// command occurs.
 
 #include "sim/direct/partitions/script.hpp"
 

@@ -55,7 +55,7 @@ TEST(PartitionScriptTest, AShrunkRunNeedsAllItsCommands) {
         std::vector<Command> fewer = again->commands;
         fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
         const Replay result = replay(again->world, fewer);
-        const bool is_same = result.finding && result.finding->theorem == *again->expected;
+        const bool is_same = result.finding && result.finding->property == *again->expected;
         EXPECT_FALSE(is_same) << "command " << i + 1 << " is not needed";
     }
 }

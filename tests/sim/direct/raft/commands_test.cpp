@@ -1,4 +1,4 @@
-// Commands in any order break no safety theorem. RapidCheck generates and shrinks them.
+// Commands in any order break no safety property. RapidCheck generates and shrinks them.
 
 #include "sim/direct/raft/script.hpp"
 
@@ -35,7 +35,7 @@ Command command_of(const Raw& raw, const World& world) {
     return command;
 }
 
-RC_GTEST_PROP(CommandsTest, NoOrderOfCommandsBreaksATheorem, (const std::vector<Raw>& raws)) {
+RC_GTEST_PROP(CommandsTest, NoOrderOfCommandsBreaksAProperty, (const std::vector<Raw>& raws)) {
     WorldOptions options;
     options.spares = 1;
     options.timing.fast_election_delay_max = Duration::milliseconds(20);
@@ -47,7 +47,7 @@ RC_GTEST_PROP(CommandsTest, NoOrderOfCommandsBreaksATheorem, (const std::vector<
     }
 }
 
-TEST(CommandsTest, RandomCommandsBreakNoTheorem) {
+TEST(CommandsTest, RandomCommandsBreakNoProperty) {
     std::uint64_t applied = 0;
     for (std::uint64_t seed = 1; seed <= 60; ++seed) {
         WorldOptions options;

@@ -1,5 +1,5 @@
 // Each planted mistake has a script in scenarios/exhibits/direct: with the mistake, the script
-// breaks the named theorem; without it, all theorems hold. Random runs find each mistake, too.
+// breaks the named property; without it, all properties hold. Random runs find each mistake, too.
 
 #include "sim/direct/raft/script.hpp"
 
@@ -30,7 +30,7 @@ Script exhibit(const Mistake& mistake) {
 
 class ExhibitTest : public testing::TestWithParam<const Mistake*> {};
 
-TEST_P(ExhibitTest, BreaksItsTheoremWithTheMistake) {
+TEST_P(ExhibitTest, BreaksItsPropertyWithTheMistake) {
     const Script script = exhibit(*GetParam());
 
     const Replay result = replay(script.world, script.pace, script.commands);
@@ -39,13 +39,13 @@ TEST_P(ExhibitTest, BreaksItsTheoremWithTheMistake) {
     EXPECT_EQ(script.planted[0]->name, GetParam()->name);
     ASSERT_TRUE(result.finding);
     ASSERT_TRUE(script.expected);
-    EXPECT_EQ(name_of(result.finding->theorem).id, name_of(*script.expected).id);
+    EXPECT_EQ(result.finding->property->name, (*script.expected)->name);
 }
 
 TEST_P(ExhibitTest, HoldsWithoutTheMistake) {
     Script script = exhibit(*GetParam());
     script.world.rules = {};
-    script.world.watched = all_theorems;
+    script.world.watched = {};
 
     const Replay result = replay(script.world, script.pace, script.commands);
 
@@ -58,8 +58,7 @@ TEST_P(ExhibitTest, IsFoundByRandomRuns) {
     GetParam()->plant(options.rules);
     // The loss in figure 8 is rare, but the commit that leads to it is not.
     const bool is_rare = GetParam()->name == "raft-figure-8";
-    options.watched =
-        set_of(is_rare ? Theorem::ready_at_epoch_start : *exhibit(*GetParam()).expected);
+    options.watched = {is_rare ? &property::ready_at_epoch_start : *exhibit(*GetParam()).expected};
 
     std::uint64_t seed = 1;
     while (seed <= seeds_max && !explore(options, seed).finding)

@@ -1,5 +1,5 @@
-// Random and exhaustive runs of the correct protocol: all theorems hold, runs are reproducible, and
-// they cover all faults and role transitions.
+// Random and exhaustive runs of the correct protocol: all properties hold, runs are reproducible,
+// and they cover all faults and role transitions.
 
 #include "sim/direct/raft/exhaustive.hpp"
 #include "sim/direct/raft/explorer.hpp"
@@ -75,7 +75,7 @@ TEST(RunsTest, ExhaustiveSearchFindsAMissingFlush) {
     const ExhaustiveReport report = explore_all(options);
 
     ASSERT_TRUE(report.finding);
-    EXPECT_EQ(name_of(report.finding->theorem).id, "R8");
+    EXPECT_EQ(report.finding->property->name, "quorum-backed");
     EXPECT_LE(report.path.size(), 3U);
 }
 

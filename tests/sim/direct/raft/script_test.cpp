@@ -43,7 +43,7 @@ TEST(ScriptTest, AShrunkRunNeedsAllItsCommands) {
     const Mistake* const mistake = mistake_named("stale-leader-read");
     ExploreOptions options;
     mistake->plant(options.rules);
-    options.watched = set_of(Theorem::linearizable_read);
+    options.watched = {&property::linearizable_read};
     RunReport report = explore(options, 1);
     for (std::uint64_t seed = 2; !report.finding; ++seed)
         report = explore(options, seed);

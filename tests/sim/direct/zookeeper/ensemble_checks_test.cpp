@@ -3,8 +3,8 @@
 
 #include "sim/properties/zookeeper/ensemble_checks.hpp"
 
-#include "sim/properties/zookeeper/recipes.hpp"
 #include "sim/properties/zookeeper/ensemble.hpp"
+#include "sim/properties/zookeeper/recipes.hpp"
 
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ protected:
     }
 
     std::string_view violated() const {
-        return checks.finding() ? name_of(checks.finding()->theorem).id : "nothing";
+        return checks.finding() ? checks.finding()->property->name : "nothing";
     }
 
     const Link link{1};
@@ -57,7 +57,7 @@ TEST_F(EnsembleChecksTest, ASyncMustReachWhatWasCommittedBeforeIt) {
 
     checks.see_reply(link, {.op = OpCode::sync, .xid = 9, .zxid = zxid - 1});
 
-    EXPECT_EQ(violated(), "Z8");
+    EXPECT_EQ(violated(), "replies-match-model");
 }
 
 TEST_F(EnsembleChecksTest, AWriteMustBeCommittedBeforeItsReply) {
@@ -65,7 +65,7 @@ TEST_F(EnsembleChecksTest, AWriteMustBeCommittedBeforeItsReply) {
 
     checks.see_reply(link, {.op = OpCode::remove, .xid = 9, .zxid = zxid, .error = Error::no_node});
 
-    EXPECT_EQ(violated(), "Z8");
+    EXPECT_EQ(violated(), "replies-match-model");
 }
 
 TEST_F(EnsembleChecksTest, AnOpenSessionMustNotBeReportedAsExpired) {
@@ -73,7 +73,7 @@ TEST_F(EnsembleChecksTest, AnOpenSessionMustNotBeReportedAsExpired) {
 
     checks.see_connected(link + 1, {});
 
-    EXPECT_EQ(violated(), "Z4");
+    EXPECT_EQ(violated(), "ephemeral-iff-session");
 }
 
 TEST_F(EnsembleChecksTest, ALockIsGrantedOnlyAfterItsHolderIsGone) {

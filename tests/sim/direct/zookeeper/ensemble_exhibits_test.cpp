@@ -1,5 +1,5 @@
 // Each planted mistake of ZooKeeper has a script in scenarios/exhibits/zookeeper-direct: with the
-// mistake, the script breaks the named theorem; without it, all theorems hold. Random runs find
+// mistake, the script breaks the named property; without it, all properties hold. Random runs find
 // each mistake, too.
 
 #include "sim/direct/zookeeper/script.hpp"
@@ -47,7 +47,7 @@ bool is_found(const Mistake& mistake) {
 
 class EnsembleExhibitTest : public testing::TestWithParam<const Mistake*> {};
 
-TEST_P(EnsembleExhibitTest, BreaksItsTheoremWithTheMistake) {
+TEST_P(EnsembleExhibitTest, BreaksItsPropertyWithTheMistake) {
     const Script script = script_of_exhibit(*GetParam());
     ASSERT_EQ(script.planted.size(), 1U);
     EXPECT_EQ(script.planted[0]->name, GetParam()->name);
@@ -60,14 +60,14 @@ TEST_P(EnsembleExhibitTest, BreaksItsTheoremWithTheMistake) {
 
     ASSERT_TRUE(finding);
     ASSERT_TRUE(script.expected);
-    EXPECT_EQ(name_of(finding->theorem).id, name_of(*script.expected).id);
+    EXPECT_EQ(finding->property->name, (*script.expected)->name);
 }
 
 TEST_P(EnsembleExhibitTest, HoldsWithoutTheMistake) {
     Script script = script_of_exhibit(*GetParam());
     ASSERT_FALSE(script.commands.empty());
     script.world.rules = {};
-    script.world.watched = all_theorems;
+    script.world.watched = {};
     script.commands.push_back({.verb = Verb::settle});
 
     const std::optional<Finding> finding = finding_of(script);

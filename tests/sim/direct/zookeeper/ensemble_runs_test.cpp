@@ -7,7 +7,7 @@
 namespace glasslog::sim::zk {
 namespace {
 
-TEST(EnsembleRunsTest, HoldAllTheoremsAndUseEveryCommand) {
+TEST(EnsembleRunsTest, HoldAllPropertiesAndUseEveryCommand) {
     std::array<std::uint64_t, verb_count> applied{};
 
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {

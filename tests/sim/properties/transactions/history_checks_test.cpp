@@ -1,9 +1,8 @@
 // Each anomaly of transactions in a short history, written as for `glasslog sim history`.
 
-#include "sim/properties/transactions.hpp"
-
 #include "sim/checkers/history_reader.hpp"
 #include "sim/properties/clients.hpp"
+#include "sim/properties/transactions.hpp"
 
 #include <gmock/gmock.h>
 
@@ -32,8 +31,9 @@ protected:
 
     std::vector<std::string> broken(const GroupPositions& committed = {}) const {
         std::vector<std::string> names;
-        for (const BrokenPromise& one : check_transactions(history_, committed))
-            names.push_back(one.promise);
+        const Reporter report(
+            [&](const Property& one, const Evidence&) { names.emplace_back(one.name); });
+        check_transactions(history_, committed, report);
         return names;
     }
 

@@ -1,4 +1,4 @@
-// Theorems that were added for the mutants in tests/planted/planted.py raft: each is violated
+// Properties that were added for the mutants in tests/planted/planted.py raft: each is violated
 // exactly by its own condition, and is checked in a direct world.
 
 #include "sim/direct/raft/explorer.hpp"
@@ -12,18 +12,18 @@
 namespace glasslog::sim::direct {
 namespace {
 
-// The first of 3,000 seeds that violates `theorem` with this mistake; 3,001 if no seed does.
-std::uint64_t first_seed(std::string_view mistake, Theorem theorem) {
+// The first of 3,000 seeds that violates `property` with this mistake; 3,001 if no seed does.
+std::uint64_t first_seed(std::string_view mistake, const Property& property) {
     ExploreOptions options;
     options.rules = rules_with(mistake);
-    options.watched = set_of(theorem);
+    options.watched = {&property};
     std::uint64_t seed = 1;
     while (seed <= 3'000 && !explore(options, seed).finding)
         ++seed;
     return seed;
 }
 
-TEST(TheoremsTest, AVoteIsSentWhenItIsDurable) {
+TEST(PropertiesTest, AVoteIsSentWhenItIsDurable) {
     const NodeId node{1};
     const VoteInEpoch said{LeaderEpoch(3), NodeId(2)};
 
@@ -32,32 +32,32 @@ TEST(TheoremsTest, AVoteIsSentWhenItIsDurable) {
     EXPECT_TRUE(vote_durable(node, said, {LeaderEpoch(2), NodeId(2)}));
     EXPECT_TRUE(vote_durable(node, said, {LeaderEpoch(3), no_node}));
     EXPECT_TRUE(vote_durable(node, said, {LeaderEpoch(3), NodeId(3)}));
-    EXPECT_LE(first_seed("vote-not-persisted", Theorem::vote_durable), 100U);
+    EXPECT_LE(first_seed("vote-not-persisted", property::vote_durable), 100U);
 }
 
-TEST(TheoremsTest, ANewVoterHasARecordOfTheEpoch) {
+TEST(PropertiesTest, ANewVoterHasARecordOfTheEpoch) {
     EXPECT_FALSE(voter_caught_up(NodeId(4), Offset(10), Offset(11)));
     EXPECT_TRUE(voter_caught_up(NodeId(4), Offset(10), Offset(10)));
     EXPECT_TRUE(voter_caught_up(NodeId(4), Offset(10), Offset(0)));
     // Without flushing, a fetch does not prove that the records are durable.
-    EXPECT_LE(first_seed("kraft-no-flush", Theorem::voter_caught_up), 3'000U);
+    EXPECT_LE(first_seed("kraft-no-flush", property::voter_caught_up), 3'000U);
 }
 
-TEST(TheoremsTest, ARemovedLeaderResignsWhenTheRemovalIsCommitted) {
+TEST(PropertiesTest, ARemovedLeaderResignsWhenTheRemovalIsCommitted) {
     EXPECT_FALSE(removed_leader_resigns(NodeId(1), Offset(10), Offset(10)));
     EXPECT_TRUE(removed_leader_resigns(NodeId(1), Offset(10), Offset(11)));
     // A second change replaces the removal, so the leader does not notice that it is committed.
-    EXPECT_LE(first_seed("single-server-change-no-noop", Theorem::removed_leader_resigns), 3'000U);
+    EXPECT_LE(first_seed("single-server-change-no-noop", property::removed_leader_resigns), 3'000U);
 }
 
-TEST(TheoremsTest, TheOnlyVoterSendsOnlyDurableRecords) {
+TEST(PropertiesTest, TheOnlyVoterSendsOnlyDurableRecords) {
     EXPECT_FALSE(lone_voter_durable(NodeId(1), Offset(10), Offset(10)));
     EXPECT_TRUE(lone_voter_durable(NodeId(1), Offset(11), Offset(10)));
-    EXPECT_LE(first_seed("kraft-no-flush", Theorem::lone_voter_durable), 3'000U);
+    EXPECT_LE(first_seed("kraft-no-flush", property::lone_voter_durable), 3'000U);
 }
 
 // An isolated leader has no majority, even if brokers continue to fetch from it.
-TEST(TheoremsTest, AnIsolatedLeaderStillServesBrokers) {
+TEST(PropertiesTest, AnIsolatedLeaderStillServesBrokers) {
     WorldOptions options;
     options.observers = 1;
     World world(options);
@@ -74,7 +74,7 @@ TEST(TheoremsTest, AnIsolatedLeaderStillServesBrokers) {
 }
 
 // Some mutants are found only by these kinds of runs.
-TEST(TheoremsTest, SomePlansHaveFewWritesOrLongSnapshots) {
+TEST(PropertiesTest, SomePlansHaveFewWritesOrLongSnapshots) {
     std::size_t idle = 0;
     std::size_t longest = 0;
     for (std::uint64_t seed = 1; seed <= 600; ++seed) {
@@ -90,7 +90,7 @@ TEST(TheoremsTest, SomePlansHaveFewWritesOrLongSnapshots) {
 // Node 3 is leader, removes itself and crashes. By its own uncommitted record it restarts as an
 // observer. It votes while a snapshot that replaces this record is being installed, and is a voter
 // again afterwards. Seed 159606.
-TEST(TheoremsTest, AVoterByAnInstalledSnapshotHasATimeout) {
+TEST(PropertiesTest, AVoterByAnInstalledSnapshotHasATimeout) {
     const auto script = parse_script(
         "nodes 3 0 0\nseed 159606\nfast 50\nlatency 38000000\nsync-time 230000000\n"
         "tick 3\ndeliver 3>2 vote\ndeliver 2>3 vote-answer\ndeliver 3>1 vote\nsync 3\n"
@@ -111,7 +111,7 @@ TEST(TheoremsTest, AVoterByAnInstalledSnapshotHasATimeout) {
 
 // A voter was removed while it was down. It starts an election while a snapshot is being installed;
 // by the snapshot it is not a voter, so it returns to its leader or looks for one.
-TEST(TheoremsTest, AFormerVoterByAnInstalledSnapshotStartsNoElection) {
+TEST(PropertiesTest, AFormerVoterByAnInstalledSnapshotStartsNoElection) {
     const char* const denied =
         "nodes 3 0 0\nseed 1\nchunks 1\nrun 5000\ncrash 3\nremove-voter 1 3\nrun 1000\n"
         "remove-voter 1 2\nrun 1000\npropose 1 5\nrun 500\nsnapshot 1\nrun 500\ncrash 2\n"
@@ -137,7 +137,7 @@ TEST(TheoremsTest, AFormerVoterByAnInstalledSnapshotStartsNoElection) {
     }
 }
 
-TEST(TheoremsTest, ScriptsContainTheNumberOfSnapshotChunks) {
+TEST(PropertiesTest, ScriptsContainTheNumberOfSnapshotChunks) {
     const auto script = parse_script("nodes 3 0 0\nchunks 70\nsettle 1000\n", "x");
 
     ASSERT_TRUE(script);
