@@ -1,6 +1,7 @@
 #include "sim/checkers/history_reader.hpp"
 
 #include "sim/properties/clients.hpp"
+#include "tests/sim/evidence.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,10 +12,6 @@ namespace glasslog::sim {
 namespace {
 
 using testing::HasSubstr;
-
-auto says(const std::string& words) {
-    return testing::Optional(testing::Field(&Evidence::text, HasSubstr(words)));
-}
 
 class HistoryReaderTest : public testing::Test {
 protected:

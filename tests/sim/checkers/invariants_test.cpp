@@ -3,6 +3,7 @@
 #include "sim/properties/clients.hpp"
 #include "sim/properties/controller.hpp"
 #include "sim/properties/replication.hpp"
+#include "tests/sim/evidence.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -13,10 +14,6 @@ namespace {
 namespace kinds = trace::kinds;
 using testing::HasSubstr;
 using testing::Optional;
-
-auto says(const std::string& words) {
-    return testing::Optional(testing::Field(&Evidence::text, HasSubstr(words)));
-}
 
 constexpr NodeId b1{1};
 constexpr PartitionIndex zero{0};

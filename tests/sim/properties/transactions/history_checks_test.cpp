@@ -3,6 +3,7 @@
 #include "sim/checkers/history_reader.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/properties/transactions.hpp"
+#include "tests/sim/evidence.hpp"
 
 #include <gmock/gmock.h>
 
@@ -10,7 +11,6 @@ namespace glasslog::sim {
 namespace {
 
 using testing::ElementsAre;
-using testing::HasSubstr;
 using testing::IsEmpty;
 
 // p has written its records 0 and 1 to the partitions 0 and 1 of `in`.
@@ -130,8 +130,7 @@ TEST_F(HistoryChecksTest, AGapMayOnlyHaveMarkersAndAbortedRecords) {
 
     read({"consumed c in 0 8 q/2 "});
 
-    EXPECT_THAT(consumed_is_in_log(history_),
-                testing::Optional(HasSubstr("skipped in-0 offset 6")));
+    EXPECT_THAT(consumed_is_in_log(history_), says("skipped in-0 offset 6"));
 }
 
 TEST_F(HistoryChecksTest, RejectsATransactionWithUnknownRecords) {
