@@ -68,6 +68,12 @@ inline std::string code_of(const std::string& line) {
     return out;
 }
 
+// Returns the comment of a formatted line, from its slashes on, or "" if the line has no comment.
+inline std::string comment_of(const std::string& line) {
+    const std::size_t at = starts_with(trimmed(line), "//") ? 0 : line.find("  // ");
+    return at == std::string::npos ? "" : trimmed(line.substr(at));
+}
+
 inline bool contains_any(const std::string& line, const std::vector<std::string>& words) {
     return std::ranges::any_of(words, [&](const std::string& word) {
         return line.find(word) != std::string::npos;

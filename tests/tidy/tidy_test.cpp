@@ -209,6 +209,21 @@ void check_header(const SourceFile& file, Findings& out) {
     if (!commented && !is_test(file)) out.push_back(file.path + ": a header without a comment");
 }
 
+// Such a comment continues a sentence that the reader has to guess.
+void check_comments(const SourceFile& file, Findings& out) {
+    static const std::regex fragment(R"(^// ([Oo]f|[Tt]he same|[Nn]ot)\b)");
+    bool is_continued = false;
+    for (std::size_t i = 0; i < file.lines.size(); ++i) {
+        const std::string comment = comment_of(file.lines[i]);
+        const bool is_alone = starts_with(trimmed(file.lines[i]), "//");
+        const bool is_first = !(is_alone && is_continued);
+        is_continued = comment.size() > 2;
+        if (!is_first || comment.empty() || !std::regex_search(comment, fragment)) continue;
+        out.push_back(
+            fmt::format("{}:{}: write the comment as a whole sentence", file.path, i + 1));
+    }
+}
+
 // --- the tree -----------------------------------------------------------------------------------
 
 Findings all_findings(const SourceFile& file) {
@@ -219,6 +234,7 @@ Findings all_findings(const SourceFile& file) {
     check_bans(file, out);
     check_names(file, out);
     check_header(file, out);
+    check_comments(file, out);
     return out;
 }
 
@@ -251,7 +267,8 @@ TEST(TidyTest, NoFolderHasMoreThanFortyFiles) {
     }
 }
 
-// --- specimens: each rule bites -----------------------------------------------------------------
+// --- specimens: each rule finds what it should
+// -----------------------------------------------------------------
 
 std::string first_finding(const std::string& path, const std::string& text) {
     const Findings found = all_findings(source(path, text));
@@ -292,6 +309,15 @@ TEST(TidyTest, FindsBannedWordsInCodeOnly) {
               "sim/x.cpp:1: 'unordered_map': use std::map, a sorted vector or base/hash_map");
     EXPECT_EQ(first_finding("core/log/x.cpp", "int a = 1;  // no unordered_map here\n"), "nothing");
     EXPECT_EQ(first_finding("core/os/x.cpp", "std::chrono::steady_clock::now();\n"), "nothing");
+}
+
+TEST(TidyTest, FindsACommentThatIsAFragment) {
+    const std::string finding = "core/log/x.cpp:1: write the comment as a whole sentence";
+
+    EXPECT_EQ(first_finding("core/log/x.cpp", "// Of one check.\n"), finding);
+    EXPECT_EQ(first_finding("core/log/x.cpp", "int a = 0;  // the same for b\n"), finding);
+    EXPECT_EQ(first_finding("core/log/x.cpp", "// Returns the end\n// of the log.\n"), "nothing");
+    EXPECT_EQ(first_finding("core/log/x.cpp", "// Nothing follows.\n"), "nothing");
 }
 
 TEST(TidyTest, FindsLongLinesAndBadNames) {
