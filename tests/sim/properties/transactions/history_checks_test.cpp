@@ -134,8 +134,10 @@ TEST_F(HistoryChecksTest, AGapMayOnlyHaveMarkersAndAbortedRecords) {
 }
 
 TEST_F(HistoryChecksTest, RejectsATransactionWithUnknownRecords) {
-    EXPECT_THAT(reader_.line("transaction p 1 3 committed").error().text(), HasSubstr("[1, 3)"));
-    EXPECT_THAT(reader_.line("input p g in 0 0").error().text(), HasSubstr("no transaction"));
+    EXPECT_THAT(reader_.line("transaction p 1 3 committed").error().text(),
+                testing::HasSubstr("[1, 3)"));
+    EXPECT_THAT(reader_.line("input p g in 0 0").error().text(),
+                testing::HasSubstr("no transaction"));
 }
 
 }  // namespace
