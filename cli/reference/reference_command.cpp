@@ -22,7 +22,8 @@ using ReferencePages = std::map<std::string, std::function<std::string()>>;
 
 ReferencePages reference_pages(const CLI::App& program) {
     return {{"commands", [&program] { return commands_page(program.describe()); }},
-            {"metrics", metrics_page}};
+            {"events", events_page},
+{"metrics", metrics_page}};
 }
 
 ExitCode print_reference_page(const std::string& name, std::string text) {

@@ -8,7 +8,7 @@
 #include "core/replication/partition/next_request.hpp"
 #include "core/replication/tiered/remote_log.hpp"
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/tiered.hpp"
 
 #include <fmt/ranges.h>
@@ -515,8 +515,7 @@ void Replica::trace_step(const Effects& effects) {
         trace::emit(runtime_.trace,
                     kinds::IsrChanged{topic,
                                       index,
-                                      fmt::format("{}", fmt::join(state.isr, ",")),
-                                      state.leader_epoch});
+                                      state.isr, state.leader_epoch});
     }
     if (effects.high_watermark_moved) {
         trace::emit(runtime_.trace,
@@ -632,7 +631,7 @@ void trace_batch(runtime::Trace& sink,
                                           facts.base_offset,
                                           facts.producer_id,
                                           facts.producer_epoch,
-                                          commits ? "commit" : "abort",
+                                          commits ? trace::MarkerResult::commit : trace::MarkerResult::abort,
                                           facts.marker->coordinator_epoch});
     } else if (facts.is_transactional && !facts.is_control) {
         trace::emit(sink,

@@ -3,7 +3,7 @@
 #include "core/metadata/image/directories.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/disk.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -4,192 +4,139 @@
 #include "core/base/text/json.hpp"
 #include "core/protocol/codec/reader.hpp"
 #include "core/protocol/codec/writer.hpp"
-#include "core/trace/kinds/compaction.hpp"
-#include "core/trace/kinds/fencing.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/lesson.hpp"
-#include "core/trace/kinds/markers.hpp"
-#include "core/trace/kinds/records.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "core/trace/kinds/tiered.hpp"
-#include "core/trace/kinds/transaction_coordinator.hpp"
-#include "core/trace/kinds/wire.hpp"
-#include "core/trace/kinds/worker.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "core/trace/upgrade.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 namespace glasslog::trace {
 
+namespace {
+
+template <typename... Families>
+struct FamilyList {};
+
+using AllFamilies = FamilyList<kinds::NodeKinds,
+                               kinds::NetworkKinds,
+                               kinds::PartitionKinds,
+                               kinds::MetadataKinds,
+                               kinds::DiskKinds,
+                               kinds::ClientKinds,
+                               kinds::ScenarioKinds,
+                               kinds::LessonKinds,
+                               kinds::QuorumKinds,
+                               kinds::GroupKinds,
+                               kinds::TransactionKinds,
+                               kinds::ZookeeperKinds,
+                               kinds::SecurityKinds,
+                               kinds::TieredKinds>;
+
+// Kinds are encoded in this one version. It is flexible, so that a later build can add tagged
+// fields, which this build skips.
+constexpr protocol::Version only_version{0};
+constexpr bool is_flexible = true;
+
+template <typename T>
+constexpr FieldMeaning meaning_of{};
+template <>
+constexpr FieldMeaning meaning_of<bool>{FieldSort::boolean};
+template <>
+constexpr FieldMeaning meaning_of<std::string>{FieldSort::text};
+template <>
+constexpr FieldMeaning meaning_of<NodeId>{FieldSort::node};
+template <>
+constexpr FieldMeaning meaning_of<Offset>{FieldSort::offset};
+template <typename Enum>
+constexpr FieldMeaning meaning_of<Word<Enum>>{FieldSort::word, spellings_of<Enum>};
+template <>
+constexpr FieldMeaning meaning_of<NodeList>{FieldSort::node_list};
+template <>
+constexpr FieldMeaning meaning_of<OffsetList>{FieldSort::offset_list};
+template <>
+constexpr FieldMeaning meaning_of<PartitionList>{FieldSort::partition_list};
+
+// A kind's `walk` passes its fields to this. The codec sees a word or a list as its string.
+class KindFieldsBuilder {
+public:
+    explicit KindFieldsBuilder(const void* initial) : encoding_(initial) {}
+
+    template <typename T>
+    void field(std::string_view name, const T& value, const protocol::Spec& spec = {}) {
+        if constexpr (requires { value.text(); })
+            encoding_.field(name, value.text(), spec);
+        else
+            encoding_.field(name, value, spec);
+        meanings_.push_back(meaning_of<T>);
+    }
+
+    KindFields finish() { return {encoding_.finish(), std::move(meanings_)}; }
+
+private:
+    protocol::TableBuilder encoding_;
+    std::vector<FieldMeaning> meanings_;
+};
+
 template <typename Kind>
-const KindType& kind_type() {
+const KindFields& kind_fields() {
+    static const Kind initial;
+    static const KindFields fields = [] {
+        KindFieldsBuilder builder(&initial);
+        Kind::walk(initial, builder);
+        return builder.finish();
+    }();
+    return fields;
+}
+
+}  // namespace
+
+// Other files see only the declaration. `used` keeps the instantiation even if it is inlined here.
+template <typename Kind>
+[[gnu::used]] const KindType& kind_type() {
     static constexpr KindType type{
         .facts = Kind::kind,
-        .table = &protocol::table_of<Kind>,
-        .make = [] {
-            return AnyFields(new Kind, [](void* fields) { delete static_cast<Kind*>(fields); });
-        }};
+        .fields = &kind_fields<Kind>,
+        .make =
+            [] {
+                return AnyFields(new Kind, [](void* fields) { delete static_cast<Kind*>(fields); });
+            },
+        .sentence =
+            [](const void* fields) { return static_cast<const Kind*>(fields)->sentence(); }};
     return type;
 }
 
 namespace {
 
-// The one version in which kinds are encoded. Flexible: a field of a later build is a tagged one,
-// which this build skips.
-constexpr protocol::Version only_version{0};
-constexpr bool is_flexible = true;
-
-}  // namespace
-
 template <typename... Kinds>
-struct KindList {
-    static constexpr std::array numbers{Kinds::kind.number...};
-    static_assert(std::ranges::adjacent_find(numbers, std::ranges::greater_equal()) ==
-                      numbers.end(),
-                  "kinds are listed in order of their numbers, each used once");
-};
-
-using AllKinds = KindList<kinds::NodeStarted,
-                          kinds::NodeCrashed,
-                          kinds::NodeStopped,
-                          kinds::NodePaused,
-                          kinds::NodeResumed,
-                          kinds::ClockJumped,
-                          kinds::ConnectionOpened,
-                          kinds::ConnectionClosed,
-                          kinds::MessageSent,
-                          kinds::MessageDueMoved,
-                          kinds::MessageDelivered,
-                          kinds::MessageDropped,
-                          kinds::LinkChanged,
-                          kinds::RequestReceived,
-                          kinds::RequestAnswered,
-                          kinds::ClientNamed,
-                          kinds::LogOpened,
-                          kinds::RecoveryStarted,
-                          kinds::RecoveryCut,
-                          kinds::RecoveryFinished,
-                          kinds::BatchAppended,
-                          kinds::LogSynced,
-                          kinds::HighWatermarkMoved,
-                          kinds::LogStartMoved,
-                          kinds::LogTruncated,
-                          kinds::SegmentRolled,
-                          kinds::SegmentDeleted,
-                          kinds::LeaderChanged,
-                          kinds::PartitionDeleted,
-                          kinds::IsrChanged,
-                          kinds::SegmentsCompacted,
-                          kinds::TopicCreated,
-                          kinds::TopicDeleted,
-                          kinds::BrokerRegistered,
-                          kinds::MetadataCommitted,
-                          kinds::BrokerFenced,
-                          kinds::ReplicaPlaced,
-                          kinds::DirectoryFailed,
-                          kinds::DiskSynced,
-                          kinds::DiskFailed,
-                          kinds::DiskState,
-                          kinds::DiskCrashed,
-                          kinds::RecordProduced,
-                          kinds::ProduceAcked,
-                          kinds::ProduceFailed,
-                          kinds::RecordConsumed,
-                          kinds::ValueWritten,
-                          kinds::ValueRead,
-                          kinds::Said,
-                          kinds::FaultInjected,
-                          kinds::InvariantViolated,
-                          kinds::Expectation,
-                          kinds::Verdict,
-                          kinds::TimeReached,
-                          kinds::Asked,
-                          kinds::Revealed,
-                          kinds::Highlighted,
-                          kinds::PanesShown,
-                          kinds::Suggested,
-                          kinds::LogLine,
-                          kinds::QuorumRoleChanged,
-                          kinds::QuorumVoteAnswered,
-                          kinds::QuorumCommitted,
-                          kinds::QuorumVotersChanged,
-                          kinds::QuorumSnapshot,
-                          kinds::GroupChanged,
-                          kinds::GroupLoaded,
-                          kinds::MemberJoined,
-                          kinds::MemberAssigned,
-                          kinds::MemberRemoved,
-                          kinds::OffsetCommitted,
-                          kinds::CommitRefused,
-                          kinds::ShareLoaded,
-                          kinds::ShareChanged,
-                          kinds::PartitionsChanged,
-                          kinds::ReadingResumed,
-                          kinds::RecordProcessed,
-                          kinds::CommitAnswered,
-                          kinds::WorkReported,
-                          kinds::TransactionChanged,
-                          kinds::TransactionRefused,
-                          kinds::MarkerConfirmed,
-                          kinds::TransactionalBatch,
-                          kinds::MarkerAppended,
-                          kinds::LastStableOffsetMoved,
-                          kinds::OffsetPending,
-                          kinds::ZnodeChanged,
-                          kinds::ZnodeWriteRejected,
-                          kinds::SessionChanged,
-                          kinds::SessionRenewed,
-                          kinds::WatchChanged,
-                          kinds::WatchFired,
-                          kinds::SessionSeen,
-                          kinds::RoleClaimed,
-                          kinds::TokenChecked,
-                          kinds::ZnodeRead,
-                          kinds::LoggedIn,
-                          kinds::LoginRejected,
-                          kinds::AccessDenied,
-                          kinds::Overheard,
-                          kinds::Meddled,
-                          kinds::TlsFailed,
-                          kinds::SegmentCopied,
-                          kinds::RemoteSegmentDeleted,
-                          kinds::LocalStartMoved,
-                          kinds::RemoteRead,
-                          kinds::StartedFromStore>;
-
-template <typename... Kinds>
-auto types_of(KindList<Kinds...> /*list*/) {
-    return std::array{&kind_type<Kinds>...};
+void add_kinds(KindList<Kinds...> /*family*/, std::vector<const KindType*>& types) {
+    types.insert(types.end(), {&kind_type<Kinds>()...});
 }
 
-// Emits kind_type() for every kind, since its address is taken.
-template auto types_of(AllKinds);
-
-std::span<const KindType* const> all_kinds() {
-    static const std::vector<const KindType*> all = [] {
-        std::vector<const KindType*> types;
-        for (const auto type : types_of(AllKinds()))
-            types.push_back(&type());
-        return types;
-    }();
-    return all;
+template <typename... Families>
+std::vector<const KindType*> sorted_kinds(FamilyList<Families...> /*all*/) {
+    std::vector<const KindType*> types;
+    (add_kinds(Families(), types), ...);
+    const auto number_of = [](const KindType* type) { return type->facts.number; };
+    std::ranges::sort(types, {}, number_of);
+    const auto twice = std::ranges::adjacent_find(types, {}, number_of);
+    CHECK(twice == types.end(), "two kinds of events have the number {}", number_of(*twice));
+    return types;
 }
 
-namespace {
+template <typename... Kinds>
+auto described_kinds(KindList<Kinds...> /*family*/) {
+    return decltype(KindFamily::kinds){{&kind_type<Kinds>(), Kinds::about}...};
+}
 
-// Null when this build does not have the kind.
-const KindType* find(std::uint16_t number) {
-    static const std::vector<const KindType*> by_number = [] {
-        std::vector<const KindType*> table(all_kinds().back()->facts.number + 1U);
-        for (const KindType* type : all_kinds())
-            table[type->facts.number] = type;
-        return table;
-    }();
-    return number < by_number.size() ? by_number[number] : nullptr;
+template <typename... Families>
+std::vector<KindFamily> described_families(FamilyList<Families...> /*all*/) {
+    return {KindFamily{Families::title, Families::about, described_kinds(Families())}...};
 }
 
 // Readers add and subtract offsets, which must not overflow.
@@ -203,16 +150,44 @@ bool has_plausible_offsets(const protocol::FieldTable& table, const void* fields
     });
 }
 
-// Kinds have numbers, ids, booleans and strings.
-std::string text_of(const protocol::Type& type, const void* value) {
-    if (type.shape == protocol::Shape::text) return *static_cast<const std::string*>(value);
-    const std::int64_t number = protocol::load_number(type, value);
-    if (type.shape == protocol::Shape::boolean) return number != 0 ? "true" : "false";
-    CHECK(type.shape == protocol::Shape::number);
-    return std::to_string(number);
+Field field_at(const AnyKind& kind, std::size_t index) {
+    const protocol::Field& field = kind.type().table().fields[index];
+    const protocol::Shape shape = field.type->shape;
+    const void* const value = protocol::at(kind.fields(), field.at);
+    Field out{.name = std::string(field.name),
+              .sort = kind.type().fields().meanings[index].sort,
+              .is_text = shape == protocol::Shape::text};
+    if (out.is_text) {
+        out.value = *static_cast<const std::string*>(value);
+    } else if (shape == protocol::Shape::boolean) {
+        out.value = *static_cast<const bool*>(value) ? "true" : "false";
+    } else {
+        CHECK(shape == protocol::Shape::number);
+        out.value = std::to_string(protocol::load_number(*field.type, value));
+    }
+    return out;
 }
 
 }  // namespace
+
+std::span<const KindType* const> all_kinds() {
+    static const std::vector<const KindType*> all = sorted_kinds(AllFamilies());
+    return all;
+}
+
+const KindType* find_kind(std::uint16_t number) {
+    static const std::vector<const KindType*> by_number = [] {
+        std::vector<const KindType*> table(all_kinds().back()->facts.number + 1U);
+        for (const KindType* type : all_kinds())
+            table[type->facts.number] = type;
+        return table;
+    }();
+    return number < by_number.size() ? by_number[number] : nullptr;
+}
+
+std::vector<KindFamily> kind_families() {
+    return described_families(AllFamilies());
+}
 
 void* AnyKind::find_field(std::string_view name, const protocol::Type& type) {
     if (type_ == nullptr) return nullptr;
@@ -237,7 +212,7 @@ bool decode_fields(const KindType& type, const Bytes& bytes, void* fields) {
 }
 
 AnyKind decode_kind(std::uint16_t number, const Bytes& bytes) {
-    const KindType* const type = find(number);
+    const KindType* const type = find_kind(number);
     if (type == nullptr) return {};
     AnyKind kind(*type);
     if (!decode_fields(*type, bytes, kind.fields())) return {};
@@ -245,7 +220,7 @@ AnyKind decode_kind(std::uint16_t number, const Bytes& bytes) {
 }
 
 std::string kind_name(std::uint16_t number) {
-    const KindType* const type = find(number);
+    const KindType* const type = find_kind(number);
     return type == nullptr ? fmt::format("kind {}", number) : std::string(type->facts.name);
 }
 
@@ -256,15 +231,22 @@ std::optional<std::uint16_t> kind_number(std::string_view name) {
     return std::nullopt;
 }
 
+std::optional<Field> field_of(const AnyKind& kind, std::string_view name) {
+    const std::vector<protocol::Field>& fields = kind.type().table().fields;
+    const auto field = std::ranges::find(fields, name, &protocol::Field::name);
+    if (field == fields.end()) return std::nullopt;
+    return field_at(kind, static_cast<std::size_t>(field - fields.begin()));
+}
+
 std::vector<Field> fields_of(std::uint16_t number, const Bytes& bytes) {
     const AnyKind kind = decode_kind(number, bytes);
-    if (kind.empty()) return {{"bytes", to_hex(bytes.view()), true}};
+    if (kind.empty()) return {{"bytes", to_hex(bytes.view())}};
+    const std::vector<protocol::Field>& fields = kind.type().table().fields;
     std::vector<Field> out;
-    for (const protocol::Field& field : kind.type().table().fields) {
-        const void* const value = protocol::at(kind.fields(), field.at);
-        if (field.spec.is_tagged() && protocol::is_tag_default(field, value)) continue;
-        const bool is_text = field.type->shape == protocol::Shape::text;
-        out.push_back({std::string(field.name), text_of(*field.type, value), is_text});
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        const void* const value = protocol::at(kind.fields(), fields[i].at);
+        if (fields[i].spec.is_tagged() && protocol::is_tag_default(fields[i], value)) continue;
+        out.push_back(field_at(kind, i));
     }
     return out;
 }

@@ -1,15 +1,13 @@
 #pragma once
 
-// All event kinds, and AnyKind, which holds the fields of an event of any kind. To add a kind,
-// declare it in the header of its family and list it in kinds.cpp; its effect on snapshots is a
-// rule in core/timeline/fold/.
+// The catalogue of event kinds, and AnyKind, which holds the fields of an event of any kind.
+// kinds/kind.hpp shows how to declare a kind. Its effect on snapshots, if it has one, is a rule in
+// core/timeline/fold.
 
 #include "core/base/bytes.hpp"
 #include "core/protocol/codec/fields.hpp"
-#include "core/trace/kinds/broker.hpp"
 #include "core/trace/kinds/client.hpp"
 #include "core/trace/kinds/disk.hpp"
-#include "core/trace/kinds/log.hpp"
 #include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/network.hpp"
 #include "core/trace/kinds/node.hpp"
@@ -23,25 +21,65 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace glasslog::trace {
 
 using AnyFields = std::unique_ptr<void, void (*)(void*)>;
 
-// A description of a kind, so that code for all kinds is compiled only once.
-struct KindType {
-    KindFacts facts;
-    const protocol::FieldTable& (*table)();
-    AnyFields (*make)();  // with initial values
+// What the value of a field stands for. The last four are the types of kinds/field_types.hpp.
+enum class FieldSort : std::uint8_t {
+    number,
+    boolean,
+    text,
+    node,
+    offset,
+    word,
+    node_list,
+    offset_list,
+    partition_list
 };
 
-// Defined in kinds.cpp for every kind that is listed there.
+struct FieldMeaning {
+    FieldSort sort = FieldSort::number;
+    std::span<const char* const> words = {};  // the vocabulary of a word
+};
+
+struct KindFields {
+    protocol::FieldTable encoding;
+    std::vector<FieldMeaning> meanings;  // one for each of encoding.fields
+};
+
+// The declaration of a kind as data, so that code for all kinds is compiled only once.
+struct KindType {
+    KindFacts facts;
+    const KindFields& (*fields)();
+    AnyFields (*make)();  // with initial values
+    Sentence (*sentence)(const void* fields);
+
+    const protocol::FieldTable& table() const { return fields().encoding; }
+};
+
+// The linker misses this function if the kind is not in the KindList of its header.
 template <typename Kind>
 const KindType& kind_type();
 
-// In order of their numbers.
+// Returns the kinds in the order of their numbers.
 std::span<const KindType* const> all_kinds();
+
+// Returns null if this build does not have the kind.
+const KindType* find_kind(std::uint16_t number);
+
+// The kinds of one header, with their descriptions. Only the reference refers to these texts, so
+// that the linker leaves them out of the page.
+struct KindFamily {
+    std::string_view title;
+    std::string_view about;
+    std::vector<std::pair<const KindType*, std::string_view>> kinds;
+};
+
+std::vector<KindFamily> kind_families();
 
 // The fields of one event. Empty if this build does not have the kind, or cannot decode the
 // payload.
@@ -89,8 +127,10 @@ public:
         return static_cast<T*>(find_field(name, protocol::type_of<T>));
     }
 
-    // Must not be called if it is empty.
+    // This and sentence() must not be called if it is empty.
     const KindType& type() const { return *type_; }
+
+    Sentence sentence() const { return type_->sentence(fields_.get()); }
 
     void* fields() { return fields_.get(); }
 
@@ -142,8 +182,12 @@ std::optional<std::uint16_t> kind_number(std::string_view name);
 struct Field {
     std::string name;
     std::string value;
-    bool is_text = false;  // a string, quoted in JSON
+    FieldSort sort = FieldSort::text;
+    bool is_text = true;  // JSON needs quotes around it
 };
+
+// Returns the field with this name, also if it is tagged and has its default value.
+std::optional<Field> field_of(const AnyKind& kind, std::string_view name);
 
 // In declaration order; one field "bytes" in hex for an unknown kind and for unreadable bytes.
 std::vector<Field> fields_of(std::uint16_t number, const Bytes& bytes);

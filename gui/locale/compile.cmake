@@ -4,10 +4,13 @@
 # the rule for plurals is a C expression, so both are copied as they are.
 cmake_minimum_required(VERSION 3.25)
 
-# Adds the entry that was just read to `rows`, unless it is fuzzy or incomplete. No text of ours has a context.
+# Adds the entry that was just read to `rows`, unless it is fuzzy or incomplete.
 function(append_entry)
-    if(is_fuzzy OR DEFINED msgctxt OR "${msgid}" STREQUAL "")
+    if(is_fuzzy OR "${msgid}" STREQUAL "")
         return()
+    endif()
+    if(DEFINED msgctxt)
+        string(PREPEND msgid "${msgctxt}\\004")
     endif()
     if(NOT DEFINED msgid_plural AND NOT "${msgstr}" STREQUAL "")
         string(APPEND rows "    {\"${msgid}\", \"${msgstr}\"},\n")

@@ -13,7 +13,8 @@ readonly layout=(--sort-output --no-location --no-wrap)
 template() {
     find core sim gui cli -name '*.[ch]pp' -o -path 'gui/page/web/*.js' | sort |
         xgettext --files-from=- --output=- --from-code=UTF-8 --package-name=Glasslog "${layout[@]}" \
-            --add-comments=Translators: --keyword --keyword={tr,tr_,tr_later,tr_both,phrase,plural:1\,2} |
+            --add-comments=Translators: --keyword --keyword={tr,tr_,tr_later,tr_both,phrase} \
+            --keyword=plural:1,2 --keyword=in_context:1c,2 |
         sed '/^"POT-Creation-Date:/d'
 }
 

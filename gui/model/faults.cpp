@@ -37,7 +37,7 @@ std::string refusal(Needs needs, const trace::NodePicture& node, Translator tr) 
     const bool is_paused = node.state == NodeState::paused;
     const bool is_running = node.state == NodeState::up || is_paused;
     const bool is_server =
-        node.role == "broker" || node.role == "controller" || node.role == "zookeeper";
+        trace::is_server(node.role);
     if (needs == Needs::ended_node) return is_running ? tr("the node is running") : "";
     if (needs == Needs::paused_node) return is_paused ? "" : tr("the node is not paused");
     if (needs == Needs::running_server && !is_server) return tr("select a broker or a controller");
@@ -74,7 +74,7 @@ Expected<std::string, std::string> step_of(const Fault& fault,
     const trace::NodePicture* const other = named_node(now, ends->second);
     if (one == nullptr || other == nullptr) return Unexpected{tr("the node has not started yet")};
     const bool is_cut = std::ranges::any_of(*now.links, [&](const trace::LinkPicture& link) {
-        return link_id(link.from, link.to) == selected && link.state == "cut";
+        return link_id(link.from, link.to) == selected && link.state == trace::LinkState::cut;
     });
     if (is_cut) return Unexpected{tr("the link is already cut")};
     return fill(fault.step, one->name, other->name);
@@ -101,7 +101,7 @@ std::vector<std::string> setting_steps(const trace::Snapshot& now, const std::st
                  "unclean.leader.election.enable=false",
                  "flush.messages=1",
                  "retention.ms=5000"};
-    } else if (node != nullptr && node->role == "producer") {
+    } else if (node != nullptr && node->role == trace::NodeRole::producer) {
         name = node->name;
         steps = {"acks=0", "acks=1", "acks=all", "rate=10/s", "rate=500/s"};
     }

@@ -88,7 +88,7 @@ void Inspector::describe_node(NodeId id) {
     const trace::NodePicture& node = *found->second;
     const std::string state = state_text(node.state, tr_);
     out_.title =
-        (node.role == "zookeeper" ? tr_("ZooKeeper server") : tr_(node.role)) + " " + node.name;
+        (node.role == trace::NodeRole::zookeeper ? tr_("ZooKeeper server") : tr_(node.role)) + " " + node.name;
     out_.event = node.since_event;
     add(tr_("state"), state.empty() ? tr_("running") : state, node.since_event);
     if (node.is_fenced) add(tr_("controller"), tr_("fenced"));
@@ -106,7 +106,7 @@ void Inspector::describe_node(NodeId id) {
         const trace::Event& event = run_.events()[*at];
         const bool is_of_peer = event.node != id && sort != "record" && sort != "ciphertext";
         add(security_title(sort, tr_),
-            is_of_peer ? now_.node_name(event.node) + " " + security_sentence(event, tr_)
+            is_of_peer ? now_.node_name(event.node) + " " + sentence(event, now_, tr_)
                        : note.text,
             note.event);
     }

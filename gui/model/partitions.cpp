@@ -63,7 +63,7 @@ std::int64_t lag_of(const trace::Snapshot& now, const trace::GroupPicture& group
             queue.start + std::count_if(queue.records.lower_bound(queue.start),
                                         queue.records.end(),
                                         [](const auto& entry) {
-                                            return entry.second.state == "acknowledged" ||
+                                            return entry.second.state == trace::ShareState::acknowledged ||
                                                    entry.second.state == "archived";
                                         });
     }

@@ -1,7 +1,7 @@
 #include "gui/model/run.hpp"
 
 #include "core/trace/kinds/lesson.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "gui/model/text/loss.hpp"
 #include "gui/model/text/sentences.hpp"
@@ -173,7 +173,7 @@ void Run::add_mark(Mark mark) {
 // Every server reports an expiry; the snapshot has the first report.
 void Run::note_expiry(const trace::Event& event) {
     const auto change = trace::decode<kinds::SessionChanged>(event);
-    if (!change || change->change != "expired") return;
+    if (!change || change->change != trace::SessionChange::expired) return;
     const trace::Snapshot names = all();
     const trace::SessionPicture* const session = names.zookeeper->session(change->session);
     if (session == nullptr || session->event != event.id) return;
@@ -198,7 +198,7 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
         [&](const kinds::QuorumRoleChanged& k) {
             const bool is_about_logs =
                 head_.focus.empty() ? head_.has_narration : head_.focus != "quorum";
-            if (k.role != "leader" || is_about_logs) return;
+            if (k.role != trace::QuorumRole::leader || is_about_logs) return;
             mark(MarkKind::election,
                  tr_both("%1 is leader, epoch %2", names_[event.node], k.epoch));
         },
@@ -212,7 +212,7 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
             mark(MarkKind::election, tr_both("%1 leads %2", names_[event.node], name));
         },
         [&](const kinds::RoleClaimed& k) {
-            if (k.state == "won" && is_controller_path(k.path))
+            if (k.state == trace::ClaimState::won && trace::is_controller_path(k.path))
                 mark(MarkKind::election, tr_both("%1 is controller", names_[event.node]));
         },
         [&](const kinds::NodeCrashed&) {  // in other traces, the fault has a mark

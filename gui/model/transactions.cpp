@@ -1,7 +1,7 @@
 #include "gui/model/transactions.hpp"
 
 #include "core/protocol/errors.hpp"
-#include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "gui/model/run.hpp"
 #include "gui/model/text/sentences.hpp"
 
@@ -109,21 +109,20 @@ TransactionEffects transaction_effects(const Run& run, const trace::Snapshot& no
     return effects;
 }
 
-// In Portuguese these words agree with "transação", so they are not those for records.
+// In other languages these words agree with "transaction", so they differ from those for records.
 std::string outcome_word(trace::Outcome outcome, Translator tr) {
-    const Bilingual words[] = {{"open", "aberta"},
-                               {"committed", "commitada"},
-                               {"aborted", "abortada"}};
-    return tr(words[int(outcome)]);
+    if (outcome == trace::Outcome::open) return tr.in_context("transaction", "open");
+    return outcome == trace::Outcome::committed ? tr.in_context("transaction", "committed")
+                                                : tr.in_context("transaction", "aborted");
 }
 
-std::string transaction_state_text(const std::string& state, Translator tr) {
-    if (state == "Empty") return tr("no transaction yet");
-    if (state == "Ongoing") return outcome_word(trace::Outcome::open, tr);
-    if (state == "PrepareCommit") return tr("committing");
-    if (state == "PrepareAbort" || state == "PrepareEpochFence") return tr("aborting");
-    if (state == "CompleteCommit") return outcome_word(trace::Outcome::committed, tr);
-    return state == "CompleteAbort" ? outcome_word(trace::Outcome::aborted, tr) : state;
+std::string transaction_state_text(const trace::Word<trace::TransactionPhase>& state, Translator tr) {
+    if (state == trace::TransactionPhase::empty) return tr("no transaction yet");
+    if (state == trace::TransactionPhase::ongoing) return outcome_word(trace::Outcome::open, tr);
+    if (state == trace::TransactionPhase::prepare_commit) return tr("committing");
+    if (state == trace::TransactionPhase::prepare_abort || state == trace::TransactionPhase::prepare_epoch_fence) return tr("aborting");
+    if (state == trace::TransactionPhase::complete_commit) return outcome_word(trace::Outcome::committed, tr);
+    return state == trace::TransactionPhase::complete_abort ? outcome_word(trace::Outcome::aborted, tr) : state.text();
 }
 
 std::string marked_partitions_text(const trace::TransactionPicture& transaction) {

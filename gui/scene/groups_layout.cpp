@@ -29,7 +29,7 @@ constexpr double queued_width = 78;
 constexpr std::size_t shown_queues_max = 2;  // of one share group
 
 bool is_rebalancing(const GroupPicture& group) {
-    return !group.state.empty() && group.state != "Stable" && group.state != "Empty";
+    return !group.state.empty() && group.state != trace::GroupState::stable && group.state != trace::GroupState::empty;
 }
 
 // Draws one group into its box.
@@ -99,10 +99,10 @@ void GroupBox::draw_header(const std::string& name, std::int64_t lag) {
         at = add_text(at, limit, view_.tr("↻ rebalance"), Letters::strong(Color::quorum));
     std::vector<std::string> facts;
     if (!group_.state.empty()) {
-        facts.push_back(group_.state);
+        facts.push_back(group_.state.text());
     }
     if (!group_.state.empty() && group_.generation >= 0) {  // no API has that of a classic group
-        facts.push_back(group_.protocol == "classic" ? view_.tr("generation %1", group_.generation)
+        facts.push_back(group_.protocol == trace::GroupProtocol::classic ? view_.tr("generation %1", group_.generation)
                                                      : view_.tr("epoch %1", group_.generation));
     }
     facts.push_back(view_.tr("coordinator %1", view_.now.node_name(group_.coordinator)));
@@ -128,7 +128,7 @@ void GroupBox::draw_members() {
         draw_member(*members[drawn++], box);
     const Point rest(box.left(), box.center().y);
     const Letters letters = Letters::small(Color::secondary);
-    if (group_.state == "Empty" && members.empty())
+    if (group_.state == trace::GroupState::empty && members.empty())
         scene_.text_at(rest, view_.tr("no members"), letters);
     if (drawn < members.size())
         scene_.text_at(rest, view_.tr("+%1 more", members.size() - drawn), letters);
@@ -141,10 +141,10 @@ std::string GroupBox::partitions_text(const MemberPicture& member) const {
 }
 
 std::string GroupBox::count_text(const MemberPicture& member) const {
-    if (group_.protocol != "streams")
+    if (group_.protocol != trace::GroupProtocol::streams)
         return view_.tr(plural("%1 partition", "%1 partitions", member.partitions.size()));
     const auto standby = std::ranges::count_if(member.partitions, [](const std::string& task) {
-        return task.ends_with(" (standby)");
+        return task.ends_with(trace::standby_suffix);
     });
     return view_.tr("%1 active, %2 standby", std::ssize(member.partitions) - standby, standby);
 }
@@ -202,21 +202,21 @@ void draw_queued(
     Look look = Look::framed(Color::outline, 1, Color::paper, 4);
     Color color = Color::ink;
     std::string state = view.tr("available");
-    if (record.state == "acquired") {
+    if (record.state == trace::ShareState::acquired) {
         const std::int64_t tenths =
             std::max<std::int64_t>((record.lock_end - view.time).milliseconds() + 99, 0) / 100;
         look = Look::framed(Color::ink, 2, Color::owning, 4);
         state = record.member + ' ' +
                 (tenths < 100 ? view.tr("%1.%2 s", tenths / 10, tenths % 10)
                               : std::to_string(tenths / 10) + " s");
-    } else if (record.state == "acknowledged") {
+    } else if (record.state == trace::ShareState::acknowledged) {
         look.color = Color::consumed;
         state = view.tr("accepted");
-    } else if (record.state == "archived" || record.state == "archiving") {
+    } else if (record.state == trace::ShareState::archived || record.state == trace::ShareState::archiving) {
         color = Color::trouble;
         look = Look::framed(color, 1.6, Color::trouble_pale, 4);
         look.dash = Dash::dashed;
-        state = record.state == "archived" ? view.tr("archived") : view.tr("archiving");
+        state = record.state == trace::ShareState::archived ? view.tr("archived") : view.tr("archiving");
     }
     scene.rectangle(box, look);
     const Box line(box.left() + 2, box.top() + 2, box.width - 4, 18);

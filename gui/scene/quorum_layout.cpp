@@ -186,7 +186,7 @@ const NodePicture* QuorumLayout::leader() const {
     const NodePicture* found = nullptr;
     for (const NodeId id : voters_) {
         const NodePicture& one = node(id);
-        if (one.quorum.role != "leader" || is_down(one)) continue;
+        if (one.quorum.role != trace::QuorumRole::leader || is_down(one)) continue;
         if (found == nullptr || found->quorum.epoch < one.quorum.epoch) found = &one;
     }
     return found;
@@ -227,18 +227,18 @@ std::string QuorumLayout::role_text(const NodePicture& one) const {
     if (is_down(one)) return state_text(one.state, view_.tr);
     const QuorumPicture& quorum = one.quorum;
     const NodePicture* const first = leader();
-    const bool is_late = first != nullptr && first != &one && quorum.role == "leader";
-    const std::map<std::string_view, std::string> words{
-        {"leader", is_late ? view_.tr("former leader") : view_.tr("★ leader")},
-        {"follower", view_.tr("follows %1", name_of(quorum.leader))},
-        {"voted", view_.tr("has voted")},
-        {"unattached", view_.tr("no known leader")},
-        {"prospective", view_.tr("asks for pre-votes")},
-        {"candidate", view_.tr("asks for votes")},
-        {"resigned", view_.tr("resigned")},
-        {"observer", view_.tr("observer")}};
-    const auto found = words.find(quorum.role);
-    const std::string role = found == words.end() ? quorum.role : found->second;
+    const bool is_late = first != nullptr && first != &one && quorum.role == trace::QuorumRole::leader;
+    const std::map<std::optional<trace::QuorumRole>, std::string> words{
+        {trace::QuorumRole::leader, is_late ? view_.tr("former leader") : view_.tr("★ leader")},
+        {trace::QuorumRole::follower, view_.tr("follows %1", name_of(quorum.leader))},
+        {trace::QuorumRole::voted, view_.tr("has voted")},
+        {trace::QuorumRole::unattached, view_.tr("no known leader")},
+        {trace::QuorumRole::prospective, view_.tr("asks for pre-votes")},
+        {trace::QuorumRole::candidate, view_.tr("asks for votes")},
+        {trace::QuorumRole::resigned, view_.tr("resigned")},
+        {trace::QuorumRole::observer, view_.tr("observer")}};
+    const auto found = words.find(quorum.role.value());
+    const std::string role = found == words.end() ? quorum.role.text() : found->second;
     if (one.state == NodeState::paused) return state_text(one.state, view_.tr);
     return role;
 }
@@ -292,7 +292,7 @@ void QuorumLayout::draw_hexagon(const NodePicture& one, NodeId id, double middle
     const std::string scene_id = node_id(id);
     if (view_.selected == scene_id) scene_.polygon(hexagon(box.grown(5)), Look::solid(Color::halo));
     const bool is_first = &one == leader();
-    const bool asks = one.quorum.role == "candidate" || one.quorum.role == "prospective";
+    const bool asks = one.quorum.role == trace::QuorumRole::candidate || one.quorum.role == trace::QuorumRole::prospective;
     const bool votes = votes_now(id);
     const Color alive = votes ? Color::quorum : Color::outline;
     const Color line = is_down(one) ? Color::trouble : alive;
@@ -467,7 +467,7 @@ void QuorumLayout::draw_legend() {
 std::vector<NodeId> voters_of(const trace::Snapshot& all) {
     std::vector<NodeId> voters;
     for (const auto& [id, node] : *all.nodes) {
-        if (node->is_voter && node->role != "zookeeper") voters.push_back(id);
+        if (node->is_voter && node->role != trace::NodeRole::zookeeper) voters.push_back(id);
     }
     return voters;
 }

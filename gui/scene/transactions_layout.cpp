@@ -14,7 +14,8 @@ constexpr double transaction_height = 66;  // with the gap below
 constexpr std::size_t shown_transactions_max = 3;
 
 bool is_unfinished(const TransactionPicture& transaction) {
-    return transaction.state == "Ongoing" || transaction.state.starts_with("Prepare");
+    using Phase = trace::TransactionPhase;
+ return transaction.state.is_one_of(Phase::ongoing, Phase::prepare_commit, Phase::prepare_abort, Phase::prepare_epoch_fence);
 }
 
 // The last parts are left out until the rest fits; the inspector has them all.

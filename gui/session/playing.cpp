@@ -21,7 +21,7 @@ constexpr Duration frame_length_max = Duration::seconds(100);  // so that no pro
 constexpr std::int64_t speed_max = 10'000'000;
 constexpr std::size_t folded_events_max = 512;  // beyond it, a keyframe is nearer
 
-bool has_role(const trace::Snapshot& snapshot, NodeId id, std::string_view role) {
+bool has_role(const trace::Snapshot& snapshot, NodeId id, trace::NodeRole role) {
     const auto found = snapshot.nodes->find(id);
     return found != snapshot.nodes->end() && found->second->role == role;
 }
@@ -93,8 +93,8 @@ std::vector<trace::MessagePicture> Session::moving() const {
     if (focus.empty() || focus == "quorum") return slowed;
     // The messages of the controllers would draw attention away from the partition.
     std::erase_if(slowed, [this](const trace::MessagePicture& message) {
-        return has_role(now_, message.from, "controller") ||
-               has_role(now_, message.to, "controller");
+        return has_role(now_, message.from, trace::NodeRole::controller) ||
+               has_role(now_, message.to, trace::NodeRole::controller);
     });
     return slowed;
 }

@@ -82,7 +82,7 @@ std::string presented_pane(const Session& session) {
         }
         const auto found = session.now().nodes->find(*node);
         const bool is_broker =
-            found != session.now().nodes->end() && found->second->role == "broker";
+            found != session.now().nodes->end() && found->second->role == trace::NodeRole::broker;
         if (!is_broker && focus != "quorum") wanted = "map";
     }
     return shows_pane(session.run(), session.time(), wanted) ? wanted : "map";

@@ -1,9 +1,9 @@
 #include "sim/checkers/condition_evaluator.hpp"
 
 #include "core/timeline/snapshot/snapshot.hpp"
-#include "core/trace/kinds/compaction.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "sim/checkers/tiers.hpp"
 #include "sim/language/parser/step_parser.hpp"
@@ -478,7 +478,7 @@ bool ConditionEvaluator::holds_for_set(const Comparison& comparison,
     std::set<std::int64_t> isr;
     const auto partition = partitions_.find(std::get<Call>(comparison.left).argument);
     if (partition == partitions_.end()) return false;
-    for (const NodeId member : trace::parse_node_ids(partition->second.isr))
+    for (const NodeId member : partition->second.isr.items())
         isr.insert(member.value());
     return (isr == right) == (comparison.relation == Relation::equal);
 }

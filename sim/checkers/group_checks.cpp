@@ -65,7 +65,7 @@ void GroupChecks::see_change(NodeId node, const trace::kinds::PartitionsChanged&
     const bool is_active = change.change == "assigned";
     if (!is_active && change.change != "standby") return;
     const GroupRecord& group = conditions_.group_history().groups().at(change.group);
-    for (const std::string& name : trace::split_partitions(change.partitions)) {
+    for (const std::string& name : change.partitions.items()) {
         const auto second = is_active ? single_owner(group, change.member, name) : std::nullopt;
         note(property::single_owner, change.group, second);
         if (!group.is_streams) continue;

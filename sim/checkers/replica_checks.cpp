@@ -1,7 +1,7 @@
 #include "sim/checkers/replica_checks.hpp"
 
 #include "core/protocol/batch/record_batch.hpp"
-#include "core/trace/kinds/compaction.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/checkers/tiers.hpp"

@@ -5,7 +5,7 @@
 // of a compaction, and at the end. docs/explanation/trust.md.
 
 #include "core/trace/kinds.hpp"
-#include "core/trace/kinds/compaction.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/history/history.hpp"
 #include "sim/language/scenario.hpp"

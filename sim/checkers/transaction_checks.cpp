@@ -2,7 +2,7 @@
 
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/coordinator/transaction/machine/log_format.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "sim/properties/transactions.hpp"
 

@@ -17,7 +17,7 @@ OperatorProgram& ScenarioCluster::operator_client() {
         };
         NodeConfig config;
         config.name = "operator";
-        config.role = "admin";
+        config.role = trace::NodeRole::admin;
         world_.start(world_.add_node(config, program));
     }
     return dynamic_cast<OperatorProgram&>(*world_.program(*world_.find_node("operator")));

@@ -38,7 +38,7 @@ const metadata::Release& release_named(const std::string& name) {
                           : metadata::find_release(name));
 }
 
-NodeConfig node_config(const std::string& name, const std::string& role) {
+NodeConfig node_config(const std::string& name, trace::NodeRole role) {
     NodeConfig config;
     config.name = name;
     config.role = role;
@@ -95,7 +95,7 @@ void ScenarioCluster::add_server(const std::string& name) {
 
 void ScenarioCluster::add_zookeeper_server(const std::string& name) {
     names_.push_back(name);
-    NodeConfig config = node_config(name, "zookeeper");
+    NodeConfig config = node_config(name, trace::NodeRole::zookeeper);
     config.disk = scenario_.disk;
     world_.add_node(config, [this, name](std::vector<runtime::Runtime> reactors) {
         const auto ended = [this, name](bool has_started, const IoError& error) {
@@ -114,7 +114,7 @@ void ScenarioCluster::add_broker_node(const std::string& name,
                                       const broker::Properties& properties) {
     const bool is_controller = is_one_of(scenario_.controllers, name);
     const bool is_broker = is_one_of(scenario_.brokers, name) || !is_controller;
-    NodeConfig config = node_config(name, is_broker ? "broker" : "controller");
+    NodeConfig config = node_config(name, is_broker ? trace::NodeRole::broker : trace::NodeRole::controller);
     config.reactors = is_broker ? scenario_.reactors : 1;
     config.disk = scenario_.disk;
     auto parsed = broker::config_from(properties, name);
@@ -327,7 +327,7 @@ void ScenarioCluster::end_process(const std::string& name,
 }
 
 void ScenarioCluster::add_admin() {
-    world_.add_node(node_config("admin", "admin"), [this](std::vector<runtime::Runtime> reactors) {
+    world_.add_node(node_config("admin", trace::NodeRole::admin), [this](std::vector<runtime::Runtime> reactors) {
         return std::make_unique<AdminProgram>(security_.secured("admin", reactors.front()),
                                               client_config_,
                                               scenario_.topics,
@@ -341,16 +341,17 @@ void ScenarioCluster::add_admin() {
 
 void ScenarioCluster::add_load(const LoadSpec& load) {
     names_.push_back(load.client);
-    const char* const role = std::visit(overloaded{[](const ProduceLoad&) { return "producer"; },
-                                                   [](const ConsumeLoad&) { return "consumer"; },
-                                                   [](const MemberLoad&) { return "consumer"; },
-                                                   [](const WorkerLoad&) { return "consumer"; },
-                                                   [](const SourceLoad&) { return "connector"; },
-                                                   [](const JobLoad&) { return "job"; },
-                                                   [](const RegistryLoad&) { return "registry"; },
-                                                   [](const SessionLoad&) { return "client"; },
-                                                   [](const ResourceLoad&) { return "resource"; },
-                                                   [](const auto&) { return "admin"; }},
+    using trace::NodeRole;
+    const NodeRole role = std::visit(overloaded{[](const ProduceLoad&) { return NodeRole::producer; },
+                                                   [](const ConsumeLoad&) { return NodeRole::consumer; },
+                                                   [](const MemberLoad&) { return NodeRole::consumer; },
+                                                   [](const WorkerLoad&) { return NodeRole::consumer; },
+                                                   [](const SourceLoad&) { return NodeRole::connector; },
+                                                   [](const JobLoad&) { return NodeRole::job; },
+                                                   [](const RegistryLoad&) { return NodeRole::registry; },
+                                                   [](const SessionLoad&) { return NodeRole::client; },
+                                                   [](const ResourceLoad&) { return NodeRole::resource; },
+                                                   [](const auto&) { return NodeRole::admin; }},
                                         load.work);
     world_.add_node(node_config(load.client, role),
                     [this, &load](std::vector<runtime::Runtime> reactors) {
@@ -366,7 +367,7 @@ void ScenarioCluster::add_load(const LoadSpec& load) {
 }
 
 void ScenarioCluster::add_auditor() {
-    world_.add_node(node_config("auditor", "consumer"),
+    world_.add_node(node_config("auditor", trace::NodeRole::consumer),
                     [this](std::vector<runtime::Runtime> reactors) {
                         std::vector<TopicPartition> partitions;
                         for (const TopicSpec& topic : scenario_.topics) {

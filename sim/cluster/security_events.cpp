@@ -1,7 +1,7 @@
 // Counts and describes logins, denials and attacks; a part of ScenarioSecurity.
 
 #include "core/trace/kinds/security.hpp"
-#include "core/trace/kinds/wire.hpp"
+#include "core/trace/kinds/security.hpp"
 #include "sim/cluster/scenario_security.hpp"
 
 namespace glasslog::sim {
@@ -75,10 +75,10 @@ void ScenarioSecurity::see_wire(const trace::AnyKind& kind, NodeId node) {
     const std::string& name = world_.name_of(node);
     kind.match(
         [&](const kinds::Overheard& e) {
-            count("overheard-" + e.what + "s", e.connection);
-            note("overheard " + name + e.what,
+            count("overheard-" + e.what.text() + "s", e.connection);
+            note("overheard " + name + e.what.text(),
                  fmt::format("an eavesdropper reads from {} the {} {}", name, e.what, e.text),
-                 fmt::format("um espião lê de {} {} {}", name, in_portuguese.at(e.what), e.text));
+                 fmt::format("um espião lê de {} {} {}", name, in_portuguese.at(e.what.text()), e.text));
         },
         [&](const kinds::Meddled& e) {
             if (e.what == "record") count("forged", e.connection);

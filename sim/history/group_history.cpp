@@ -3,7 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/timeline/snapshot/group_picture.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 
 #include <algorithm>
 
@@ -24,7 +24,7 @@ void change_ownership(GroupRecord& group, NodeId node, const kinds::PartitionsCh
     ApplicationView& application = group.applications.at(node);
     application.member = change.member;
     if (change.change == "standby") application.standby.clear();
-    for (const std::string& name : trace::split_partitions(change.partitions)) {
+    for (const std::string& name : change.partitions.items()) {
         if (change.change == "assigned") {
             application.owned[name] = group.partitions[name].acknowledged;
         } else if (change.change == "standby") {
@@ -99,7 +99,7 @@ bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::MemberAssigned& e) {
             edit_view(node, e.group).members[e.member] = {e.generation,
-                                                          trace::split_partitions(e.partitions)};
+                                                          e.partitions.items()};
         },
         [&](const kinds::MemberRemoved& e) { edit_view(node, e.group).members.erase(e.member); },
         [&](const kinds::OffsetCommitted& e) {

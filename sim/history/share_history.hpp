@@ -7,7 +7,6 @@
 #include "core/coordinator/share/machine/progress.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/worker.hpp"
 #include "sim/specification/evidence.hpp"
 
 #include <functional>

@@ -4,7 +4,7 @@
 
 #include "core/client/records.hpp"
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/records.hpp"
+#include "core/trace/kinds/client.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <optional>

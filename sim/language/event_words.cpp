@@ -1,11 +1,11 @@
 #include "sim/language/event_words.hpp"
 
-#include "core/trace/kinds/compaction.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/partition.hpp"
+#include "core/trace/kinds/disk.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/tiered.hpp"
-#include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
 #include <algorithm>

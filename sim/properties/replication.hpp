@@ -7,7 +7,7 @@
 #include "core/metadata/image/image.hpp"
 #include "core/replication/partition/partition.hpp"
 #include "core/trace/kinds.hpp"
-#include "core/trace/kinds/compaction.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "sim/properties/replica_log.hpp"
 #include "sim/specification/evidence.hpp"
 #include "sim/world/network/topology.hpp"

@@ -6,7 +6,7 @@
 #include "core/client/cluster_view.hpp"
 #include "core/coordinator/transaction/machine/transaction.hpp"
 #include "core/log/batch_facts.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "sim/history/history.hpp"
 #include "sim/specification/evidence.hpp"
 

@@ -50,7 +50,7 @@ NodeId Testbed::add_client(const std::string& name, ClientFactory factory) {
         return no_node;
     }
     const NodeId node = world().add_node(
-        {.name = name, .role = "client"},
+        {.name = name, .role = trace::NodeRole::client},
         [this, factory = std::move(factory)](std::vector<runtime::Runtime> reactors) {
             return factory(reactors.front(), context_.cluster.client_config());
         });

@@ -99,10 +99,10 @@ private:
         steps_.push_back({time, verb, link.from, link.to});
     }
 
-    void see_start(const trace::Event& event, const std::string& role) {
+    void see_start(const trace::Event& event, const trace::Word<trace::NodeRole>& role) {
         const bool is_broker = role == "broker";
-        if (!is_broker && role != "controller" && role != "zookeeper") return;
-        const char letter = is_broker ? 'b' : role.front();
+        if (!trace::is_server(role)) return;
+        const char letter = is_broker ? 'b' : role.text().front();
         const auto [at, is_new] = servers_.try_emplace(event.node, Server{.name = {letter}});
         Server& server = at->second;
         // A process that is killed cannot report it.

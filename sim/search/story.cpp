@@ -3,7 +3,7 @@
 #include "core/protocol/api.hpp"
 #include "core/timeline/query/explanation.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/zookeeper/wire/types.hpp"
 #include "sim/search/happens_before.hpp"
 

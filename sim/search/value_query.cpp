@@ -55,7 +55,7 @@ std::string value_set_by(const trace::Event& event,
         [&](const kinds::LeaderChanged& e) {
             if (e.leader == event.node) set("leader", names.node_name(e.leader));
         },
-        [&](const kinds::IsrChanged& e) { set("isr", trace::parse_node_ids(e.isr).size()); });
+        [&](const kinds::IsrChanged& e) { set("isr", e.isr.items().size()); });
     return value;
 }
 

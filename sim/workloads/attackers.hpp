@@ -3,7 +3,7 @@
 // What an attacker can do with one message on a link. Both see only its bytes.
 
 #include "core/base/bytes.hpp"
-#include "core/trace/kinds/wire.hpp"
+#include "core/trace/kinds/security.hpp"
 
 #include <vector>
 

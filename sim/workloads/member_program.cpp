@@ -48,10 +48,10 @@ std::int16_t commit_error(const Expected<void, client::ClientError>& result) {
     return static_cast<std::int16_t>(result.error().code);
 }
 
-std::string partitions_text(const client::PartitionSet& partitions) {
-    std::string names;
-    for (const TopicPartition& partition : partitions)
-        names += (names.empty() ? "" : ",") + partition.text();
+trace::PartitionList partition_names(const client::PartitionSet& partitions) {
+    trace::PartitionList names;
+    for (const client::TopicPartition& partition : partitions)
+        names.add(partition.text());
     return names;
 }
 
@@ -70,22 +70,22 @@ client::RebalanceListener MemberProgram::listener() {
     client::RebalanceListener out;
     out.assigned = [this](const client::PartitionSet& partitions) {
         unread_.insert(partitions.begin(), partitions.end());
-        report_change("assigned", partitions);
+        report_change(trace::AssignmentChange::assigned, partitions);
     };
     out.revoked = [this](const client::PartitionSet& partitions) {
-        release("revoked", partitions);
+        release(trace::AssignmentChange::revoked, partitions);
     };
-    out.lost = [this](const client::PartitionSet& partitions) { release("lost", partitions); };
+    out.lost = [this](const client::PartitionSet& partitions) { release(trace::AssignmentChange::lost, partitions); };
     return out;
 }
 
-void MemberProgram::report_change(const char* change, const client::PartitionSet& partitions) {
-    const std::string names = partitions_text(partitions);
+void MemberProgram::report_change(trace::AssignmentChange change, const client::PartitionSet& partitions) {
+    const trace::PartitionList names = partition_names(partitions);
     trace::emit(runtime_.trace,
                 trace::kinds::PartitionsChanged{load_.group, consumer_.member_id(), change, names});
 }
 
-void MemberProgram::release(const char* change, const client::PartitionSet& partitions) {
+void MemberProgram::release(trace::AssignmentChange change, const client::PartitionSet& partitions) {
     for (const TopicPartition& partition : partitions)
         uncommitted_.erase(partition);
     report_change(change, partitions);

@@ -5,6 +5,7 @@
 
 #include "core/client/group/group_consumer.hpp"
 #include "sim/workloads/workload.hpp"
+#include "core/trace/kinds/group.hpp"
 
 #include <deque>
 #include <string>
@@ -16,7 +17,7 @@ client::GroupConfig member_config(const std::string& name, const MemberLoad& loa
 
 // As in the trace events of a member.
 std::int16_t commit_error(const Expected<void, client::ClientError>& result);
-std::string partitions_text(const client::PartitionSet& partitions);
+trace::PartitionList partition_names(const client::PartitionSet& partitions);
 
 class MemberProgram final : public LoadProgram {
 public:
@@ -34,8 +35,8 @@ public:
 
 private:
     client::RebalanceListener listener();
-    void report_change(const char* change, const client::PartitionSet& partitions);
-    void release(const char* change, const client::PartitionSet& partitions);
+    void report_change(trace::AssignmentChange change, const client::PartitionSet& partitions);
+    void release(trace::AssignmentChange change, const client::PartitionSet& partitions);
     void poll();
     void receive(const std::vector<client::ConsumedRecord>& records);
     void process_next();

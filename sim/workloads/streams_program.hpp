@@ -12,6 +12,7 @@
 #include "core/client/producer/producer.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/workloads/load_program.hpp"
+#include "core/trace/kinds/group.hpp"
 
 #include <deque>
 
@@ -51,7 +52,7 @@ private:
     void process_next();
     void write(const client::NewRecord& record);
     void commit();
-    void report(const char* change, const client::PartitionSet& partitions) const;
+    void report(trace::AssignmentChange change, const client::PartitionSet& partitions) const;
     void advance_later();
 
     runtime::Runtime runtime_;

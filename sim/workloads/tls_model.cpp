@@ -4,7 +4,7 @@
 #include "core/rpc/frame_buffer.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/wire.hpp"
+#include "core/trace/kinds/security.hpp"
 
 #include <algorithm>
 #include <vector>

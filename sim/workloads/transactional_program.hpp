@@ -4,6 +4,7 @@
 
 #include "core/client/transaction/processor.hpp"
 #include "sim/workloads/workload.hpp"
+#include "core/trace/kinds/group.hpp"
 
 #include <deque>
 #include <optional>
@@ -93,7 +94,7 @@ public:
 
 private:
     void open() override;
-    void report_change(const char* change, const client::PartitionSet& partitions);
+    void report_change(trace::AssignmentChange change, const client::PartitionSet& partitions);
     void poll();
     void process_next();
     void commit();

@@ -1,6 +1,6 @@
 #include "sim/workloads/worker_program.hpp"
 
-#include "core/trace/kinds/worker.hpp"
+#include "core/trace/kinds/group.hpp"
 #include "core/trace/log.hpp"
 #include "sim/language/server_properties.hpp"
 
@@ -73,7 +73,7 @@ void WorkerProgram::poll() {
                        }
                        unfinished_.assign(polled->begin(), polled->end());
                        for (const client::SharedRecord& shared : unfinished_)
-                           report(shared, "received");
+                           report(shared, trace::WorkStep::received);
                        renew();
                        work_on_next();
                    });
@@ -105,19 +105,19 @@ void WorkerProgram::acknowledge(const client::SharedRecord& shared) {
     const auto is_turn = [count = ++finished_count_](std::int64_t every) {
         return every > 0 && count % every == 0;
     };
-    std::pair outcome{AcknowledgeType::accept, "accepted"};
-    if (is_turn(load_.reject_every)) outcome = {AcknowledgeType::reject, "rejected"};
+    std::pair outcome{AcknowledgeType::accept, trace::WorkStep::accepted};
+    if (is_turn(load_.reject_every)) outcome = {AcknowledgeType::reject, trace::WorkStep::rejected};
     if (is_turn(load_.fail_every) || load_.poison == shared.record.offset.value())
-        outcome = {AcknowledgeType::release, "released"};
-    if (outcome.first == AcknowledgeType::accept) report(shared, "processed");
+        outcome = {AcknowledgeType::release, trace::WorkStep::released};
+    if (outcome.first == AcknowledgeType::accept) report(shared, trace::WorkStep::processed);
     consumer_.acknowledge(shared,
                           outcome.first,
                           [this, shared, what = outcome.second](const auto& result) {
-                              report(shared, result ? what : "unconfirmed");
+                              report(shared, result ? what : trace::WorkStep::unconfirmed);
                           });
 }
 
-void WorkerProgram::report(const client::SharedRecord& shared, const char* what) const {
+void WorkerProgram::report(const client::SharedRecord& shared, trace::WorkStep what) const {
     const auto& [topic, index] = shared.record.partition;
     trace::emit(runtime_.trace,
                 trace::kinds::WorkReported{load_.group,

@@ -6,6 +6,7 @@
 #include "core/client/share/share_consumer.hpp"
 #include "sim/history/share_history.hpp"
 #include "sim/workloads/load_program.hpp"
+#include "core/trace/kinds/group.hpp"
 
 namespace glasslog::sim {
 
@@ -27,7 +28,7 @@ private:
     void work_on_next();
     void renew();
     void acknowledge(const client::SharedRecord& shared);
-    void report(const client::SharedRecord& shared, const char* what) const;
+    void report(const client::SharedRecord& shared, trace::WorkStep what) const;
 
     runtime::Runtime runtime_;
     WorkerLoad load_;

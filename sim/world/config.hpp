@@ -5,6 +5,7 @@
 #include "core/base/random.hpp"
 #include "core/base/time.hpp"
 #include "sim/world/latency.hpp"
+#include "core/trace/kinds/node.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -58,7 +59,7 @@ struct ClockConfig {
 
 struct NodeConfig {
     std::string name;  // also its host name: "b1"
-    std::string role = "broker";
+    trace::NodeRole role = trace::NodeRole::broker;
     std::int32_t reactors = 1;
     DiskConfig disk;
     ClockConfig clock;

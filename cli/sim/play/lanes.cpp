@@ -3,7 +3,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/timeline/snapshot/snapshot.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
 #include <fmt/format.h>
@@ -109,7 +109,7 @@ void Lanes::see_roles(const trace::AnyKind& kind) {
         },
         [&](const kinds::IsrChanged& e) {
             std::string text = fmt::format("ISR {}-{}:", e.topic, e.partition);
-            for (const NodeId member : trace::parse_node_ids(e.isr)) {
+            for (const NodeId member : e.isr.items()) {
                 if (lane_of_.contains(member)) text += " " + options_.nodes[lane_of_.at(member)];
             }
             note_partition(e.topic, text, text);

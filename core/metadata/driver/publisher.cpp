@@ -1,7 +1,7 @@
 #include "core/metadata/driver/publisher.hpp"
 
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/metadata.hpp"
 
 #include <utility>
 

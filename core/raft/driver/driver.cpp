@@ -32,11 +32,11 @@ PeerTimeouts timeouts(const Timing& timing) {
     return {.request_timeout = timing.request_timeout, .retry_backoff = timing.retry_backoff};
 }
 
-std::string ids_of(const VoterSet& voters) {
-    std::string text;
+trace::NodeList ids_of(const VoterSet& voters) {
+    trace::NodeList ids;
     for (const Voter& voter : voters.all())
-        text += fmt::format("{}{}", text.empty() ? "" : ",", voter.voter_id);
-    return text;
+        ids.add(voter.voter_id);
+    return ids;
 }
 
 }  // namespace
@@ -334,7 +334,7 @@ void ReplicatedLog::Driver::take_snapshot(NewSnapshot snapshot, runtime::IoDone<
 
 void ReplicatedLog::Driver::trace_state() {
     const State& now = raft_->state();
-    const std::string_view role = role_name(now);
+    const trace::QuorumRole role = reported_role(now);
     // A leader resigns in the step that commits its own removal: trace the commit before the role.
     if (traced_.role == "leader") trace_commit();
     if (role != traced_.role || now.epoch != traced_.epoch || now.leader != traced_.leader ||
@@ -357,7 +357,7 @@ void ReplicatedLog::Driver::trace_state() {
                        trace::LogLevel::info,
                        "raft",
                        fmt::format("current voters: {} (kraft.version {})",
-                                   ids_of(voters.voters),
+                                   ids_of(voters.voters).text(),
                                    voters.kraft_version));
         }
         traced_.voters = voters;

@@ -174,7 +174,7 @@ private:
 
     // The last values written to the trace.
     struct Traced {
-        std::string role;
+        trace::Word<trace::QuorumRole> role;
         LeaderEpoch epoch{-1};
         NodeId leader = no_node;
         NodeId voted = no_node;

@@ -41,23 +41,28 @@ LeaderEpoch State::last_epoch() const {
     return snapshot ? snapshot->epoch : LeaderEpoch(0);
 }
 
-std::string_view role_name(const State& state) {
+trace::QuorumRole reported_role(const State& state) {
+    using trace::QuorumRole;
     switch (state.role) {
         case Role::unattached:
-            if (!state.is_voter()) return "observer";
-            return state.voted.id == no_node ? "unattached" : "voted";
+            if (!state.is_voter()) return QuorumRole::observer;
+            return state.voted.id == no_node ? QuorumRole::unattached : QuorumRole::voted;
         case Role::prospective:
-            return "prospective";
+            return QuorumRole::prospective;
         case Role::candidate:
-            return "candidate";
+            return QuorumRole::candidate;
         case Role::follower:
-            return state.is_voter() ? "follower" : "observer";
+            return state.is_voter() ? QuorumRole::follower : QuorumRole::observer;
         case Role::leader:
-            return "leader";
+            return QuorumRole::leader;
         case Role::resigned:
-            return "resigned";
+            return QuorumRole::resigned;
     }
     UNREACHABLE("role {}", static_cast<int>(state.role));
+}
+
+std::string_view role_name(const State& state) {
+    return trace::spelling(reported_role(state));
 }
 
 Raft::Raft(Options options, Opened opened) : options_(std::move(options)) {

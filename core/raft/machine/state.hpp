@@ -5,6 +5,7 @@
 #include "core/raft/messages.hpp"
 #include "core/raft/options.hpp"
 #include "core/raft/voter_changes.hpp"
+#include "core/trace/kinds/quorum.hpp"
 
 #include <cstdint>
 #include <string_view>
@@ -149,6 +150,7 @@ struct State {
 
 // The name of the role; "voted" for an unattached node that has voted in this epoch, "observer" for
 // an unattached node or follower that is not a voter.
+trace::QuorumRole reported_role(const State& state);
 std::string_view role_name(const State& state);
 
 }  // namespace glasslog::raft

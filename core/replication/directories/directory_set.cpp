@@ -1,7 +1,7 @@
 #include "core/replication/directories/directory_set.hpp"
 
 #include "core/base/check.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/disk.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>

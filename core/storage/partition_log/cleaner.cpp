@@ -4,7 +4,7 @@
 #include "core/log/elapsed.hpp"
 #include "core/storage/compaction/swap.hpp"
 #include "core/storage/partition_log/state.hpp"
-#include "core/trace/kinds/compaction.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -17,13 +17,11 @@ namespace glasslog::storage {
 namespace {
 
 // "0-3,7".
-std::string ranges_text(const CleanedSegment& cleaned) {
-    std::string text;
-    for (const auto& [first, last] : cleaned.removed) {
-        text += fmt::format("{}{}", text.empty() ? "" : ",", first);
-        if (last > first) text += fmt::format("-{}", last);
-    }
-    return text;
+trace::OffsetList removed_offsets(const CleanedSegment& cleaned) {
+    trace::OffsetList offsets;
+    for (const auto& [first, last] : cleaned.removed)
+        offsets.add({first, last});
+    return offsets;
 }
 
 }  // namespace
@@ -213,7 +211,7 @@ void PartitionLog::Cleaner::swap() {
                     .bytes_before = static_cast<std::int64_t>(cleaned.bytes_before),
                     .bytes_after = static_cast<std::int64_t>(cleaned.segment.size_bytes),
                     .removed_records = cleaned.removed_count,
-                    .removed = ranges_text(cleaned)});
+                    .removed = removed_offsets(cleaned)});
     pass_->runner.run(run_in_order(swap_operations(log_.directory_, cleaned.bases)),
                       [this](const Expected<void, IoError>& outcome) {
                           // Only recovery can complete the swap.

@@ -1,7 +1,7 @@
 // What clients have produced and consumed.
 
 #include "core/timeline/fold/rule.hpp"
-#include "core/trace/kinds/records.hpp"
+#include "core/trace/kinds/client.hpp"
 
 #include <algorithm>
 #include <array>

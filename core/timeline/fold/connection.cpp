@@ -24,7 +24,7 @@ NodeId external_client(const Step& step, const std::string& name) {
     NodePicture& picture = step.snapshot.nodes.edit()[next].edit();
     picture.id = next;
     picture.name = is_last ? "other clients" : name;
-    picture.role = "client";
+    picture.role = NodeRole::client;
     return next;
 }
 
@@ -34,11 +34,11 @@ void infer_role(const Step& step, NodeId client, std::int16_t api_key) {
     if (client >= no_node || found == step.snapshot.nodes->end()) return;
     constexpr std::int16_t produce = 0;
     constexpr std::int16_t fetch = 1;
-    const std::string& role = found->second->role;
-    const bool is_producer = api_key == produce && role != "producer";
-    const bool is_consumer = api_key == fetch && role == "client";
+    const Word<NodeRole>& role = found->second->role;
+    const bool is_producer = api_key == produce && role != NodeRole::producer;
+    const bool is_consumer = api_key == fetch && role == NodeRole::client;
     if (!is_producer && !is_consumer) return;
-    step.snapshot.nodes.edit()[client].edit().role = is_producer ? "producer" : "consumer";
+    step.snapshot.nodes.edit()[client].edit().role = is_producer ? NodeRole::producer : NodeRole::consumer;
 }
 
 // Each end reports the connection, and may know only its own node (merge.hpp).

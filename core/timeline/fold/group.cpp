@@ -3,7 +3,7 @@
 #include "core/trace/kinds/group.hpp"
 
 #include "core/timeline/fold/rule.hpp"
-#include "core/trace/kinds/worker.hpp"
+#include "core/trace/kinds/group.hpp"
 
 #include <algorithm>
 #include <array>
@@ -53,7 +53,7 @@ void group_changed(const Step& step, const kinds::GroupChanged& k) {
     group->protocol = k.protocol;
     group->state = k.state;
     group->generation = k.generation;
-    if (k.state == "Dead") step.snapshot.groups.edit().erase(k.group);
+    if (k.state == GroupState::dead) step.snapshot.groups.edit().erase(k.group);
 }
 
 void member_joined(const Step& step, const kinds::MemberJoined& k) {
@@ -64,7 +64,7 @@ void member_joined(const Step& step, const kinds::MemberJoined& k) {
 void member_assigned(const Step& step, const kinds::MemberAssigned& k) {
     GroupPicture* const group = coordinated_group(step, k.group);
     if (group == nullptr) return;
-    const MemberPicture member{client_of_member(*group, k.member), split_partitions(k.partitions)};
+    const MemberPicture member{client_of_member(*group, k.member), k.partitions.items()};
     group->members[k.member] = member;
 }
 
@@ -122,8 +122,8 @@ std::int64_t skipped_count(const Snapshot& snapshot,
 // The new owner begins at the committed offset, also if that is beyond the processed records.
 void partitions_changed(const Step& step, const kinds::PartitionsChanged& k) {
     GroupPicture* const group = pictured_group(step, k.group);
-    if (group == nullptr || k.change != "assigned") return;
-    for (const std::string& partition : split_partitions(k.partitions)) {
+    if (group == nullptr || k.change != AssignmentChange::assigned) return;
+    for (const std::string& partition : k.partitions.items()) {
         const auto committed = group->committed.find(partition);
         Offset& upto = group->processing.upto[partition];
         if (committed == group->committed.end() || committed->second <= upto) continue;
@@ -179,7 +179,7 @@ void share_changed(const Step& step, const kinds::ShareChanged& k) {
 }
 
 void work_reported(const Step& step, const kinds::WorkReported& k) {
-    GroupPicture* const group = k.what == "processed" ? pictured_group(step, k.group) : nullptr;
+    GroupPicture* const group = k.what == WorkStep::processed ? pictured_group(step, k.group) : nullptr;
     if (group != nullptr) ++group->processing.count;
 }
 

@@ -68,7 +68,7 @@ void link_changed(const Step& step, const kinds::LinkChanged& k) {
     auto& links = step.snapshot.links.edit();
     std::erase_if(links,
                   [&](const LinkPicture& link) { return link.from == k.from && link.to == k.to; });
-    if (k.state != "up") links.push_back({k.from, k.to, k.state, step.event.id});
+    if (k.state != LinkState::up) links.push_back({k.from, k.to, k.state, step.event.id});
 }
 
 }  // namespace

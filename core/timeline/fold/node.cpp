@@ -1,7 +1,7 @@
 // Nodes: start, stop and crash, their disks, the metadata that they have applied.
 
 #include "core/timeline/fold/rule.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/metadata.hpp"
 
 #include <array>
 #include <vector>
@@ -50,7 +50,7 @@ void node_started(const Step& step, const kinds::NodeStarted& k) {
 }
 
 void node_crashed(const Step& step, const kinds::NodeCrashed& k) {
-    const bool is_power = k.how == "power";
+    const bool is_power = k.how == CrashSort::power;
     step.enter(is_power ? NodeState::lost_power : NodeState::crashed).quorum = {};
     close_logs(step, is_power ? LogState::uncertain : LogState::closed);
     close_external_connections(step);

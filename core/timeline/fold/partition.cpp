@@ -1,13 +1,12 @@
 // The log of one partition on one node: appends, high watermark, syncs, recovery, truncation.
 
 #include "core/timeline/fold/rule.hpp"
-#include "core/trace/kinds/compaction.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/partition.hpp"
+#include "core/trace/kinds/disk.hpp"
 #include "core/trace/kinds/tiered.hpp"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace glasslog::trace {
 namespace {
@@ -177,13 +176,8 @@ void segment_deleted(const Step& step, const kinds::SegmentDeleted& k) {
 void segments_compacted(const Step& step, const kinds::SegmentsCompacted& k) {
     ReplicaPicture& log = replica(step, k);
     log.segments = std::max(1, log.segments - std::max(k.segments, 1) + 1);
-    for (const std::string& range : split_partitions(k.removed)) {
-        const char* const end = range.data() + range.size();
-        std::int64_t base = -1;
-        const char* const dash = std::from_chars(range.data(), end, base).ptr;
-        std::int64_t last = base;
-        if (dash != end) std::from_chars(dash + 1, end, last);
-        if (base >= 0 && Offset(last) < log.log_end) add_gap(log, {Offset(base), Offset(last)});
+    for (const auto [base, last] : k.removed.items()) {
+        if (last < log.log_end) add_gap(log, {base, last});
     }
 }
 
@@ -195,7 +189,7 @@ void leader_changed(const Step& step, const kinds::LeaderChanged& k) {
 
 void isr_changed(const Step& step, const kinds::IsrChanged& k) {
     ReplicaPicture& log = replica(step, k);
-    log.isr = parse_node_ids(k.isr);
+    log.isr = k.isr.items();
     log.isr_epoch = k.leader_epoch;
 }
 

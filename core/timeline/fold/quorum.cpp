@@ -19,8 +19,8 @@ void role_changed(const Step& step, const kinds::QuorumRoleChanged& k) {
     quorum.leader = k.leader;
     quorum.voted = k.voted;
     quorum.event = step.event.id;
-    if (k.role != "observer") node.is_voter = true;
-    if (k.role == "leader" && node.role == "zookeeper") note_for_zookeeper(step);
+    if (k.role != QuorumRole::observer) node.is_voter = true;
+    if (k.role == QuorumRole::leader && node.role == NodeRole::zookeeper) note_for_zookeeper(step);
     ReplicaPicture& log = metadata_log(step);
     log.leader = k.leader;
     log.leader_epoch = k.epoch;
@@ -45,7 +45,7 @@ void committed(const Step& step, const kinds::QuorumCommitted& k) {
 
 void voters_changed(const Step& step, const kinds::QuorumVotersChanged& k) {
     NodePicture& node = step.node();
-    node.voters = k.voters;
+    node.voters = k.voters.items();
     node.voters_offset = k.offset;
 }
 

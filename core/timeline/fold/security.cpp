@@ -3,7 +3,7 @@
 #include "core/trace/kinds/security.hpp"
 
 #include "core/timeline/fold/rule.hpp"
-#include "core/trace/kinds/wire.hpp"
+#include "core/trace/kinds/security.hpp"
 
 #include <algorithm>
 #include <array>
@@ -37,11 +37,11 @@ void access_denied(const Step& step, const kinds::AccessDenied& k) {
 }
 
 void overheard(const Step& step, const kinds::Overheard& k) {
-    note_security(step, k.connection, k.what, k.text);
+    note_security(step, k.connection, k.what.text(), k.text);
 }
 
 void meddled(const Step& step, const kinds::Meddled& k) {
-    if (k.what == "record") note_security(step, k.connection, "forged", k.after);
+    if (k.what == MessagePart::record) note_security(step, k.connection, "forged", k.after);
 }
 
 void tls_failed(const Step& step, const kinds::TlsFailed& k) {

@@ -1,8 +1,8 @@
 // Transactions: their batches and markers in the logs, and their state at the coordinator.
 
 #include "core/timeline/fold/rule.hpp"
-#include "core/trace/kinds/markers.hpp"
-#include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/kinds/transaction.hpp"
+#include "core/trace/kinds/transaction.hpp"
 
 #include <algorithm>
 #include <array>
@@ -30,7 +30,7 @@ void marker_appended(const Step& step, const kinds::MarkerAppended& k) {
     add_transactional(log, {.base = k.offset, .last = k.offset, .producer_id = k.producer_id});
     for (TransactionalPicture& batch : log.transactional) {
         if (batch.producer_id != k.producer_id || batch.outcome != Outcome::open) continue;
-        batch.outcome = k.result == "commit" ? Outcome::committed : Outcome::aborted;
+        batch.outcome = k.result == MarkerResult::commit ? Outcome::committed : Outcome::aborted;
         batch.marker = k.offset;
     }
 }
@@ -47,17 +47,17 @@ void transaction_changed(const Step& step, const kinds::TransactionChanged& k) {
     if (all.size() >= pictured_transactions_max && !all.contains(k.transactional_id)) return;
     TransactionPicture& picture = all[k.transactional_id].edit();
     const NodeId node = step.event.node;
-    if (picture.former_coordinators.contains(node) && k.reason != "loaded") return;
+    if (picture.former_coordinators.contains(node) && k.reason != k.loaded) return;
     if (picture.coordinator != no_node) picture.former_coordinators.insert(picture.coordinator);
     picture.former_coordinators.erase(node);
     picture.coordinator = node;
     picture.producer_id = k.producer_id;
     picture.producer_epoch = k.producer_epoch;
     picture.state = k.state;
-    picture.partitions = split_partitions(k.partitions);
+    picture.partitions = k.partitions.items();
     picture.marked.clear();
     picture.event = step.event.id;
-    if (k.state == "Dead") all.erase(k.transactional_id);
+    if (k.state == TransactionPhase::dead) all.erase(k.transactional_id);
 }
 
 // Null unless the node of the event is the coordinator of this id.

@@ -56,7 +56,7 @@ void put_znode(const Step& step, const kinds::ZnodeChanged& k, ZnodePicture& zno
         znode.version = k.version;
         znode.owner = k.owner;
         znode.event = step.event.id;
-        if (k.change != "found") znode.changed = step.event.time;
+        if (k.change != ZnodeChange::found) znode.changed = step.event.time;
         return;
     }
     const auto [entry, is_new] = znode.children.try_emplace(std::string(names.front()));
@@ -94,7 +94,7 @@ bool is_first_report(const Step& step, std::int64_t zxid) {
 void add_change_to_history(const Step& step) {
     std::deque<Event>& history = step.snapshot.zookeeper.edit().history.edit();
     const auto last = history.empty() ? std::nullopt : decode<kinds::ZnodeChanged>(history.back());
-    if (last && last->change == "changed") history.pop_back();
+    if (last && last->change == ZnodeChange::changed) history.pop_back();
     add_to_history(step);
 }
 
@@ -104,10 +104,10 @@ void znode_changed(const Step& step, const kinds::ZnodeChanged& k) {
     const std::vector<std::string_view> names = split_path(k.path);
     if (names.empty() || names.size() > pictured_depth_max) return;
     const ZnodePicture* const before = picture.root->find(k.path);
-    if (k.change != "deleted") {
+    if (k.change != ZnodeChange::deleted) {
         if (before == nullptr && picture.root->descendant_count >= pictured_znodes_max) return;
         std::erase_if(picture.deleted.edit(), [&](const auto& old) { return old.path == k.path; });
-        if (k.change == "changed" && k.owner == 0) add_change_to_history(step);
+        if (k.change == ZnodeChange::changed && k.owner == 0) add_change_to_history(step);
         return put_znode(step, k, picture.root.edit(), names);
     }
     if (before == nullptr) return;
@@ -145,7 +145,7 @@ void session_changed(const Step& step, const kinds::SessionChanged& k) {
     if (k.zxid < picture.newest.zxid) return;
     picture.newest = std::max(picture.newest, {k.zxid, 0});
     SessionPicture* const session = edit_session(picture, k.session);
-    if (session == nullptr || (session->has_ended() && k.change != "found")) return;
+    if (session == nullptr || (session->has_ended() && k.change != SessionChange::found)) return;
     if (session->zxid == k.zxid && session->change == k.change && session->server == k.server)
         return;
     session->change = k.change;
@@ -154,9 +154,9 @@ void session_changed(const Step& step, const kinds::SessionChanged& k) {
     session->since = step.event.time;
     session->event = step.event.id;
     if (k.timeout_ms > 0) session->timeout = Duration::milliseconds(k.timeout_ms);
-    if (k.change == "opened" && !session->expires)
+    if (k.change == SessionChange::opened && !session->expires)
         session->expires = step.event.time + session->timeout;
-    if (k.change == "expired") add_to_history(step);
+    if (k.change == SessionChange::expired) add_to_history(step);
     if (session->has_ended()) note_end_of_session(picture, k.session);
 }
 
@@ -180,12 +180,12 @@ void lose_notifications(ZookeeperPicture& picture, std::int64_t session) {
 void session_seen(const Step& step, const kinds::SessionSeen& k) {
     if (k.session == 0) return;  // before the first connection
     ZookeeperPicture& picture = step.snapshot.zookeeper.edit();
-    if (k.state != "connected" && picture.session(k.session) == nullptr) return;
+    if (k.state != SeenState::connected && picture.session(k.session) == nullptr) return;
     SessionPicture* const session = edit_session(picture, k.session);
     if (session == nullptr) return;
     session->client = step.event.node;
     session->seen = k.state;
-    if (k.state != "connected") return lose_notifications(picture, k.session);
+    if (k.state != SeenState::connected) return lose_notifications(picture, k.session);
     picture.session_of.edit()[step.event.node] = k.session;
 }
 
@@ -201,7 +201,7 @@ void watch_changed(const Step& step, const kinds::WatchChanged& k) {
 void watch_fired(const Step& step, const kinds::WatchFired& k) {
     // A server can still have a connection that its client has given up.
     const SessionPicture* const session = step.snapshot.zookeeper->session(k.session);
-    const bool is_away = session != nullptr && session->seen == "connecting";
+    const bool is_away = session != nullptr && session->seen == SeenState::connecting;
     const Delivery fired = is_away ? Delivery::lost : Delivery::sent;
     auto& notifications = step.snapshot.zookeeper.edit().notifications;
     for (NotificationPicture& one : notifications.edit() | std::views::reverse) {
@@ -225,7 +225,7 @@ void role_claimed(const Step& step, const kinds::RoleClaimed& k) {
     const auto found = picture.session_of->find(step.event.node);
     const std::int64_t session = found == picture.session_of->end() ? 0 : found->second;
     picture.claims.edit()[key] = {k.state, k.token, session, step.event.id};
-    if (k.state != "trying" && k.state != "found") add_to_history(step);
+    if (k.state != ClaimState::trying && k.state != ClaimState::found) add_to_history(step);
 }
 
 // Null if the node is new and there is no room.
@@ -251,7 +251,7 @@ void token_checked(const Step& step, const kinds::TokenChecked& k) {
 
 void note_for_zookeeper(const Step& step) {
     const bool is_client = step.snapshot.zookeeper->session_of->contains(step.event.node);
-    if (is_client || step.node().role == "zookeeper") add_to_history(step);
+    if (is_client || step.node().role == NodeRole::zookeeper) add_to_history(step);
 }
 
 void end_zookeeper_process(const Step& step) {
@@ -266,7 +266,7 @@ void end_zookeeper_process(const Step& step) {
     std::erase_if(picture.claims.edit(), [&](const auto& one) { return one.first.first == node; });
     for (auto& [id, session] : picture.sessions.edit()) {
         if (session.client != node) continue;
-        session.seen.clear();
+        session.seen = {};
         lose_notifications(picture, id);
     }
 }

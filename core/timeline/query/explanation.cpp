@@ -3,7 +3,7 @@
 #include "core/timeline/query/event_index.hpp"
 #include "core/timeline/query/why.hpp"
 #include "core/timeline/snapshot/zookeeper_picture.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
@@ -148,7 +148,7 @@ private:
     std::set<NodeId> admins_;  // they stop when they are done
     std::map<ReplicaKey, Offset> log_ends_;
     std::map<PartitionName, NodeId> leaders_;
-    std::map<PartitionName, std::string> isrs_;
+    std::map<PartitionName, NodeList> isrs_;
 };
 
 void Chronicle::see_fault(const std::string& text) {
@@ -171,10 +171,10 @@ void Chronicle::see_fault(const std::string& text) {
 void Chronicle::see_node(const AnyKind& kind) {
     kind.match(
         [&](const kinds::NodeCrashed& k) {
-            note(k.how == "power" ? "lost power" : "crashed", Incident::Sort::fault);
+            note(k.how == CrashSort::power ? "lost power" : "crashed", Incident::Sort::fault);
         },
         [&](const kinds::NodeStarted& k) {
-            if (k.role == "admin") admins_.insert(node_);
+            if (k.role == NodeRole::admin) admins_.insert(node_);
             if (!started_.insert(node_).second) note("started again");
         },
         [&](const kinds::NodeStopped&) {
@@ -185,7 +185,7 @@ void Chronicle::see_node(const AnyKind& kind) {
             note(fmt::format("could not {} {}: {}", k.operation, k.path, k.error));
         },
         [&](const kinds::QuorumRoleChanged& k) {
-            if (subject_.is_cluster() && k.role == "leader")
+            if (subject_.is_cluster() && k.role == QuorumRole::leader)
                 note(fmt::format("became the leader of the quorum in epoch {}", k.epoch));
         });
 }
@@ -205,7 +205,7 @@ void Chronicle::see_disk(const kinds::DiskCrashed& file) {
 // Of the reports of all servers, only the first.
 void Chronicle::see_session(const kinds::SessionChanged& change) {
     const SessionPicture* const session = names_.zookeeper->session(change.session);
-    if (change.change != "expired" || session == nullptr || session->event != incident_.id) return;
+    if (change.change != SessionChange::expired || session == nullptr || session->event != incident_.id) return;
     if (!subject_.has(session->client)) return;
     incident_.sentence =
         session->client == no_node
@@ -216,8 +216,8 @@ void Chronicle::see_session(const kinds::SessionChanged& change) {
 void Chronicle::see_role(const AnyKind& kind) {
     kind.match(
         [&](const kinds::RoleClaimed& k) {
-            if (k.state == "won") note(fmt::format("won {} with the token {}", k.path, k.token));
-            if (k.state == "resigned") note(fmt::format("gave up {}", k.path));
+            if (k.state == ClaimState::won) note(fmt::format("won {} with the token {}", k.path, k.token));
+            if (k.state == ClaimState::resigned) note(fmt::format("gave up {}", k.path));
         },
         [&](const kinds::TokenChecked& k) {
             if (k.token >= k.newest_token) return;
@@ -277,10 +277,10 @@ void Chronicle::see_log(const PartitionName& partition, const AnyKind& kind) {
                              end));
         },
         [&](const kinds::IsrChanged& k) {
-            std::string& isr = isrs_.try_emplace(partition, k.isr).first->second;
+            NodeList& isr = isrs_.try_emplace(partition, k.isr).first->second;
             if (std::exchange(isr, k.isr) == k.isr) return;
             std::vector<std::string> members;
-            for (const NodeId member : parse_node_ids(k.isr))
+            for (const NodeId member : k.isr.items())
                 members.push_back(names_.node_name(member));
             note(fmt::format("led {} with {} in sync", partition.text(), fmt::join(members, ", ")));
         });
@@ -320,8 +320,8 @@ std::vector<Incident> most_relevant(const std::vector<Incident>& all) {
 
 // Whether the event is the result of a check, or typically follows a timeout or a restart.
 bool is_symptom(const AnyKind& kind) {
-    if (const auto* k = kind.as<kinds::SessionChanged>()) return k->change == "expired";
-    if (const auto* k = kind.as<kinds::ZnodeChanged>()) return k->change == "deleted" && k->by == 0;
+    if (const auto* k = kind.as<kinds::SessionChanged>()) return k->change == SessionChange::expired;
+    if (const auto* k = kind.as<kinds::ZnodeChanged>()) return k->change == ZnodeChange::deleted && k->by == 0;
     if (const auto* k = kind.as<kinds::TokenChecked>()) return k->token < k->newest_token;
     return kind.is<kinds::InvariantViolated>() || kind.is<kinds::Expectation>() ||
            kind.is<kinds::Verdict>() || kind.is<kinds::RecoveryCut>() ||

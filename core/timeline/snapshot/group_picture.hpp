@@ -5,6 +5,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/trace/kinds/group.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -60,7 +61,7 @@ struct ProcessingPicture {
 
 // A record in a share group. state: as in share_changed. member, lock_end: of an acquired one.
 struct QueuedPicture {
-    std::string state;
+    Word<ShareState> state;
     std::int16_t deliveries = 0;
     std::string member;
     Instant lock_end;
@@ -87,8 +88,8 @@ struct QueuePicture {
 struct GroupPicture {
     NodeId coordinator = no_node;
     std::set<NodeId> former_coordinators;
-    std::string protocol;
-    std::string state;
+    Word<GroupProtocol> protocol;
+    Word<GroupState> state;
     std::int32_t generation = 0;
     std::map<std::string, MemberPicture> members;  // by member id
     std::deque<RemovalPicture> removed;
@@ -99,8 +100,5 @@ struct GroupPicture {
 
     friend bool operator==(const GroupPicture&, const GroupPicture&) = default;
 };
-
-// Splits the `partitions` of an event: "orders-0,orders-1".
-std::vector<std::string> split_partitions(std::string_view text);
 
 }  // namespace glasslog::trace

@@ -4,6 +4,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/trace/event.hpp"
+#include "core/trace/kinds/transaction.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -84,7 +85,7 @@ struct TransactionPicture {
     std::set<NodeId> former_coordinators;
     ProducerId producer_id;
     ProducerEpoch producer_epoch;
-    std::string state;
+    Word<TransactionPhase> state;
     std::vector<std::string> partitions;        // "orders-0"
     std::set<std::string> marked;               // those of them that have their marker
     std::optional<RejectionPicture> rejection;  // the last one

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 #include <tuple>
 
@@ -33,36 +32,15 @@ const char* name(NodeState state) {
 const char* name(LogState state) {
     switch (state) {
         case LogState::open:
-            return "open";
+            return tr_later("open");
         case LogState::recovering:
-            return "recovering";
+            return tr_later("recovering");
         case LogState::closed:
-            return "closed";
+            return tr_later("closed");
         case LogState::uncertain:
             return "uncertain";
     }
     UNREACHABLE();
-}
-
-std::vector<NodeId> parse_node_ids(std::string_view text) {
-    std::vector<NodeId> ids;
-    while (!text.empty()) {
-        std::int32_t id = 0;
-        const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
-        if (error != std::errc()) break;
-        ids.emplace_back(id);
-        text.remove_prefix(std::min(text.size(), std::size_t(end - text.data()) + 1));
-    }
-    return ids;
-}
-
-std::vector<std::string> split_partitions(std::string_view text) {
-    std::vector<std::string> names;
-    while (!text.empty()) {
-        names.emplace_back(text.substr(0, text.find(',')));
-        text.remove_prefix(std::min(text.size(), names.back().size() + 1));
-    }
-    return names;
 }
 
 std::string PartitionName::text() const {
@@ -110,14 +88,14 @@ std::map<PartitionName, std::vector<const ReplicaPicture*>> Snapshot::replicas_b
 std::vector<NodeId> Snapshot::voters() const {
     const NodePicture* best = nullptr;
     const auto rank = [](const NodePicture& node) {
-        const bool leads = node.quorum.role == "leader";
+        const bool leads = node.quorum.role == QuorumRole::leader;
         return std::tuple(leads, leads ? node.quorum.epoch : LeaderEpoch(), node.voters_offset);
     };
     for (const auto& [id, node] : *nodes) {
         if (node->voters.empty()) continue;
         if (best == nullptr || rank(*best) < rank(*node)) best = &*node;
     }
-    return best == nullptr ? std::vector<NodeId>() : parse_node_ids(best->voters);
+    return best == nullptr ? std::vector<NodeId>() : best->voters;
 }
 
 const ReplicaPicture* leader_of(const std::vector<const ReplicaPicture*>& replicas) {

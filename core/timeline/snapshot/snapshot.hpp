@@ -38,10 +38,9 @@ struct VotePicture {
     friend bool operator==(const VotePicture&, const VotePicture&) = default;
 };
 
-// The quorum as a node with the metadata log last reported it. role: as in quorum_role_changed;
-// empty before the first one.
+// The quorum as a node with the metadata log last reported it. `role` is empty before that.
 struct QuorumPicture {
-    std::string role;
+    Word<QuorumRole> role;
     LeaderEpoch epoch;
     NodeId leader = no_node;
     NodeId voted = no_node;  // in this epoch
@@ -64,18 +63,18 @@ struct SecurityNote {
 struct NodePicture {
     NodeId id = no_node;
     std::string name;
-    std::string role;
+    Word<NodeRole> role;
     std::int32_t reactors = 0;
     NodeState state = NodeState::unknown;
     Instant since;            // of `state`
     EventId since_event;      // that changed `state`
-    std::string disk_state;   // "healthy" or empty, "slow", "full", …
+    std::string disk_state;   // as in DiskState; empty before the first one
     std::int32_t starts = 0;  // of its process, so far
     std::int64_t metadata_offset = -1;
     bool is_fenced = false;  // as the newest metadata of any node has it
     QuorumPicture quorum;
     bool is_voter = false;     // has had a role other than observer, before or after a restart
-    std::string voters;        // the last reported set: "1,2"; empty before the first report
+    std::vector<NodeId> voters;  // the last reported set; empty before the first report
     Offset voters_offset{-1};  // of the VotersRecord
 
     // By sort: "login" with the principal; "rejected"; "denied" with operation and resource;
@@ -148,14 +147,11 @@ inline constexpr std::size_t external_clients_max = 24;
 struct LinkPicture {
     NodeId from = no_node;
     NodeId to = no_node;
-    std::string state;
+    Word<LinkState> state;
     EventId event;
 
     friend bool operator==(const LinkPicture&, const LinkPicture&) = default;
 };
-
-// "1,2,3"; reading stops at the first text that is not a number.
-std::vector<NodeId> parse_node_ids(std::string_view text);
 
 // What one client has produced to and consumed from one partition.
 struct ClientPicture {

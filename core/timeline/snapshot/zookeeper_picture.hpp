@@ -7,6 +7,7 @@
 #include "core/base/time.hpp"
 #include "core/timeline/snapshot/copy_on_write.hpp"
 #include "core/trace/event.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -69,14 +70,14 @@ struct SessionPicture {
     NodeId client = no_node;  // unknown if the client has no trace
     std::int32_t server = -1;
     Duration timeout;    // zero if unknown
-    std::string change;  // the last one of session_changed
+    Word<SessionChange> change;  // the last one of session_changed
     std::int64_t zxid = 0;
     Instant since;
     EventId event;
     std::optional<Instant> expires;  // unless the client sends something
-    std::string seen;                // the last state of session_seen
+    Word<SeenState> seen;                // the last state of session_seen
 
-    bool has_ended() const { return change == "closed" || change == "expired" || change == "gone"; }
+    bool has_ended() const { return change.is_one_of(SessionChange::closed, SessionChange::expired, SessionChange::gone); }
 
     friend bool operator==(const SessionPicture&, const SessionPicture&) = default;
 };
@@ -108,7 +109,7 @@ struct NotificationPicture {
 
 // The last role_claimed of a node for one path. session: the one that the node had then.
 struct ClaimPicture {
-    std::string state;
+    Word<ClaimState> state;
     std::int64_t token = 0;
     std::int64_t session = 0;
     EventId event;

@@ -1,24 +1,50 @@
 #pragma once
 
-// The state of one node of the metadata quorum (core/raft), the node of the event.
+// The state of one node of a quorum (core/raft). kind.hpp explains the declarations.
 
-#include "core/base/ids.hpp"
 #include "core/trace/kinds/kind.hpp"
 
-#include <cstdint>
-#include <string>
+namespace glasslog::trace {
+
+// An unattached node knows no leader. Once it has voted, it is reported as `voted`.
+enum class QuorumRole : std::uint8_t {
+    unattached,
+    voted,
+    prospective,
+    candidate,
+    follower,
+    leader,
+    resigned,
+    observer
+};
+
+constexpr auto spellings(QuorumRole) {
+    return std::array{tr_later("unattached"),
+                      tr_later("voted"),
+                      tr_later("prospective"),
+                      tr_later("candidate"),
+                      tr_later("follower"),
+                      tr_later("leader"),
+                      tr_later("resigned"),
+                      tr_later("observer")};
+}
+
+}  // namespace glasslog::trace
 
 namespace glasslog::trace::kinds {
 
-// The role, the epoch or the leader changed. role: from raft::role_name. leader: -1 when unknown.
-// voted: the candidate that got this node's vote in this epoch, or -1.
 struct QuorumRoleChanged {
     static constexpr KindFacts kind{180, "quorum_role_changed", Level::state};
+    static constexpr auto about =
+        "The role, the epoch or the leader has changed. `leader` is -1 if it is unknown. `voted` "
+        "is the candidate that has this node's vote in this epoch, or -1.";
 
-    std::string role;
+    Word<QuorumRole> role;
     LeaderEpoch epoch;
     NodeId leader = no_node;
     NodeId voted = no_node;
+
+    Sentence sentence() const { return tr_later("{role} in epoch {epoch}; leader: {leader}"); }
 
     static void walk(auto& self, auto& w) {
         w.field("role", self.role);
@@ -28,14 +54,24 @@ struct QuorumRoleChanged {
     }
 };
 
-// The node granted or refused its vote. epoch: of the request.
 struct QuorumVoteAnswered {
     static constexpr KindFacts kind{181, "quorum_vote_answered", Level::state};
+    static constexpr auto about =
+        "The node has granted or refused its vote. `epoch` is that of the request.";
 
     NodeId candidate = no_node;
     LeaderEpoch epoch;
     bool is_pre_vote = false;
     bool is_granted = false;
+
+    Sentence sentence() const {
+        if (is_pre_vote) {
+            return is_granted ? tr_later("pre-vote for {candidate} in epoch {epoch}: granted")
+                              : tr_later("pre-vote for {candidate} in epoch {epoch}: refused");
+        }
+        return is_granted ? tr_later("vote for {candidate} in epoch {epoch}: granted")
+                          : tr_later("vote for {candidate} in epoch {epoch}: refused");
+    }
 
     static void walk(auto& self, auto& w) {
         w.field("candidate", self.candidate);
@@ -45,22 +81,27 @@ struct QuorumVoteAnswered {
     }
 };
 
-// The high watermark of the metadata log on this node is `to`.
 struct QuorumCommitted {
     static constexpr KindFacts kind{182, "quorum_committed", Level::state};
+    static constexpr auto about = "The high watermark of the replicated log on this node is `to`.";
 
     Offset to;
+
+    Sentence sentence() const { return tr_later("metadata log committed below {to}"); }
 
     static void walk(auto& self, auto& w) { w.field("to", self.to); }
 };
 
-// The set of voters changed. voters: their ids, "1,2,3". offset: of the VotersRecord, or -1 when
-// the voters come from the configuration.
 struct QuorumVotersChanged {
     static constexpr KindFacts kind{183, "quorum_voters_changed", Level::state};
+    static constexpr auto about =
+        "The set of voters has changed. `offset` is that of the VotersRecord, or -1 if the "
+        "voters come from the configuration.";
 
     Offset offset;
-    std::string voters;
+    NodeList voters;
+
+    Sentence sentence() const { return tr_later("voters: {voters}"); }
 
     static void walk(auto& self, auto& w) {
         w.field("offset", self.offset);
@@ -68,15 +109,22 @@ struct QuorumVotersChanged {
     }
 };
 
-// A snapshot of everything below `end` is on disk. It was written by this node, or fetched from the
-// leader; the log starts at `end` after a fetch.
 struct QuorumSnapshot {
     static constexpr KindFacts kind{184, "quorum_snapshot", Level::state};
+    static constexpr auto about =
+        "A snapshot of everything below `end` is on disk. If it was fetched from the leader, the "
+        "log starts at `end`.";
 
     Offset end;
     LeaderEpoch epoch;
     std::int64_t bytes = 0;
     bool is_fetched = false;
+
+    Sentence sentence() const {
+        return Sentence::plural("metadata snapshot below {end}, {bytes} byte",
+                                "metadata snapshot below {end}, {bytes} bytes",
+                                bytes);
+    }
 
     static void walk(auto& self, auto& w) {
         w.field("end", self.end);
@@ -84,6 +132,17 @@ struct QuorumSnapshot {
         w.field("bytes", self.bytes);
         w.field("is_fetched", self.is_fetched);
     }
+};
+
+struct QuorumKinds : KindList<QuorumRoleChanged,
+                              QuorumVoteAnswered,
+                              QuorumCommitted,
+                              QuorumVotersChanged,
+                              QuorumSnapshot> {
+    static constexpr auto title = "The quorum";
+    static constexpr auto about =
+        "These events describe their node as a member of the metadata quorum, or of a ZooKeeper "
+        "ensemble.";
 };
 
 }  // namespace glasslog::trace::kinds

@@ -1,22 +1,21 @@
 #pragma once
 
-// Narration, faults and checks of a scenario; the node of the event is -1.
+// The narration, faults and checks of a scenario. kind.hpp explains the declarations.
 
-#include "core/base/ids.hpp"
 #include "core/protocol/codec/walk.hpp"
 #include "core/trace/kinds/kind.hpp"
 
-#include <cstdint>
-#include <string>
-
 namespace glasslog::trace::kinds {
 
-// Narration, English and Portuguese; `pt` may be empty.
 struct Said {
     static constexpr KindFacts kind{140, "said", Level::state};
+    static constexpr auto about =
+        "A step of narration, in English and in Portuguese. `pt` may be empty.";
 
     std::string en;
     std::string pt;
+
+    Sentence sentence() const { return tr_later("“{en}”"); }
 
     static void walk(auto& self, auto& w) {
         w.field("en", self.en);
@@ -24,11 +23,15 @@ struct Said {
     }
 };
 
-// text: the fault as a line of the scenario language, "crash b1 power".
 struct FaultInjected {
     static constexpr KindFacts kind{141, "fault_injected", Level::state};
+    static constexpr auto about =
+        "A fault has begun or ended. `text` is the fault as a line of the scenario language, "
+        "such as `crash b1`.";
 
     std::string text;
+
+    Sentence sentence() const { return tr_later("fault: {text}"); }
 
     static void walk(auto& self, auto& w) { w.field("text", self.text); }
 };
@@ -52,15 +55,21 @@ struct Affected {
     friend bool operator==(const Affected&, const Affected&) = default;
 };
 
-// A property does not hold. Older traces have only `name` and `text`: read it with violation_in().
+// Older traces have only `name` and `text`, so read it with violation_in().
 struct InvariantViolated {
     static constexpr KindFacts kind{142, "invariant_violated", Level::state};
+    static constexpr auto about =
+        "A `property` does not hold. `name` is how the scenario asks for it, and `text` has all "
+        "details in English. `summary` is a pattern and its arguments, separated by tabs. The "
+        "other fields say what is affected, as far as that is known.";
 
     std::string name;           // as the scenario names it: "replication-sound"
     std::string text;           // all details, in English
     std::string property = {};  // the one that does not hold: "replicas-equal"
     std::string summary = {};   // a packed Phrase; may be empty
     Affected affected = {};
+
+    Sentence sentence() const { return tr_later("✕ {name}: {text}"); }
 
     static void walk(auto& self, auto& w) {
         w.field("name", self.name);
@@ -71,12 +80,17 @@ struct InvariantViolated {
     }
 };
 
-// One `expect` of the scenario was evaluated.
 struct Expectation {
     static constexpr KindFacts kind{143, "expectation", Level::state};
+    static constexpr auto about = "An `expect` of the scenario was evaluated.";
 
     std::string text;
     bool is_met = false;
+
+    Sentence sentence() const {
+        return is_met ? tr_later("expectation met: {text}")
+                      : tr_later("expectation failed: {text}");
+    }
 
     static void walk(auto& self, auto& w) {
         w.field("text", self.text);
@@ -84,15 +98,19 @@ struct Expectation {
     }
 };
 
-// The result of a run. The tagged fields describe the first reason why it has failed.
 struct Verdict {
     static constexpr KindFacts kind{144, "verdict", Level::state};
+    static constexpr auto about =
+        "The run has ended with this result. The optional fields describe the first reason why "
+        "it has failed, as in `invariant_violated`.";
 
     bool is_held = false;
     std::string text;           // all details, in English
     std::string property = {};  // empty if the reason is not a violation
     std::string summary = {};   // a packed Phrase; may be empty
     Affected affected = {};
+
+    Sentence sentence() const { return tr_later("verdict: {text}"); }
 
     static void walk(auto& self, auto& w) {
         w.field("is_held", self.is_held);
@@ -103,11 +121,19 @@ struct Verdict {
     }
 };
 
-// A run of `sim serve` reached the time that was requested.
 struct TimeReached {
-    static constexpr KindFacts kind{145, "time_reached", Level::state};
+    static constexpr KindFacts kind{145, "time_reached", Level::state, Interest::routine};
+    static constexpr auto about = "A run of `sim serve` has reached the time that was requested.";
+
+    Sentence sentence() const { return tr_later("simulated up to here"); }
 
     static void walk(auto& /*self*/, auto& /*w*/) {}
+};
+
+struct ScenarioKinds
+    : KindList<Said, FaultInjected, InvariantViolated, Expectation, Verdict, TimeReached> {
+    static constexpr auto title = "Scenarios";
+    static constexpr auto about = "These events have no node.";
 };
 
 }  // namespace glasslog::trace::kinds

@@ -53,8 +53,7 @@ Expected<Ensemble, InputError> parse_ensemble(std::string_view text) {
 }
 
 const char* name(SessionState state) {
-    constexpr std::array names{"connecting", "connected", "expired", "closed"};
-    return names.at(static_cast<std::size_t>(state));
+    return trace::spelling(static_cast<trace::SeenState>(state));
 }
 
 class Client::Session {
@@ -233,7 +232,7 @@ private:
 
     void enter(SessionState next) {
         state = next;
-        trace::emit(runtime_.trace, trace::kinds::SessionSeen{id.value(), name(state)});
+        trace::emit(runtime_.trace, trace::kinds::SessionSeen{id.value(), static_cast<trace::SeenState>(state)});
         runtime_.executor.post(gate_.wrap([listener = listener_, next] {
             if (listener->on_state) listener->on_state(next);
         }));

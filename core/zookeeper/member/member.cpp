@@ -14,15 +14,16 @@ namespace {
 constexpr std::size_t traced_data_bytes_max = 256;
 constexpr std::size_t small_write_bytes_max = 4096;
 
-const char* change_text(EventType type) {
-    if (type == EventType::created) return "created";
-    return type == EventType::deleted ? "deleted" : "changed";
+trace::ZnodeChange znode_change(EventType type) {
+    if (type == EventType::created) return trace::ZnodeChange::created;
+    return type == EventType::deleted ? trace::ZnodeChange::deleted : trace::ZnodeChange::changed;
 }
 
-const char* session_change_text(CommandKind kind) {
-    if (kind == CommandKind::open_session) return "opened";
-    if (kind == CommandKind::resume_session) return "resumed";
-    return kind == CommandKind::expire_session ? "expired" : "closed";
+trace::SessionChange session_change(CommandKind kind) {
+    using trace::SessionChange;
+    if (kind == CommandKind::open_session) return SessionChange::opened;
+    if (kind == CommandKind::resume_session) return SessionChange::resumed;
+    return kind == CommandKind::expire_session ? SessionChange::expired : SessionChange::closed;
 }
 
 }  // namespace
@@ -240,7 +241,7 @@ void Member::trace_outcome(const Command& command, const Outcome& outcome) {
     if (outcome.verdict == Verdict::attached || outcome.verdict == Verdict::closed) {
         effects_.events.emplace_back(trace::kinds::SessionChanged{zxid,
                                                                   session,
-                                                                  session_change_text(command.kind),
+                                                                  session_change(command.kind),
                                                                   command.timeout_ms,
                                                                   command.server.value()});
     }
@@ -254,7 +255,7 @@ void Member::trace_outcome(const Command& command, const Outcome& outcome) {
     }
     for (const Change& change : outcome.changes) {
         if (change.type == EventType::children_changed) continue;
-        trace::kinds::ZnodeChanged event{zxid, change_text(change.type), change.path};
+        trace::kinds::ZnodeChanged event{zxid, znode_change(change.type), change.path};
         event.by = session;
         if (const Znode* const znode = tree_.state().znodes.find(change.path)) {
             // Traces are passed on to others, so they omit data that an ACL protects.

@@ -68,6 +68,11 @@ std::string Translator::translate(std::string_view english,
     return fill_pattern(found == nullptr ? english : found, arguments);
 }
 
+std::string Translator::in_context(std::string_view context, std::string_view english) const {
+    const char* const found = find_translation(language_, fmt::format("{}\004{}", context, english));
+    return std::string(found == nullptr ? english : found);
+}
+
 std::string join(const std::vector<std::string>& parts, std::string_view separator) {
     std::string out;
     for (const std::string& part : parts) {

@@ -4,6 +4,7 @@
 // English, and each gettext file in gui/locale adds a language.
 
 #include "core/base/text/phrase.hpp"
+#include "core/trace/kinds/field_types.hpp"
 
 #include <fmt/core.h>
 
@@ -38,7 +39,7 @@ Language next_language(Language language);
 
 // A text with plurals has one of these for each of its two English texts and each translated form.
 struct Translation {
-    const char* english = nullptr;
+    const char* english = nullptr;  // as in gettext, a context and the byte 4 may precede it
     const char* text = nullptr;
     int form = -1;  // the index of its msgstr, or -1 for a text without plurals
 };
@@ -77,9 +78,17 @@ public:
         return translate(text.pattern, text.arguments);
     }
 
+    template <typename Enum>
+    std::string operator()(const trace::Word<Enum>& word) const {
+        return translate(word.text(), {});
+    }
+
     const std::string& operator()(const Bilingual& text) const {
         return language_ == Language::portuguese && !text.pt.empty() ? text.pt : text.en;
     }
+
+    // Translates a text whose translation depends on what it is about, such as an adjective.
+    std::string in_context(std::string_view context, std::string_view english) const;
 
     Language language() const { return language_; }
 

@@ -89,9 +89,9 @@ private:
 void RecordHistory::see(const trace::Event& event) {
     if (const auto fault = trace::decode<kinds::FaultInjected>(event)) see_fault(fault->text);
     const auto crash = trace::decode<kinds::NodeCrashed>(event);
-    if (crash && crash->how == "power") threaten(event.node, Removal::power_loss);
+    if (crash && crash->how == trace::CrashSort::power) threaten(event.node, Removal::power_loss);
     const auto failure = trace::decode<kinds::DiskFailed>(event);
-    if (failure && failure->operation == "sync" &&
+    if (failure && failure->is_sync() &&
         failure->path.find("/" + record_.partition.text() + "/") != failure->path.npos)
         threaten(event.node, Removal::failed_sync);
     if (trace::partition_of(event) == record_.partition) see_log(event.node, trace::decode(event));
@@ -134,7 +134,7 @@ void RecordHistory::see_log(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::LogTruncated& k) { see_log_end(node, k.to, Removal::truncation); },
         [&](const kinds::PartitionDeleted&) { see_log_end(node, Offset(0), Removal::deletion); },
-        [&](const kinds::IsrChanged& k) { isrs_.emplace_back(node, trace::parse_node_ids(k.isr)); },
+        [&](const kinds::IsrChanged& k) { isrs_.emplace_back(node, k.isr.items()); },
         [&](const kinds::LeaderChanged& k) {
             if (k.leader == node) see_leader(node, k.leader_epoch);
         });

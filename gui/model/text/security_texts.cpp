@@ -1,8 +1,5 @@
 #include "gui/model/text/security_texts.hpp"
 
-#include "core/trace/kinds/security.hpp"
-#include "core/trace/kinds/wire.hpp"
-
 namespace glasslog::gui {
 namespace {
 
@@ -78,28 +75,6 @@ std::optional<SecurityWarning> security_warning(const trace::Snapshot& snapshot,
         return SecurityWarning{tr(sort.title), note->second.text};
     }
     return std::nullopt;
-}
-
-std::string security_sentence(const trace::Event& event, Translator tr) {
-    namespace kinds = trace::kinds;
-    if (const auto e = trace::decode<kinds::LoggedIn>(event))
-        return tr("accepts the login of %1 (%2)", e->principal, e->mechanism);
-    if (const auto e = trace::decode<kinds::LoginRejected>(event))
-        return tr("rejects a login: %1", e->reason);
-    if (const auto e = trace::decode<kinds::AccessDenied>(event)) {
-        const std::string what = e->operation + " " + e->resource;
-        return e->rule.empty() ? tr("denies %1 %2: no ACL allows it", e->principal, what)
-                               : tr("denies %1 %2, by the ACL “%3”", e->principal, what, e->rule);
-    }
-    if (const auto e = trace::decode<kinds::Overheard>(event))
-        return tr("has an eavesdropper; %1: %2", security_title(e->what, tr), e->text);
-    if (const auto e = trace::decode<kinds::Meddled>(event))
-        return tr("has sent %1, but a meddler turns it into %2", e->before, e->after);
-    const auto failed = trace::decode<kinds::TlsFailed>(event);
-    if (!failed) return {};
-    return failed->expired.empty()
-               ? tr("closes a TLS connection: a message was changed")
-               : tr("closes a TLS connection: the certificate %1 has expired", failed->expired);
 }
 
 }  // namespace glasslog::gui

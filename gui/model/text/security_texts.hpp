@@ -7,9 +7,6 @@
 
 namespace glasslog::gui {
 
-// Empty for an event of another kind.
-std::string security_sentence(const trace::Event& event, Translator tr);
-
 // "denied", "Read Topic:orders"; the detail may be empty.
 struct SecurityWarning {
     std::string title;

@@ -7,7 +7,8 @@
 
 namespace glasslog::gui {
 
-// Describes one event, without its node. A kind without a sentence is described by its fields.
+// Describes one event, without its node. It fills the sentence that the kind declares, and
+// gives the bytes of a kind that this build does not have.
 std::string sentence(const trace::Event& event, const trace::Snapshot& names, Translator tr = {});
 
 // "1.250 s  b1: orders-0 appends 0 to 2".
@@ -16,8 +17,7 @@ std::string event_line(const trace::Event& event, const trace::Snapshot& names, 
 // True for the events of messages and requests.
 bool is_message(const trace::Event& event);
 
-// True for the events of connections, messages and requests, for syncs of single files, for the
-// renewal of a session, and for what a lesson shows.
+// True for the events that a list shows only on request; see trace::Interest.
 bool is_traffic(const trace::Event& event);
 
 // True for the number that a trace has instead of the API key in a message of ZooKeeper.

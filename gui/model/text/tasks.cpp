@@ -52,7 +52,7 @@ void TaskList::add_quorum() {
     const trace::NodePicture* leader = nullptr;
     for (const auto& [id, node] : *now_.nodes) {
         const bool is_newer = leader == nullptr || leader->quorum.epoch < node->quorum.epoch;
-        if (node->quorum.role == "leader" && is_newer) leader = &*node;
+        if (node->quorum.role == trace::QuorumRole::leader && is_newer) leader = &*node;
     }
     if (leader == nullptr) return;
     const std::string id = node_id(leader->id);

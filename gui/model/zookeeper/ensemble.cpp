@@ -7,8 +7,8 @@ namespace {
 
 Role controller_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
     Role role{standing, tr("not the controller"), {}, claim.event};
-    if (claim.state == "trying") role.text = tr("tries to create /controller");
-    if (claim.state == "lost") role.text = tr("lost the race for /controller");
+    if (claim.state == trace::ClaimState::trying) role.text = tr("tries to create /controller");
+    if (claim.state == trace::ClaimState::lost) role.text = tr("lost the race for /controller");
     if (standing == Standing::holding) {
         role.text = role.label = tr("controller, epoch %1", claim.token);
     } else if (standing == Standing::stale) {
@@ -20,7 +20,7 @@ Role controller_role(const trace::ClaimPicture& claim, Standing standing, Transl
 
 Role lock_role(const trace::ClaimPicture& claim, Standing standing, Translator tr) {
     Role role{standing, tr("waits for the lock"), {}, claim.event};
-    if (claim.state == "resigned") role.text = tr("no longer holds the lock");
+    if (claim.state == trace::ClaimState::resigned) role.text = tr("no longer holds the lock");
     if (standing == Standing::holding) {
         role.text = tr("★ holds the lock, token %1", claim.token);
         role.label = tr("lock, token %1", claim.token);
@@ -41,14 +41,14 @@ struct Servers {
 Servers servers_in(const trace::Snapshot& now) {
     Servers all;
     for (const auto& [id, node] : *now.nodes) {
-        if (node->role != "zookeeper") continue;
+        if (node->role != trace::NodeRole::zookeeper) continue;
         ++all.count;
         if (node->state != trace::NodeState::up) continue;
         ++all.running_count;
         const trace::QuorumPicture& quorum = node->quorum;
-        if (quorum.role == "follower" && quorum.leader == no_node) all.is_leader_unknown = true;
+        if (quorum.role == trace::QuorumRole::follower && quorum.leader == no_node) all.is_leader_unknown = true;
         const bool is_newest = all.leader == nullptr || all.leader->quorum.epoch < quorum.epoch;
-        if (quorum.role == "leader" && is_newest) all.leader = &*node;
+        if (quorum.role == trace::QuorumRole::leader && is_newest) all.leader = &*node;
     }
     return all;
 }
@@ -57,11 +57,11 @@ Servers servers_in(const trace::Snapshot& now) {
 
 bool is_zookeeper_server(const trace::Snapshot& snapshot, NodeId id) {
     const auto found = snapshot.nodes->find(id);
-    return found != snapshot.nodes->end() && found->second->role == "zookeeper";
+    return found != snapshot.nodes->end() && found->second->role == trace::NodeRole::zookeeper;
 }
 
 bool has_zookeeper(const trace::Snapshot& all) {
-    const auto is_server = [](const auto& entry) { return entry.second->role == "zookeeper"; };
+    const auto is_server = [](const auto& entry) { return entry.second->role == trace::NodeRole::zookeeper; };
     return !all.zookeeper->sessions->empty() || std::ranges::any_of(*all.nodes, is_server);
 }
 
@@ -92,7 +92,7 @@ std::string session_name(const trace::Snapshot& snapshot, std::int64_t session) 
 }
 
 std::string session_state_text(const trace::SessionPicture& session, Translator tr) {
-    if (session.change == "expired") return tr("✕ expired");
+    if (session.change == trace::SessionChange::expired) return tr("✕ expired");
     return session.has_ended() ? tr("ended") : tr("alive");
 }
 
@@ -121,16 +121,12 @@ std::vector<std::int64_t> watchers_of(const trace::Snapshot& now, const std::str
 const trace::NotificationPicture* notification_in_flight(const trace::Snapshot& now,
                                                          std::int64_t session) {
     const trace::SessionPicture* const known = now.zookeeper->session(session);
-    if (known == nullptr || known->seen != "connected") return nullptr;
+    if (known == nullptr || known->seen != trace::SeenState::connected) return nullptr;
     for (const trace::NotificationPicture& one : *now.zookeeper->notifications) {
         const auto found = one.receivers.find(session);
         if (found != one.receivers.end() && found->second == trace::Delivery::sent) return &one;
     }
     return nullptr;
-}
-
-bool is_controller_path(std::string_view path) {
-    return path.ends_with("/controller");
 }
 
 std::string highest_token_text(const trace::Snapshot& now, NodeId node, Translator tr) {
@@ -147,12 +143,12 @@ std::optional<Role> role_of(const trace::Snapshot& now, NodeId node, Translator 
         const trace::ClaimPicture& claim = at->second;
         const trace::SessionPicture* const session = now.zookeeper->session(claim.session);
         Standing standing = Standing::waiting;
-        if (claim.state == "won" || claim.state == "found") {
+        if (claim.state == trace::ClaimState::won || claim.state == trace::ClaimState::found) {
             const bool has_ended = session == nullptr ? claim.session != 0 : session->has_ended();
             standing = has_ended ? Standing::stale : Standing::holding;
         }
         if (role && role->standing >= standing) continue;
-        role = is_controller_path(at->first.second) ? controller_role(claim, standing, tr)
+        role = trace::is_controller_path(at->first.second) ? controller_role(claim, standing, tr)
                                                     : lock_role(claim, standing, tr);
     }
     return role;

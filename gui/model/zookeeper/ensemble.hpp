@@ -42,9 +42,6 @@ std::vector<std::int64_t> watchers_of(const trace::Snapshot& now, const std::str
 const trace::NotificationPicture* notification_in_flight(const trace::Snapshot& now,
                                                          std::int64_t session);
 
-// True for Kafka's /controller, also below a chroot. Any other role is a lock.
-bool is_controller_path(std::string_view path);
-
 // "highest token: 1"; empty if the node has received no command with a token.
 std::string highest_token_text(const trace::Snapshot& now, NodeId node, Translator tr);
 

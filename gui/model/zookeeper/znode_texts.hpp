@@ -17,11 +17,6 @@ std::string data_summary(std::string_view data);
 // What Kafka keeps in this znode, in a few words; empty for other znodes.
 std::string purpose_of(std::string_view path, Translator tr);
 
-// As sentence(), for the kinds of core/trace/kinds/zookeeper.hpp. Empty for other kinds.
-std::string zookeeper_sentence(const trace::Event& event,
-                               const trace::Snapshot& names,
-                               Translator tr);
-
 // "watch event NodeDeleted /controller → b2 ✓, b3 on its way".
 std::string notification_text(const trace::NotificationPicture& notification,
                               const trace::Snapshot& now,

@@ -61,6 +61,12 @@ struct Token {
     std::string label;
 };
 
+// What is wrong with a link. The text is empty if it works.
+struct LinkLabel {
+    std::string text = {};
+    bool is_cut = false;
+};
+
 class MapLayout {
 public:
     explicit MapLayout(const View& view)
@@ -112,8 +118,8 @@ public:
 private:
     bool is_server(NodeId id) const {
         const auto found = view_.all.nodes->find(id);
-        const std::string role = found == view_.all.nodes->end() ? "" : found->second->role;
-        return role == "broker" || role == "controller" || role == "zookeeper" || role.empty();
+        if (found == view_.all.nodes->end()) return true;
+        return found->second->role.empty() || trace::is_server(found->second->role);
     }
 
     // False when there is only one voter.
@@ -138,7 +144,7 @@ private:
     bool has_facts() const {
         if (!has_quorum_) return !view_.is_lesson && !has_zookeeper_;
         return std::ranges::any_of(*view_.all.nodes, [](const auto& entry) {
-            return entry.second->role == "broker" && entry.second->is_voter;
+            return entry.second->role == trace::NodeRole::broker && entry.second->is_voter;
         });
     }
 
@@ -147,7 +153,7 @@ private:
 
     bool is_controller(NodeId id) const {
         const auto found = view_.all.nodes->find(id);
-        return found != view_.all.nodes->end() && found->second->role == "controller";
+        return found != view_.all.nodes->end() && found->second->role == trace::NodeRole::controller;
     }
 
     bool is_placed(NodeId a, NodeId b) const {
@@ -168,7 +174,7 @@ private:
     std::string state_text(const NodePicture& node) const;
 
     void draw_links();
-    void draw_link(Pair pair, const std::string& state);
+    void draw_link(Pair pair, const LinkLabel& label);
     void draw_node(NodeId id, Box box);
     void draw_broker(const NodePicture& node, Box box, const std::string& state);
     void draw_badge(const NodePicture& node, Box box);
@@ -203,7 +209,7 @@ void MapLayout::place() {
     std::vector<NodeId> clients;
     for (const auto& [id, node] : *view_.all.nodes) {
         if (id == no_node || is_hidden(*node)) continue;
-        const bool is_above = is_controller(id) || node->role == "zookeeper";
+        const bool is_above = is_controller(id) || node->role == trace::NodeRole::zookeeper;
         (is_above ? controllers : is_server(id) ? brokers : clients).push_back(id);
     }
     std::map<NodeId, double> replicas;
@@ -299,26 +305,28 @@ Line MapLayout::way(NodeId from, NodeId to, double aside) const {
 }
 
 void MapLayout::draw_links() {
-    std::map<Pair, std::string> links = attackers_of(view_.now);
+    std::map<Pair, LinkLabel> links;
+    for (const auto& [pair, attacker] : attackers_of(view_.now))
+        links[pair] = {view_.tr(attacker)};
     for (const auto& [id, connection] : *view_.now.connections)
-        links.try_emplace(pair_of(connection.from, connection.to), "up");
+        links.try_emplace(pair_of(connection.from, connection.to));
     for (const auto& [key, message] : *view_.now.in_flight)
-        links.try_emplace(pair_of(message.from, message.to), "up");
+        links.try_emplace(pair_of(message.from, message.to));
     for (const trace::LinkPicture& link : *view_.now.links)
-        links[pair_of(link.from, link.to)] = link.state;
+        links[pair_of(link.from, link.to)] = {view_.tr(link.state), link.state == trace::LinkState::cut};
     std::erase_if(links, [this](const auto& entry) {
         return !is_placed(entry.first.first, entry.first.second);
     });
     is_crowded_ = links.size() > links_max;
     for (const bool is_on_top : {false, true}) {
-        for (const auto& [pair, state] : links) {
-            const bool stands_out = state != "up" || is_emphasized(pair.first, pair.second);
-            if (stands_out == is_on_top) draw_link(pair, state);
+        for (const auto& [pair, label] : links) {
+            const bool stands_out = !label.text.empty() || is_emphasized(pair.first, pair.second);
+            if (stands_out == is_on_top) draw_link(pair, label);
         }
     }
 }
 
-void MapLayout::draw_link(Pair pair, const std::string& state) {
+void MapLayout::draw_link(Pair pair, const LinkLabel& label) {
     const Line line = link(pair);
     const std::string id = link_id(pair.first, pair.second);
     if (view_.selected == id) scene_.line(line.from, line.to, Look::stroke(Color::halo, 10));
@@ -331,13 +339,13 @@ void MapLayout::draw_link(Pair pair, const std::string& state) {
     const bool is_internal = is_server(pair.first) && is_server(pair.second);
     Look plain = Look::stroke(is_internal && !is_crowded_ ? Color::faint : Color::outline, 1.4);
     if (!is_emphasized(pair.first, pair.second)) plain = Look::stroke(Color::grid);
-    if (state == "up") return scene_.line(line.from, line.to, plain, id);
-    const bool is_cut = state == "cut";
+    if (label.text.empty()) return scene_.line(line.from, line.to, plain, id);
+    const bool is_cut = label.is_cut;
     const Look broken = Look::stroke(Color::trouble, 2, is_cut ? Dash::dashed : Dash::dotted);
     const double gap = is_cut ? 0.06 : 0;
     scene_.line(line.from, line.at(0.5 - gap), broken, id);
     scene_.line(line.at(0.5 + gap), line.to, broken, id);
-    labels_.add_to_link(line, (is_cut ? "✂ " : "") + view_.tr(state));
+    labels_.add_to_link(line, (is_cut ? "✂ " : "") + label.text);
 }
 
 // Empty for a running node.
@@ -375,7 +383,7 @@ void MapLayout::draw_node(NodeId id, Box box) {
     } else if (is_server(id)) {
         scene_.rectangle(box, look, scene_id);
         draw_broker(node, box, state);
-    } else if (view_.all.nodes->at(id)->role == "consumer") {
+    } else if (view_.all.nodes->at(id)->role == trace::NodeRole::consumer) {
         scene_.ellipse(box, look, scene_id);
         draw_client(scene_, view_, id, box, state);
     } else {
@@ -406,18 +414,20 @@ void MapLayout::draw_broker(const NodePicture& node, Box box, const std::string&
     if (!fits) title = name;  // the state is below
     scene_.text(line, title, letters.fitted(title, line.width));
     if (is_voter(node.id)) draw_badge(node, box);
-    std::string facts = view_.tr(plural("%1 reactor", "%1 reactors", node.reactors));
+    std::string first = view_.tr(plural("%1 reactor", "%1 reactors", node.reactors));
+    std::string facts = first;
     if (node.starts > 1) facts += view_.tr(" · restarts: %1", node.starts - 1);
-    if (!node.disk_state.empty() && node.disk_state != "healthy")
+    if (!node.disk_state.empty() && node.disk_state != trace::kinds::DiskState::healthy)
         facts += view_.tr(" · disk: %1", view_.tr(node.disk_state));
-    const std::string role =
-        node.quorum.role == "leader" ? view_.tr("active") : view_.tr(node.quorum.role);
-    if (!node.quorum.role.empty() && node.quorum.role != "observer")
-        facts = view_.tr("%1 · epoch %2", role, node.quorum.epoch.value());
+    const auto& role = node.quorum.role;
+    if (!role.empty() && role != trace::QuorumRole::observer) {
+        first = role == trace::QuorumRole::leader ? view_.tr("active") : view_.tr(role);
+        facts = view_.tr("%1 · epoch %2", first, node.quorum.epoch.value());
+    }
     if (node.state > NodeState::paused || node.state == NodeState::unknown || !fits)
-        facts = fits ? std::string() : state;
+        facts = first = fits ? std::string() : state;
     const Letters plain = Letters::small(fits ? Color::secondary : letters.color).centred();
-    if (plain.width(facts) > box.width - 8) facts = facts.substr(0, facts.find(" · "));
+    if (plain.width(facts) > box.width - 8) facts = first;
     const bool is_second = has_facts() || is_controller(node.id) || !fits;
     if (is_second) scene_.text({box.left() + 4, box.top() + 28, box.width - 8, 16}, facts, plain);
     const Box room = box.adjusted(8, is_second ? 50 : 32, -8, -5);
@@ -430,7 +440,7 @@ void MapLayout::draw_badge(const NodePicture& node, Box box) {
     const Point at = box.top_right() + Point(-20, 19);
     const Color line = has_crashed(node) ? Color::trouble : Color::quorum;
     scene_.polygon(hexagon(Box::around(at, {22, 19})), Look::framed(line, 1.6, Color::paper));
-    if (node.quorum.role == "leader")
+    if (node.quorum.role == trace::QuorumRole::leader)
         scene_.polygon(hexagon(Box::around(at, {14, 12})), Look::solid(line));
 }
 
@@ -581,15 +591,17 @@ Scene layout_map(const View& view) {
 }
 
 Size map_size_min(const View& view) {
-    std::map<std::string, double> counts;
+    using trace::NodeRole;
+    double brokers = 0;
+    double voters = 0;
+    double clients = 0;
     for (const auto& [id, node] : *view.all.nodes) {
-        if (!is_hidden(*node)) ++counts[node->role];
+        if (is_hidden(*node) || node->role.empty()) continue;
+        if (node->role == NodeRole::broker) ++brokers;
+        if (node->role.is_one_of(NodeRole::controller, NodeRole::zookeeper)) ++voters;
+        if (!trace::is_server(node->role)) ++clients;
     }
-    const double voters = counts["controller"] + counts["zookeeper"];
-    const double servers = std::max(counts["broker"], voters);
-    double clients = -voters - counts["broker"] - counts[""];
-    for (const auto& [role, count] : counts)
-        clients += count;
+    const double servers = std::max(brokers, voters);
     const double above = std::min(voters, 2.0) * 15 + (voters > 0 ? 90 : 0);
     return {std::max(servers * 112, clients * client_slot) + 2 * margin,
             above + (view.is_compact ? 260 : 420)};

@@ -79,7 +79,7 @@ bool draw_groups_of_squares(Scene& scene,
         Scene attempt;
         Box rest = box;
         for (const auto& [title, logs] : groups) {
-            const Color color = title.starts_with("✕") ? Color::trouble : Color::secondary;
+            const Color color = logs.front()->is_offline ? Color::trouble : Color::secondary;
             rest.y = attempt.paragraph(rest, title, Letters::small(color)) + 1;
             rest.y = draw_squares(attempt, view, logs, rest, step);
         }

@@ -10,7 +10,7 @@ void draw_zookeeper_server(Scene& scene,
                            const trace::NodePicture& node,
                            Box box,
                            const std::string& state) {
-    const std::string& role = node.quorum.role;
+    const auto& role = node.quorum.role;
     const bool leads = role == "leader";
     const bool is_running =
         node.state == trace::NodeState::up || node.state == trace::NodeState::paused;

@@ -80,7 +80,7 @@ StoryLine story_line(const trace::Event& event, const View& view) {
     StoryLine line{event.time, event.id, sentence(event, view.now, view.tr)};
     const trace::AnyKind kind = trace::decode(event);
     const auto* const claim = kind.as<trace::kinds::RoleClaimed>();
-    if (claim != nullptr && claim->state == "won") line.color = Color::quorum;
+    if (claim != nullptr && claim->state == trace::ClaimState::won) line.color = Color::quorum;
     const bool is_election = kind.is<trace::kinds::QuorumRoleChanged>();
     const bool is_change = kind.is<trace::kinds::ZnodeChanged>();
     if (claim == nullptr && !is_election && !is_change && !kind.is<trace::kinds::NodeResumed>())
@@ -224,7 +224,7 @@ void ZookeeperLayout::draw_time_left(const SessionPicture& session, Box box) {
     if (!left) {
         write(box,
               session_state_text(session, view_.tr),
-              session.change == "expired" ? Letters::strong(Color::trouble)
+              session.change == trace::SessionChange::expired ? Letters::strong(Color::trouble)
                                           : Letters::small(Color::secondary));
         return;
     }
@@ -252,7 +252,7 @@ void ZookeeperLayout::draw_client_state(std::int64_t id, Box box) {
         write(box, view_.tr("an earlier session"), Letters::small(Color::secondary));
         return;
     }
-    if (session.seen == "connecting")
+    if (session.seen == trace::SeenState::connecting)
         box = write(box, view_.tr("disconnected"), Letters::small(Color::trouble));
     if (const auto role = role_of(view_.now, session.client, view_.tr)) {
         const Letters letters[] = {Letters::small(Color::secondary),

@@ -269,7 +269,7 @@ void ClusterSource::end_feed(std::size_t index) {
         return;
     }
     if (!stopped_.contains(node))
-        add(observer_.make(clock_.now(), node, kinds::NodeCrashed{"process"}));
+        add(observer_.make(clock_.now(), node, kinds::NodeCrashed{trace::CrashSort::process}));
     ended_.insert(node);
 }
 

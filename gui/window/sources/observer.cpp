@@ -1,7 +1,7 @@
 #include "gui/window/sources/observer.hpp"
 
 #include "core/timeline/snapshot/group_picture.hpp"
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/group.hpp"
 
 #include <fmt/format.h>
@@ -12,13 +12,6 @@ namespace glasslog::gui {
 namespace {
 
 namespace kinds = trace::kinds;
-
-std::string text_of(const std::vector<NodeId>& ids) {
-    std::string out;
-    for (const NodeId id : ids)
-        out += fmt::format("{}{}", out.empty() ? "" : ",", id);
-    return out;
-}
 
 // Also the fenced ones, which Metadata lists only as replicas.
 std::set<NodeId> all_brokers(const client::ClusterView& view) {
@@ -56,11 +49,11 @@ std::vector<std::pair<client::TopicPartition, client::PartitionView>> pictured_p
 }
 
 // "orders-0,orders-1"
-std::string text_of(const client::PartitionSet& partitions) {
-    std::string out;
+trace::PartitionList listed(const client::PartitionSet& partitions) {
+    trace::PartitionList names;
     for (const client::TopicPartition& partition : partitions)
-        out += (out.empty() ? "" : ",") + partition.text();
-    return out;
+        names.add(partition.text());
+    return names;
 }
 
 }  // namespace
@@ -129,7 +122,7 @@ void ClusterObserver::see_brokers(const Observation& seen, std::vector<trace::Ev
             out.push_back(make(seen.time,
                                id,
                                kinds::NodeStarted{.name = fmt::format("node {}", id),
-                                                  .role = "broker",
+                                                  .role = trace::NodeRole::broker,
                                                   .reactors = 1}));
         }
         if (seen.view.brokers().contains(id) && fenced_.erase(id) > 0)
@@ -167,7 +160,7 @@ void ClusterObserver::see_partition(const Observation& seen,
     out.push_back(
         make(seen.time,
              partition.leader,
-             kinds::IsrChanged{name.topic, name.partition, text_of(isr), partition.leader_epoch}));
+             kinds::IsrChanged{name.topic, name.partition, isr, partition.leader_epoch}));
 }
 
 // The records between two polls are reported as one batch. The log end of a replica is not public:
@@ -227,8 +220,8 @@ void ClusterObserver::see_groups(const Observation& seen, std::vector<trace::Eve
         const auto& [id, group] = entry;
         const NodeId node = group.description.coordinator.node;
         if (!seen.survey.listed.contains(node) || seen.survey.groups.contains(id)) return false;
-        const std::string& type = group.description.summary.type;
-        out.push_back(make(seen.time, node, kinds::GroupChanged{id, type, "Dead", -1, 0, {}}));
+        const auto type = trace::Word<trace::GroupProtocol>::from_text(group.description.summary.type);
+        out.push_back(make(seen.time, node, kinds::GroupChanged{id, type, trace::GroupState::dead, -1, 0, {}}));
         return true;
     });
     for (const auto& [id, group] : seen.survey.groups) {
@@ -251,7 +244,7 @@ void ClusterObserver::see_group(Instant time,
     const auto member_count = static_cast<std::int32_t>(group.description.members.size());
     if (known.description.summary.state != state || known.description.summary.type != type ||
         known.generation != group.generation) {
-        add(kinds::GroupChanged{id, type, state, group.generation, member_count, {}});
+        add(kinds::GroupChanged{id, trace::Word<trace::GroupProtocol>::from_text(type), trace::Word<trace::GroupState>::from_text(state), group.generation, member_count, {}});
     }
     see_members(time, group, out);
     const auto add_commit = [&](const client::TopicPartition& name, Offset offset) {
@@ -289,7 +282,7 @@ void ClusterObserver::see_members(Instant time,
             add(kinds::MemberAssigned{id,
                                       member.member_id,
                                       group.generation,
-                                      text_of(member.partitions)});
+                                      listed(member.partitions)});
         before.erase(owned);
     }
     for (const auto& [member, owned] : before)
@@ -306,12 +299,12 @@ void ClusterObserver::see_quorum(const Observation& seen, std::vector<trace::Eve
     for (const client::QuorumReplica& voter : seen.quorum->voters) {
         if (nodes_.insert(voter.id).second) {  // not a broker
             const std::string name = fmt::format("node {}", voter.id);
-            out.push_back(make(seen.time, voter.id, kinds::NodeStarted{name, "controller", 1}));
+            out.push_back(make(seen.time, voter.id, kinds::NodeStarted{name, trace::NodeRole::controller, 1}));
         }
         const auto [known, is_new] = voters_.try_emplace(voter.id, Leading(leader, epoch));
         if (!is_new && known->second == Leading(leader, epoch)) continue;
         known->second = {leader, epoch};
-        const std::string role = voter.id == leader ? "leader" : "follower";
+        const auto role = voter.id == leader ? trace::QuorumRole::leader : trace::QuorumRole::follower;
         out.push_back(
             make(seen.time, voter.id, kinds::QuorumRoleChanged{role, epoch, leader, no_node}));
         if (!is_new) continue;
@@ -320,7 +313,7 @@ void ClusterObserver::see_quorum(const Observation& seen, std::vector<trace::Eve
                            voter.id,
                            kinds::LogOpened{"__cluster_metadata", PartitionIndex(0), end, end}));
         out.push_back(
-            make(seen.time, voter.id, kinds::QuorumVotersChanged{Offset(0), text_of(ids)}));
+            make(seen.time, voter.id, kinds::QuorumVotersChanged{Offset(0), ids}));
     }
 }
 

@@ -21,11 +21,11 @@ std::vector<StagedNode> staged(const direct::World& world) {
     std::vector<StagedNode> nodes;
     for (const direct::Node& node : world.nodes()) {
         const std::string name = fmt::format("{}{}", node.can_vote ? 'c' : 'b', node.id);
-        const char* const role = node.can_vote ? "controller" : "broker";
+        const auto role = node.can_vote ? trace::NodeRole::controller : trace::NodeRole::broker;
         nodes.push_back({node.id, name, role, node.is_up(), node.is_paused});
         if (!node.is_up()) continue;
         const raft::State& state = node.state();
-        nodes.back().quorum_role = raft::role_name(state);
+        nodes.back().quorum_role = raft::reported_role(state);
         nodes.back().voted = state.voted.id;
         StagedLog log{std::string(metadata::metadata_topic), PartitionIndex(0)};
         for (const LoggedBatch& batch : node.disk.log()) {
@@ -137,7 +137,7 @@ Expected<void, IoError> write_trace(const direct::Script& script,
         if (!pacer.apply(command)) continue;
         stage.pass_time(message_of(command));
         show_links(stage, before, world);
-        stage.show(staged(world), "power");
+        stage.show(staged(world), trace::CrashSort::power);
         if (!is_routine(command.verb))
             stage.say(narration_of(command, script.world.voters + script.world.spares));
     }
@@ -158,7 +158,7 @@ Expected<void, IoError> write_trace(const partitions::Script& script,
         const partitions::World before = world;
         if (!world.apply(command)) continue;
         stage.pass_time(message_of(command, before));
-        stage.show(staged(world), command.verb == partitions::Verb::power ? "power" : "process");
+        stage.show(staged(world), command.verb == partitions::Verb::power ? trace::CrashSort::power : trace::CrashSort::process);
         if (!is_routine(command.verb)) stage.say(narration_of(command));
     }
     stage.judge(world.finding());

@@ -1,6 +1,6 @@
 #include "sim/direct/exhibits/stage.hpp"
 
-#include "core/trace/kinds/fencing.hpp"
+#include "core/trace/kinds/metadata.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -57,7 +57,7 @@ void Stage::pass_time(const std::optional<StagedMessage>& message) {
     emit(message->to, kinds::MessageDelivered{at->second, is_request, position});
 }
 
-void Stage::show(const std::vector<StagedNode>& nodes, const std::string& how) {
+void Stage::show(const std::vector<StagedNode>& nodes, trace::CrashSort how) {
     for (const StagedNode& node : nodes) {
         StagedNode& before = shown_[node.id];
         show_process(before, node, how);
@@ -92,7 +92,7 @@ void Stage::show(const std::vector<StagedNode>& nodes, const std::string& how) {
     }
 }
 
-void Stage::show_process(const StagedNode& before, const StagedNode& now, const std::string& how) {
+void Stage::show_process(const StagedNode& before, const StagedNode& now, trace::CrashSort how) {
     if (now.is_up && !before.is_up) emit(now.id, kinds::NodeStarted{now.name, now.role, 1});
     if (!now.is_up && before.is_up) return emit(now.id, kinds::NodeCrashed{how});
     if (now.is_paused && !before.is_paused) emit(now.id, kinds::NodePaused{});

@@ -23,17 +23,17 @@ struct StagedLog {
     Offset high_watermark{0};
     NodeId leader = no_node;
     LeaderEpoch leader_epoch = no_leader_epoch;
-    std::string isr;  // of a leader: "1,3,2"
+    trace::NodeList isr;  // only a leader has it
 };
 
 struct StagedNode {
     NodeId id;
     std::string name;
-    std::string role;
+    trace::Word<trace::NodeRole> role;
     bool is_up = false;
     bool is_paused = false;
     bool is_fenced = false;
-    std::string quorum_role;  // empty for a node that is not in a quorum
+    trace::Word<trace::QuorumRole> quorum_role;  // empty for a node that is not in a quorum
     NodeId voted = no_node;
     std::vector<StagedLog> logs;  // of a node in a quorum, only the metadata log
 };
@@ -59,7 +59,7 @@ public:
     void pass_time(const std::optional<StagedMessage>& message = {});
 
     // The first node reports who is fenced. how: of nodes that are down now, as in NodeCrashed.
-    void show(const std::vector<StagedNode>& nodes, const std::string& how = "process");
+    void show(const std::vector<StagedNode>& nodes, trace::CrashSort how = trace::CrashSort::process);
 
     // A stop of the narration. sentence: without a capital and a full stop.
     void say(std::string sentence);
@@ -70,7 +70,7 @@ public:
 
 private:
     void emit_bytes(NodeId node, std::uint16_t kind, Bytes payload);
-    void show_process(const StagedNode& before, const StagedNode& now, const std::string& how);
+    void show_process(const StagedNode& before, const StagedNode& now, trace::CrashSort how);
     void show_batches(NodeId node, const StagedLog& before, const StagedLog& now);
     void show_marks(const StagedNode& node, const StagedLog& before, const StagedLog& now);
 

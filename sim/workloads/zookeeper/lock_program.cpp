@@ -27,7 +27,7 @@ void LockProgram::proceed() {
     if (phase_ == Phase::starting) {
         if (is_finished_ || turn_count_ == work_.count) return;
         phase_ = Phase::waiting;
-        claim("trying");
+        claim(trace::ClaimState::trying);
     }
     if (phase_ == Phase::waiting) ensure(setup_.load.path, [this] { enqueue(); });
     if (phase_ == Phase::releasing) release();
@@ -84,8 +84,8 @@ void LockProgram::hold() {
     phase_ = Phase::holding;
     watched_.clear();
     ++turn_count_;
-    claim("won");
-    phase_timer_ = after(work_.hold, [this] { give_up("resigned"); });
+    claim(trace::ClaimState::won);
+    phase_timer_ = after(work_.hold, [this] { give_up(trace::ClaimState::resigned); });
     if (!work_.resource.empty()) write();
 }
 
@@ -96,7 +96,7 @@ void LockProgram::write() {
     const std::string request = fmt::format("{} {}", setup_.node, ticket_of(own_));
     const auto answered = [this, turn = turn_count_](const std::string& response) {
         if (response == "rejected" && phase_ == Phase::holding && turn == turn_count_)
-            give_up("lost");
+            give_up(trace::ClaimState::lost);
     };
     setup_.runtime.transport.connect({work_.resource, resource_port},
                                      writing_.wrap([this, request, answered](auto connection) {
@@ -107,7 +107,7 @@ void LockProgram::write() {
                                      }));
 }
 
-void LockProgram::give_up(const char* state) {
+void LockProgram::give_up(trace::ClaimState state) {
     claim(state);
     phase_ = Phase::releasing;
     phase_timer_.cancel();
@@ -127,7 +127,7 @@ void LockProgram::release() {
 }
 
 void LockProgram::lose_session() {
-    if (phase_ == Phase::holding || phase_ == Phase::waiting) claim("lost");
+    if (phase_ == Phase::holding || phase_ == Phase::waiting) claim(trace::ClaimState::lost);
     phase_ = Phase::starting;
     own_.clear();
     watched_.clear();
@@ -135,7 +135,7 @@ void LockProgram::lose_session() {
     write_timer_.cancel();
 }
 
-void LockProgram::claim(const char* state) {
+void LockProgram::claim(trace::ClaimState state) {
     const std::int64_t token = phase_ == Phase::holding ? ticket_of(own_) : 0;
     trace::emit(setup_.runtime.trace, trace::kinds::RoleClaimed{setup_.load.path, state, token});
 }
@@ -167,7 +167,7 @@ void ResourceProgram::answer(Exchange& exchange, const std::string& request) {
     const std::int64_t token = number_in(request.substr(space + 1));
     const bool is_accepted = token >= newest_token_ || !work_.is_fenced;
     trace::emit(runtime_.trace,
-                trace::kinds::TokenChecked{"write", from, token, newest_token_, is_accepted});
+                trace::kinds::TokenChecked{trace::kinds::TokenChecked::write, from, token, newest_token_, is_accepted});
     newest_token_ = std::max(newest_token_, token);
     exchange.send(is_accepted ? "accepted" : "rejected", {.is_response = true});
 }

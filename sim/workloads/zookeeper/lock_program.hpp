@@ -10,6 +10,7 @@
 #include "core/base/clear_in_order.hpp"
 #include "sim/workloads/zookeeper/session_program.hpp"
 #include "sim/world/network/exchange.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 
 #include <deque>
 #include <memory>
@@ -33,9 +34,9 @@ private:
     void look_at_queue();
     void hold();
     void write();
-    void give_up(const char* state);
+    void give_up(trace::ClaimState state);
     void release();
-    void claim(const char* state);
+    void claim(trace::ClaimState state);
 
     LockWork work_;
     Phase phase_ = Phase::starting;

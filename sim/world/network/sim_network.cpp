@@ -212,7 +212,7 @@ NodeId SimNetwork::misdirected(NodeId node) {
 }
 
 // The most severe effect of the faults on this direction.
-const char* SimNetwork::state_of(NodeId from, NodeId to) const {
+trace::LinkState SimNetwork::state_of(NodeId from, NodeId to) const {
     Packet packet;
     packet.from = from;
     packet.to = to;
@@ -220,15 +220,15 @@ const char* SimNetwork::state_of(NodeId from, NodeId to) const {
     bool is_slow = false;
     for (const ActiveFault* fault : faults_) {
         const Verdict verdict = verdict_of(fault->fault, packet);
-        if (std::holds_alternative<Drop>(verdict)) return "cut";
+        if (std::holds_alternative<Drop>(verdict)) return trace::LinkState::cut;
         const auto* const deliver = std::get_if<Deliver>(&verdict);
         const auto* const throttle = std::get_if<Throttle>(&fault->fault);
         is_clogged = is_clogged || (deliver != nullptr && deliver->delay == Duration::max());
         is_slow = is_slow || deliver != nullptr ||
                   (throttle != nullptr && is_between(packet, throttle->a, throttle->b));
     }
-    if (is_clogged) return "clogged";
-    return is_slow ? "slow" : "up";
+    if (is_clogged) return trace::LinkState::clogged;
+    return is_slow ? trace::LinkState::slow : trace::LinkState::up;
 }
 
 void SimNetwork::emit_link(NodeId from, NodeId to) {

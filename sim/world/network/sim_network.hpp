@@ -180,7 +180,7 @@ private:
     void retry_held();
     Duration latency_of(NodeId from, NodeId to, const runtime::MessageTag& tag);
     Instant departure(NodeId from, NodeId to, std::size_t bytes);
-    const char* state_of(NodeId from, NodeId to) const;
+    trace::LinkState state_of(NodeId from, NodeId to) const;
     void emit_link(NodeId from, NodeId to);
     void emit_links(const Fault& fault);
     template <typename F>

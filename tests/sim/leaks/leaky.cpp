@@ -2,7 +2,7 @@
 // world emits the log line "leaked VALUE" after one second.
 
 #include "cli/sim/program.hpp"
-#include "core/trace/kinds/log.hpp"
+#include "core/trace/kinds/node.hpp"
 #include "sim/run/testbed.hpp"
 #include "tests/sim/leaks/build_leaks.hpp"
 

@@ -19,15 +19,15 @@ def output(*command, text=None):
 
 
 def entries(catalog):
-    """Maps (msgid,) or (msgid, msgid_plural) to the translations. A fuzzy entry has none."""
+    """Maps the context and the English texts to the translations. A fuzzy entry has none."""
     found = {}
     for entry in output("msgcat", "--no-wrap", "-", text=catalog).split("\n\n")[1:]:
         entry = entry.replace('"\n"', "")
         texts = {keyword: [json.loads(text) for text in
                            re.findall(rf'^(?:#~ )?{keyword}\S* (".*")$', entry, re.MULTILINE)]
-                 for keyword in ("msgid", "msgstr")}
+                 for keyword in ("msgctxt", "msgid", "msgstr")}
         is_fuzzy = re.search("^#,.*fuzzy", entry, re.MULTILINE)
-        found[tuple(texts["msgid"])] = [""] if is_fuzzy else texts["msgstr"]
+        found[tuple(texts["msgctxt"] + texts["msgid"])] = [""] if is_fuzzy else texts["msgstr"]
     return found
 
 
@@ -55,7 +55,7 @@ def test_every_text_is_translated_and_every_translation_is_used(path, texts):
 def test_a_translation_has_the_placeholders_of_its_text(path):
     for english, forms in entries(path.read_text("utf-8")).items():
         for form in filter(None, forms):
-            assert placeholders(form.replace("{pt}", "{en}")) == placeholders(english[-1]), form
+            assert placeholders(form) == placeholders(english[-1]), form
 
 
 def test_the_build_reads_what_editors_write(tmp_path):
@@ -74,6 +74,10 @@ msgstr "${a}\n"
 #| msgid "old"
 msgid "fuzzy"
 msgstr "b"
+
+msgctxt "g"
+msgid "h"
+msgstr "i"
 
 msgid "empty"
 msgstr ""
@@ -99,5 +103,5 @@ msgstr[1] ""
     source = (tmp_path / "out").read_text()
     assert "(n==1 ? 0 : n%10>=2 && n%10<=4 ? 1 : 2)" in source
     assert re.findall(r'^    \{(".*)\},$', source, re.MULTILINE) == [
-        r'"wrapped\073 \133and\135 \"escaped\"\\", "${a}\n"',
+        r'"wrapped\073 \133and\135 \"escaped\"\\", "${a}\n"', r'"g\004h", "i"',
         '"%1 one", "e", 0', '"%1 many", "e", 0', '"%1 one", "f", 1', '"%1 many", "f", 1']

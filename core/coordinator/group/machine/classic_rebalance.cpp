@@ -260,7 +260,7 @@ void report_classic_assignment(Step& step, const std::string& id) {
     step.emit(trace::kinds::MemberAssigned{step.id(),
                                            id,
                                            group.generation,
-                                           partitions_text(partitions, image)});
+                                           partition_names(partitions, image)});
 }
 
 void clear_classic_group(Step& step) {

@@ -271,7 +271,7 @@ void report_consumer_assignment(Step& step, const std::string& id) {
         step.id(),
         id,
         current.epoch,
-        partitions_text(partitions_of(current.assigned), step.context.image)});
+        partition_names(partitions_of(current.assigned), step.context.image)});
 }
 
 }  // namespace glasslog::coordinator

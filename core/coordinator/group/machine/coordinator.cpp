@@ -77,8 +77,8 @@ void Step::report_state() {
     if (is_deleted) summary.state = "Dead";
     if (std::exchange(group.reported, summary) == summary) return;
     emit(trace::kinds::GroupChanged{.group = id(),
-                                    .protocol = std::string(summary.type),
-                                    .state = std::string(summary.state),
+                                    .protocol = trace::Word<trace::GroupProtocol>::from_text(summary.type),
+                                    .state = trace::Word<trace::GroupState>::from_text(summary.state),
                                     .generation = summary.generation,
                                     .members = static_cast<std::int32_t>(summary.member_count),
                                     .reason = std::exchange(reason, {})});

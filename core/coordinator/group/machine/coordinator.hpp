@@ -10,7 +10,7 @@
 #include "core/coordinator/group/machine/requests.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/markers.hpp"
+#include "core/trace/kinds/transaction.hpp"
 
 namespace glasslog::coordinator {
 

@@ -31,7 +31,7 @@ void report_share_assignment(Step& step, const std::string& id) {
         step.id(),
         id,
         row_or_empty(step.group.stored.share.assignments, id).member_epoch,
-        partitions_text(share_assignment_of(step.group, id), step.context.image)});
+        partition_names(share_assignment_of(step.group, id), step.context.image)});
 }
 
 Duration share_session_timeout(const Step& step) {

@@ -105,8 +105,8 @@ TakenTasks taken_tasks(const Step& step, const std::string& id) {
 void report_streams_assignment(Step& step, const std::string& id) {
     const StreamsAssignment& current = row_or_empty(step.group.stored.streams.assignments, id);
     const auto& subtopologies = stored_topology(step.group).subtopologies;
-    std::string text;
-    const auto add = [&](const auto& entry, std::string_view role) {
+    trace::PartitionList tasks;
+    const auto add = [&](const auto& entry, std::string_view suffix) {
         const auto own = std::ranges::find(subtopologies,
                                            entry.subtopology_id,
                                            &Topology::Subtopology::subtopology_id);
@@ -114,14 +114,14 @@ void report_streams_assignment(Step& step, const std::string& id) {
             own == subtopologies.end() ? std::vector<std::string>() : inputs_of(*own);
         for (const PartitionIndex index : entry.partitions) {
             if (!inputs.empty())
-                text += fmt::format("{}{}-{}{}", text.empty() ? "" : ",", inputs[0], index, role);
+                tasks.add(fmt::format("{}-{}{}", inputs[0], index, suffix));
         }
     };
     for (const auto& entry : current.active_tasks)
         add(entry, "");
     for (const auto& entry : current.standby_tasks)
-        add(entry, " (standby)");
-    step.emit(trace::kinds::MemberAssigned{step.id(), id, current.member_epoch, std::move(text)});
+        add(entry, trace::standby_suffix);
+    step.emit(trace::kinds::MemberAssigned{step.id(), id, current.member_epoch, std::move(tasks)});
 }
 
 void start_streams_timers(Step& step, const std::string& id) {

@@ -62,13 +62,13 @@ Bytes encode_assignment(const Partitions& partitions,
     return whole.flatten();
 }
 
-std::string partitions_text(const Partitions& partitions, const metadata::Image& image) {
-    std::string text;
+trace::PartitionList partition_names(const Partitions& partitions, const metadata::Image& image) {
+    trace::PartitionList names;
     for (const TopicIdPartition& partition : partitions) {
         if (const metadata::Topic* topic = image.find_topic(partition.topic))
-            text += fmt::format("{}{}-{}", text.empty() ? "" : ",", topic->name, partition.index);
+            names.add(fmt::format("{}-{}", topic->name, partition.index));
     }
-    return text;
+    return names;
 }
 
 std::vector<std::string> matching_topics(const std::string& regex, const metadata::Image& image) {

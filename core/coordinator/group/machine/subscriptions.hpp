@@ -6,6 +6,7 @@
 #include "core/coordinator/group/machine/group.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/messages/groups/consumer_protocol.hpp"
+#include "core/trace/kinds/field_types.hpp"
 
 namespace glasslog::coordinator {
 
@@ -32,7 +33,7 @@ Partitions existing_partitions(const std::vector<Topic>& topics, const metadata:
 }
 
 // "orders-0,orders-1", without the partitions of deleted topics.
-std::string partitions_text(const Partitions& partitions, const metadata::Image& image);
+trace::PartitionList partition_names(const Partitions& partitions, const metadata::Image& image);
 
 // The topics whose whole name matches, sorted.
 std::vector<std::string> matching_topics(const std::string& regex, const metadata::Image& image);

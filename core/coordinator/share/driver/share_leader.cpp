@@ -349,7 +349,7 @@ void ShareLeader::report(SessionId actor) {
                                        key_.index,
                                        range.first,
                                        range.last,
-                                       std::string(name(record.delivery.state)),
+                                       traced(record.delivery.state),
                                        record.delivery.count,
                                        member == sessions_.end() ? "" : member->second.member,
                                        is_locked ? (record.lock_end - now).milliseconds() : 0,

@@ -17,19 +17,7 @@ std::string ShareKey::text() const {
 }
 
 std::string_view name(RecordState state) {
-    switch (state) {
-        case RecordState::available:
-            return "available";
-        case RecordState::acquired:
-            return "acquired";
-        case RecordState::acknowledged:
-            return "acknowledged";
-        case RecordState::archiving:
-            return "archiving";
-        case RecordState::archived:
-            return "archived";
-    }
-    UNREACHABLE();
+    return trace::spelling(traced(state));
 }
 
 RecordState stored_state(std::int8_t number) {

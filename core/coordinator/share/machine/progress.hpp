@@ -6,6 +6,7 @@
 
 #include "core/base/uuid.hpp"
 #include "core/coordinator/share/machine/offset_ranges.hpp"
+#include "core/trace/kinds/group.hpp"
 
 #include <string>
 #include <string_view>
@@ -34,6 +35,10 @@ enum class RecordState : std::int8_t {
     archiving = 3,
     archived = 4
 };
+
+constexpr trace::ShareState traced(RecordState state) {
+    return static_cast<trace::ShareState>(state);
+}
 
 std::string_view name(RecordState state);
 

@@ -1,7 +1,7 @@
 #include "core/coordinator/transaction/driver/transaction_shard.hpp"
 
 #include "core/base/overloaded.hpp"
-#include "core/trace/kinds/transaction_coordinator.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/log.hpp"
 
 #include <utility>
@@ -11,17 +11,17 @@ namespace {
 
 using transaction::Producer;
 
-std::string partitions_text(const transaction::Partitions& partitions) {
+trace::PartitionList listed_partitions(const transaction::Partitions& partitions) {
     constexpr std::size_t count_max = 100;
-    std::string text;
+    trace::PartitionList names;
     std::size_t count = 0;
     for (const auto& [topic, indexes] : partitions) {
         for (const PartitionIndex index : indexes) {
-            if (count++ == count_max) return text;
-            text += fmt::format("{}{}-{}", text.empty() ? "" : ",", topic, index);
+            if (count++ == count_max) return names;
+            names.add(fmt::format("{}-{}", topic, index));
         }
     }
-    return text;
+    return names;
 }
 
 void emit_change(runtime::Trace& sink, const transaction::Record& record) {
@@ -33,8 +33,8 @@ void emit_change(runtime::Trace& sink, const transaction::Record& record) {
     if (record.value) {
         event.producer_id = record.value->producer.id;
         event.producer_epoch = record.value->producer.epoch;
-        event.state = name_of(record.value->phase);
-        event.partitions = partitions_text(record.value->partitions);
+        event.state = static_cast<trace::TransactionPhase>(record.value->phase);
+        event.partitions = listed_partitions(record.value->partitions);
     }
     trace::emit(sink, event);
 }
@@ -62,7 +62,7 @@ TransactionShard::TransactionShard(TransactionSurroundings& surroundings,
     : surroundings_(surroundings), coordinator_(surroundings.options) {
     const transaction::Context input = context();
     for (auto& [id, stored] : loaded) {
-        const transaction::Record record{.id = id, .value = std::move(stored), .reason = "loaded"};
+        const transaction::Record record{.id = id, .value = std::move(stored), .reason = trace::kinds::TransactionChanged::loaded};
         coordinator_.load(record, log_end - 1, input);
         emit_change(surroundings_.runtime.trace, record);
     }

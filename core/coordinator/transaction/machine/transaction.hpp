@@ -5,6 +5,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/trace/kinds/transaction.hpp"
 
 #include <array>
 #include <cstdint>
@@ -27,14 +28,7 @@ enum class Phase : std::int8_t {
 };
 
 // By number. Kafka has the last two only in memory.
-inline constexpr std::array<std::string_view, 8> phase_names{"Empty",
-                                                             "Ongoing",
-                                                             "PrepareCommit",
-                                                             "PrepareAbort",
-                                                             "CompleteCommit",
-                                                             "CompleteAbort",
-                                                             "Dead",
-                                                             "PrepareEpochFence"};
+inline constexpr auto phase_names = trace::spellings_of<trace::TransactionPhase>;
 
 constexpr std::string_view name_of(Phase phase) {
     return phase_names[static_cast<std::size_t>(phase)];

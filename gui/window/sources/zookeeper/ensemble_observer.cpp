@@ -50,10 +50,10 @@ void EnsembleObserver::see_znode(const std::string& path,
     if (!is_new && known->version == reply.stat.version && known->owner == owner &&
         known->data == data)
         return;
-    const char* const appearance = discovery == Discovery::listing ? "found" : "created";
+    const auto appearance = discovery == Discovery::listing ? trace::ZnodeChange::found : trace::ZnodeChange::created;
     report(no_node,
            kinds::ZnodeChanged{zxid_,
-                               is_new ? appearance : "changed",
+                               is_new ? appearance : trace::ZnodeChange::changed,
                                path,
                                data,
                                reply.stat.version,
@@ -63,7 +63,7 @@ void EnsembleObserver::see_znode(const std::string& path,
 
 void EnsembleObserver::see_deletion(const std::string& path) {
     if (snapshot_.zookeeper->root->find(path) == nullptr) return;
-    report(no_node, kinds::ZnodeChanged{.zxid = zxid_, .change = "deleted", .path = path});
+    report(no_node, kinds::ZnodeChanged{.zxid = zxid_, .change = trace::ZnodeChange::deleted, .path = path});
 }
 
 void EnsembleObserver::see_children(const std::string& path,
@@ -86,8 +86,8 @@ void EnsembleObserver::see_broker(const std::string& path, std::int64_t session)
     if (!id || *id >= first_server_node) return;
     const NodeId broker(*id);
     if (!snapshot_.nodes->contains(broker))
-        report(broker, kinds::NodeStarted{fmt::format("b{}", *id), "broker"});
-    report(broker, kinds::SessionSeen{session, "connected"});
+        report(broker, kinds::NodeStarted{fmt::format("b{}", *id), trace::NodeRole::broker});
+    report(broker, kinds::SessionSeen{session, trace::SeenState::connected});
 }
 
 void EnsembleObserver::see_controller() {
@@ -100,13 +100,13 @@ void EnsembleObserver::see_controller() {
     const std::int64_t epoch = counter ? parse_number<std::int64_t>(counter->data).value_or(0) : 0;
     bool is_known = holder == no_node;
     for (const auto& [key, claim] : *picture.claims) {
-        if (claim.state == "resigned") continue;
+        if (claim.state == trace::ClaimState::resigned) continue;
         const bool is_current = key.first == holder && claim.token == epoch;
-        if (!is_current) report(key.first, kinds::RoleClaimed{path, "resigned", claim.token});
+        if (!is_current) report(key.first, kinds::RoleClaimed{path, trace::ClaimState::resigned, claim.token});
         is_known = is_known || is_current;
     }
     if (!is_known)
-        report(holder, kinds::RoleClaimed{path, znode->changed ? "won" : "found", epoch});
+        report(holder, kinds::RoleClaimed{path, znode->changed ? trace::ClaimState::won : trace::ClaimState::found, epoch});
 }
 
 void EnsembleObserver::see_servers(const std::vector<ServerSample>& samples,
@@ -136,18 +136,18 @@ void EnsembleObserver::see_servers(const std::vector<ServerSample>& samples,
     for (const auto& [id, session] : *known) {
         if (sessions.contains(id) || session.has_ended()) continue;
         see_connection(id, no_node);
-        report(no_node, kinds::SessionChanged{.zxid = zxid_, .session = id, .change = "gone"});
+        report(no_node, kinds::SessionChanged{.zxid = zxid_, .session = id, .change = trace::SessionChange::gone});
     }
 }
 
 void EnsembleObserver::see_server(NodeId node, const ServerSample& sample) {
     using trace::NodeState;
     const kinds::NodeStarted started{fmt::format("z{}", node.value() - first_server_node + 1),
-                                     "zookeeper"};
+                                     trace::NodeRole::zookeeper};
     if (!snapshot_.nodes->contains(node)) report(node, started);
     const trace::NodePicture known = *snapshot_.nodes->at(node);
     if (sample.reach == Reach::refuses && known.state != NodeState::crashed)
-        report(node, kinds::NodeCrashed{"process"});
+        report(node, kinds::NodeCrashed{trace::CrashSort::process});
     if (sample.reach == Reach::silent && known.state == NodeState::up)
         report(node, kinds::NodePaused{});
     if (sample.reach != Reach::answers) return;
@@ -180,7 +180,7 @@ void EnsembleObserver::see_session(std::int64_t id, const SessionSample& sample,
     const trace::SessionPicture known = found == nullptr ? trace::SessionPicture() : *found;
     const bool is_new = known.change.empty() || known.has_ended();
     if (is_new || (server != no_node && server.value() != known.server)) {
-        const char* const change = is_new ? "found" : "resumed";
+        const auto change = is_new ? trace::SessionChange::found : trace::SessionChange::resumed;
         report(no_node,
                kinds::SessionChanged{zxid_, id, change, sample.timeout_ms, server.value()});
     }

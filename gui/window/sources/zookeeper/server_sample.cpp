@@ -42,10 +42,12 @@ std::optional<Duration> time_until(std::string_view line, WallTime now) {
 }
 
 void read_srvr(ServerSample& sample, const AnswerLines& lines) {
-    sample.role = "unattached";  // "This ZooKeeper instance is not currently serving requests"
+    // Without a mode, the answer is "This ZooKeeper instance is not currently serving requests".
+    sample.role = trace::QuorumRole::unattached;
     for (const std::string_view line : lines) {
-        if (line == "Mode: leader" || line == "Mode: standalone") sample.role = "leader";
-        if (line == "Mode: follower" || line == "Mode: observer") sample.role = line.substr(6);
+        if (line == "Mode: leader" || line == "Mode: standalone") sample.role = trace::QuorumRole::leader;
+        if (line == "Mode: follower") sample.role = trace::QuorumRole::follower;
+if (line == "Mode: observer") sample.role = trace::QuorumRole::observer;
         if (const auto zxid = number_after(line, "Zxid: 0x"))
             sample.epoch = std::int32_t(*zxid >> 32);
     }

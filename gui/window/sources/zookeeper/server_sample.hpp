@@ -4,6 +4,7 @@
 // that it does not understand are skipped.
 
 #include "core/base/time.hpp"
+#include "core/trace/kinds/quorum.hpp"
 
 #include <cstdint>
 #include <map>
@@ -28,7 +29,7 @@ struct SessionSample {
 // The answers of one server in one round.
 struct ServerSample {
     Reach reach = Reach::answers;
-    std::string role;  // as in quorum_role_changed; empty if srvr is not allowed
+    trace::Word<trace::QuorumRole> role;  // empty if srvr is not allowed
     std::int32_t epoch = 0;
     std::map<std::int64_t, SessionSample> sessions;
     std::set<std::pair<std::int64_t, std::string>> watches;  // session and path
