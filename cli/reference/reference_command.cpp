@@ -23,7 +23,7 @@ using ReferencePages = std::map<std::string, std::function<std::string()>>;
 ReferencePages reference_pages(const CLI::App& program) {
     return {{"commands", [&program] { return commands_page(program.describe()); }},
             {"events", events_page},
-{"metrics", metrics_page}};
+            {"metrics", metrics_page}};
 }
 
 ExitCode print_reference_page(const std::string& name, std::string text) {

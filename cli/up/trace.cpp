@@ -40,7 +40,7 @@ void UpTrace::update(NodeId node, const NodeFacts& facts) {
     const bool has_ended = before.has_process && (!now.has_process || now.starts > before.starts);
     if (has_ended && !facts.has_ended_well) {
         add_act(facts.signal != 0 ? "kill" : "fail", node);
-        add(node, kinds::NodeCrashed{"process"}, trace::EventId(count_));
+        add(node, kinds::NodeCrashed{trace::CrashSort::process}, trace::EventId(count_));
     }
     if (now.starts > before.starts && now.starts > 1) add_act("restart", node);
     if (now.is_paused && !before.is_paused) {

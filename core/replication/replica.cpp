@@ -8,8 +8,8 @@
 #include "core/replication/partition/next_request.hpp"
 #include "core/replication/tiered/remote_log.hpp"
 #include "core/trace/event.hpp"
-#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/tiered.hpp"
+#include "core/trace/kinds/transaction.hpp"
 
 #include <fmt/ranges.h>
 
@@ -512,10 +512,7 @@ void Replica::trace_step(const Effects& effects) {
                     kinds::LeaderChanged{topic, index, *effects.follows, state.leader_epoch});
     }
     if (effects.is_isr_changed) {
-        trace::emit(runtime_.trace,
-                    kinds::IsrChanged{topic,
-                                      index,
-                                      state.isr, state.leader_epoch});
+        trace::emit(runtime_.trace, kinds::IsrChanged{topic, index, state.isr, state.leader_epoch});
     }
     if (effects.high_watermark_moved) {
         trace::emit(runtime_.trace,
@@ -626,13 +623,14 @@ void trace_batch(runtime::Trace& sink,
     if (facts.marker) {
         const bool commits = facts.marker->kind == log::EndMarker::Kind::commit;
         trace::emit(sink,
-                    kinds::MarkerAppended{name.topic,
-                                          name.index,
-                                          facts.base_offset,
-                                          facts.producer_id,
-                                          facts.producer_epoch,
-                                          commits ? trace::MarkerResult::commit : trace::MarkerResult::abort,
-                                          facts.marker->coordinator_epoch});
+                    kinds::MarkerAppended{
+                        name.topic,
+                        name.index,
+                        facts.base_offset,
+                        facts.producer_id,
+                        facts.producer_epoch,
+                        commits ? trace::MarkerResult::commit : trace::MarkerResult::abort,
+                        facts.marker->coordinator_epoch});
     } else if (facts.is_transactional && !facts.is_control) {
         trace::emit(sink,
                     kinds::TransactionalBatch{name.topic,

@@ -297,8 +297,9 @@ private:
         if (!mandate && options_.rules.resign == ResignRule::when_fenced) return;
         resign();
         if (!mandate) return;
-        trace::emit(runtime_.trace,
-                    trace::kinds::RoleClaimed{paths::controller, "won", mandate->epoch});
+        trace::emit(
+            runtime_.trace,
+            trace::kinds::RoleClaimed{paths::controller, trace::ClaimState::won, mandate->epoch});
         log(trace::LogLevel::info,
             fmt::format("this broker is the controller, with epoch {}", mandate->epoch));
         controller_ = std::make_unique<ActiveController>(
@@ -314,9 +315,10 @@ private:
     // May be called by the controller, so a later task destroys it.
     void resign() {
         if (!controller_) return;
-        trace::emit(
-            runtime_.trace,
-            trace::kinds::RoleClaimed{paths::controller, "resigned", controller_->mandate().epoch});
+        trace::emit(runtime_.trace,
+                    trace::kinds::RoleClaimed{paths::controller,
+                                              trace::ClaimState::resigned,
+                                              controller_->mandate().epoch});
         log(trace::LogLevel::info, "this broker is no longer the controller");
         resigned_.push_back(std::move(controller_));
         resigned_.back()->stop();

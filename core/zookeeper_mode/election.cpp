@@ -73,14 +73,16 @@ void Election::decide(const Reply& registration, const Reply& controller, const 
 }
 
 void Election::compete(std::int32_t epoch, std::int32_t version) {
-    trace::emit(runtime_.trace, trace::kinds::RoleClaimed{paths::controller, "trying", epoch});
+    trace::emit(runtime_.trace,
+                trace::kinds::RoleClaimed{paths::controller, trace::ClaimState::trying, epoch});
     const std::string claim = controller_text(self_.id, runtime_.clock.wall());
     write(multi({create(paths::controller, claim, CreateMode::ephemeral),
                  set_data(paths::controller_epoch, std::to_string(epoch), version)}),
           [this, epoch](Error error) {
               if (error != Error::node_exists && error != Error::bad_version) return;
-              trace::emit(runtime_.trace,
-                          trace::kinds::RoleClaimed{paths::controller, "lost", epoch});
+              trace::emit(
+                  runtime_.trace,
+                  trace::kinds::RoleClaimed{paths::controller, trace::ClaimState::lost, epoch});
           });
 }
 

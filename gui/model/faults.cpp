@@ -36,8 +36,7 @@ const trace::NodePicture* named_node(const trace::Snapshot& now, NodeId id) {
 std::string refusal(Needs needs, const trace::NodePicture& node, Translator tr) {
     const bool is_paused = node.state == NodeState::paused;
     const bool is_running = node.state == NodeState::up || is_paused;
-    const bool is_server =
-        trace::is_server(node.role);
+    const bool is_server = trace::is_server(node.role);
     if (needs == Needs::ended_node) return is_running ? tr("the node is running") : "";
     if (needs == Needs::paused_node) return is_paused ? "" : tr("the node is not paused");
     if (needs == Needs::running_server && !is_server) return tr("select a broker or a controller");

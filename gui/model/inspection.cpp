@@ -88,7 +88,8 @@ void Inspector::describe_node(NodeId id) {
     const trace::NodePicture& node = *found->second;
     const std::string state = state_text(node.state, tr_);
     out_.title =
-        (node.role == trace::NodeRole::zookeeper ? tr_("ZooKeeper server") : tr_(node.role)) + " " + node.name;
+        (node.role == trace::NodeRole::zookeeper ? tr_("ZooKeeper server") : tr_(node.role)) + " " +
+        node.name;
     out_.event = node.since_event;
     add(tr_("state"), state.empty() ? tr_("running") : state, node.since_event);
     if (node.is_fenced) add(tr_("controller"), tr_("fenced"));
@@ -106,8 +107,7 @@ void Inspector::describe_node(NodeId id) {
         const trace::Event& event = run_.events()[*at];
         const bool is_of_peer = event.node != id && sort != "record" && sort != "ciphertext";
         add(security_title(sort, tr_),
-            is_of_peer ? now_.node_name(event.node) + " " + sentence(event, now_, tr_)
-                       : note.text,
+            is_of_peer ? now_.node_name(event.node) + " " + sentence(event, now_, tr_) : note.text,
             note.event);
     }
     describe_zookeeper_of(id);
@@ -264,7 +264,7 @@ void Inspector::describe_transaction(const std::string& name) {
     out_.title = "transactional.id " + name;
     out_.event = transaction.event;
     add(tr_("state"),
-        transaction_state_text(transaction.state, tr_) + " (" + transaction.state + ")",
+        transaction_state_text(transaction.state, tr_) + " (" + transaction.state.text() + ")",
         transaction.event);
     add(tr_("coordinator"), now_.node_name(transaction.coordinator));
     add(tr_("producer id"), transaction.producer_id);

@@ -60,12 +60,13 @@ std::int64_t lag_of(const trace::Snapshot& now, const trace::GroupPicture& group
     // In a share group, records after the start can be finished.
     for (const auto& [partition, queue] : group.queues) {
         offsets[partition] =
-            queue.start + std::count_if(queue.records.lower_bound(queue.start),
-                                        queue.records.end(),
-                                        [](const auto& entry) {
-                                            return entry.second.state == trace::ShareState::acknowledged ||
-                                                   entry.second.state == "archived";
-                                        });
+            queue.start +
+            std::count_if(queue.records.lower_bound(queue.start),
+                          queue.records.end(),
+                          [](const auto& entry) {
+                              return entry.second.state == trace::ShareState::acknowledged ||
+                                     entry.second.state == trace::ShareState::archived;
+                          });
     }
     std::int64_t lag = 0;
     for (const auto& [name, offset] : offsets) {

@@ -10,7 +10,8 @@ namespace glasslog::gui {
 // The clients by which the simulator creates and changes topics and reads the logs at the end, and
 // by which `glasslog up` checks its nodes. The user has not started them, so they are not shown.
 inline bool is_hidden(const trace::NodePicture& node) {
-    return (node.role == trace::NodeRole::admin && (node.name == "admin" || node.name == "operator")) ||
+    return (node.role == trace::NodeRole::admin &&
+            (node.name == "admin" || node.name == "operator")) ||
            (node.role == trace::NodeRole::consumer && node.name == "auditor") ||
            (node.role == trace::NodeRole::client && node.name == "glasslog-up");
 }

@@ -116,13 +116,19 @@ std::string outcome_word(trace::Outcome outcome, Translator tr) {
                                                 : tr.in_context("transaction", "aborted");
 }
 
-std::string transaction_state_text(const trace::Word<trace::TransactionPhase>& state, Translator tr) {
+std::string transaction_state_text(const trace::Word<trace::TransactionPhase>& state,
+                                   Translator tr) {
     if (state == trace::TransactionPhase::empty) return tr("no transaction yet");
     if (state == trace::TransactionPhase::ongoing) return outcome_word(trace::Outcome::open, tr);
     if (state == trace::TransactionPhase::prepare_commit) return tr("committing");
-    if (state == trace::TransactionPhase::prepare_abort || state == trace::TransactionPhase::prepare_epoch_fence) return tr("aborting");
-    if (state == trace::TransactionPhase::complete_commit) return outcome_word(trace::Outcome::committed, tr);
-    return state == trace::TransactionPhase::complete_abort ? outcome_word(trace::Outcome::aborted, tr) : state.text();
+    if (state == trace::TransactionPhase::prepare_abort ||
+        state == trace::TransactionPhase::prepare_epoch_fence)
+        return tr("aborting");
+    if (state == trace::TransactionPhase::complete_commit)
+        return outcome_word(trace::Outcome::committed, tr);
+    return state == trace::TransactionPhase::complete_abort
+               ? outcome_word(trace::Outcome::aborted, tr)
+               : state.text();
 }
 
 std::string marked_partitions_text(const trace::TransactionPicture& transaction) {

@@ -35,7 +35,8 @@ TransactionEffects transaction_effects(const Run& run, const trace::Snapshot& no
 std::string outcome_word(trace::Outcome outcome, Translator tr);
 
 // Kafka's name of the state of a transactional id in plain words: "committing" for PrepareCommit.
-std::string transaction_state_text(const trace::Word<trace::TransactionPhase>& state, Translator tr);
+std::string transaction_state_text(const trace::Word<trace::TransactionPhase>& state,
+                                   Translator tr);
 
 // "orders-0 ✓, orders-1": a partition has the sign when it has its marker.
 std::string marked_partitions_text(const trace::TransactionPicture& transaction);

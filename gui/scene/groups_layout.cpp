@@ -29,7 +29,8 @@ constexpr double queued_width = 78;
 constexpr std::size_t shown_queues_max = 2;  // of one share group
 
 bool is_rebalancing(const GroupPicture& group) {
-    return !group.state.empty() && group.state != trace::GroupState::stable && group.state != trace::GroupState::empty;
+    return !group.state.empty() && group.state != trace::GroupState::stable &&
+           group.state != trace::GroupState::empty;
 }
 
 // Draws one group into its box.
@@ -102,8 +103,9 @@ void GroupBox::draw_header(const std::string& name, std::int64_t lag) {
         facts.push_back(group_.state.text());
     }
     if (!group_.state.empty() && group_.generation >= 0) {  // no API has that of a classic group
-        facts.push_back(group_.protocol == trace::GroupProtocol::classic ? view_.tr("generation %1", group_.generation)
-                                                     : view_.tr("epoch %1", group_.generation));
+        facts.push_back(group_.protocol == trace::GroupProtocol::classic
+                            ? view_.tr("generation %1", group_.generation)
+                            : view_.tr("epoch %1", group_.generation));
     }
     facts.push_back(view_.tr("coordinator %1", view_.now.node_name(group_.coordinator)));
     const Letters letters = Letters::small(Color::secondary);
@@ -212,11 +214,13 @@ void draw_queued(
     } else if (record.state == trace::ShareState::acknowledged) {
         look.color = Color::consumed;
         state = view.tr("accepted");
-    } else if (record.state == trace::ShareState::archived || record.state == trace::ShareState::archiving) {
+    } else if (record.state == trace::ShareState::archived ||
+               record.state == trace::ShareState::archiving) {
         color = Color::trouble;
         look = Look::framed(color, 1.6, Color::trouble_pale, 4);
         look.dash = Dash::dashed;
-        state = record.state == trace::ShareState::archived ? view.tr("archived") : view.tr("archiving");
+        state = record.state == trace::ShareState::archived ? view.tr("archived")
+                                                            : view.tr("archiving");
     }
     scene.rectangle(box, look);
     const Box line(box.left() + 2, box.top() + 2, box.width - 4, 18);

@@ -227,7 +227,8 @@ std::string QuorumLayout::role_text(const NodePicture& one) const {
     if (is_down(one)) return state_text(one.state, view_.tr);
     const QuorumPicture& quorum = one.quorum;
     const NodePicture* const first = leader();
-    const bool is_late = first != nullptr && first != &one && quorum.role == trace::QuorumRole::leader;
+    const bool is_late =
+        first != nullptr && first != &one && quorum.role == trace::QuorumRole::leader;
     const std::map<std::optional<trace::QuorumRole>, std::string> words{
         {trace::QuorumRole::leader, is_late ? view_.tr("former leader") : view_.tr("★ leader")},
         {trace::QuorumRole::follower, view_.tr("follows %1", name_of(quorum.leader))},
@@ -292,7 +293,8 @@ void QuorumLayout::draw_hexagon(const NodePicture& one, NodeId id, double middle
     const std::string scene_id = node_id(id);
     if (view_.selected == scene_id) scene_.polygon(hexagon(box.grown(5)), Look::solid(Color::halo));
     const bool is_first = &one == leader();
-    const bool asks = one.quorum.role == trace::QuorumRole::candidate || one.quorum.role == trace::QuorumRole::prospective;
+    const bool asks = one.quorum.role == trace::QuorumRole::candidate ||
+                      one.quorum.role == trace::QuorumRole::prospective;
     const bool votes = votes_now(id);
     const Color alive = votes ? Color::quorum : Color::outline;
     const Color line = is_down(one) ? Color::trouble : alive;

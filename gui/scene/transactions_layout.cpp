@@ -15,7 +15,10 @@ constexpr std::size_t shown_transactions_max = 3;
 
 bool is_unfinished(const TransactionPicture& transaction) {
     using Phase = trace::TransactionPhase;
- return transaction.state.is_one_of(Phase::ongoing, Phase::prepare_commit, Phase::prepare_abort, Phase::prepare_epoch_fence);
+    return transaction.state.is_one_of(Phase::ongoing,
+                                       Phase::prepare_commit,
+                                       Phase::prepare_abort,
+                                       Phase::prepare_epoch_fence);
 }
 
 // The last parts are left out until the rest fits; the inspector has them all.
@@ -61,7 +64,7 @@ void draw_transaction(Scene& scene, const View& view, const std::string& name, B
         view.tr("coordinator %1", view.now.node_name(transaction.coordinator)),
         view.tr("producer epoch %1", transaction.producer_epoch)};
     if (!transaction.partitions.empty()) facts.push_back(marked_partitions_text(transaction));
-    facts.push_back(transaction.state);
+    facts.push_back(transaction.state.text());
     draw_parts(scene, line.translated(0, 18), facts, Letters::small(Color::ink));
     if (transaction.rejection) draw_rejection(scene, view, name, line.translated(0, 34));
 }

@@ -1,10 +1,10 @@
 #include "sim/checkers/condition_evaluator.hpp"
 
 #include "core/timeline/snapshot/snapshot.hpp"
-#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/transaction.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/tiered.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "sim/checkers/tiers.hpp"
 #include "sim/language/parser/step_parser.hpp"
 
@@ -159,7 +159,7 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
             partition.replicas.erase(node);
             partition.leader_epoch = no_leader_epoch;
         },
-        [&](const kinds::IsrChanged& e) { partitions_[partition_text(e)].isr = e.isr; },
+        [&](const kinds::IsrChanged& e) { partitions_[partition_text(e)].isr = e.isr.items(); },
         [&](const kinds::QuorumRoleChanged& e) {
             QuorumMemberValues& values = members_[node];
             values.epoch = e.epoch.value();
@@ -235,7 +235,7 @@ PartitionValues ConditionEvaluator::partition(const std::string& name) const {
     values.leader = partition.leader.value();
     const std::vector<NodeId> following = followers(name);
     if (!following.empty()) values.follower = following.front().value();
-    values.isr = partition.isr.empty() ? 0 : std::ranges::count(partition.isr, ',') + 1;
+    values.isr = std::ssize(partition.isr);
     return values;
 }
 
@@ -317,8 +317,7 @@ std::int64_t ConditionEvaluator::of_broker(const std::string& function, NodeId b
         const auto& [name, partition] = entry;
         if (name.starts_with("__")) return false;
         if (function == "led-by") return partition.leader == broker;
-        return fmt::format(",{},", partition.isr).find(fmt::format(",{},", broker.value())) !=
-               std::string::npos;
+        return std::ranges::count(partition.isr, broker) > 0;
     });
 }
 
@@ -478,7 +477,7 @@ bool ConditionEvaluator::holds_for_set(const Comparison& comparison,
     std::set<std::int64_t> isr;
     const auto partition = partitions_.find(std::get<Call>(comparison.left).argument);
     if (partition == partitions_.end()) return false;
-    for (const NodeId member : partition->second.isr.items())
+    for (const NodeId member : partition->second.isr)
         isr.insert(member.value());
     return (isr == right) == (comparison.relation == Relation::equal);
 }

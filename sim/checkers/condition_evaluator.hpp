@@ -43,7 +43,7 @@ struct ReplicatedPartition {
     NodeId leader = no_node;
     NodeId last_leader = no_node;  // also while the partition is offline
     LeaderEpoch leader_epoch = no_leader_epoch;
-    std::string isr;              // "1,3,2"
+    std::vector<NodeId> isr;
     std::int64_t copied_end = 0;  // of the last segment that was copied to the store
     std::int64_t remote_reads = 0;
     std::int64_t starts_from_store = 0;

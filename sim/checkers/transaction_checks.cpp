@@ -2,8 +2,8 @@
 
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/coordinator/transaction/machine/log_format.hpp"
-#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/tiered.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "sim/properties/transactions.hpp"
 
 #include <fmt/format.h>

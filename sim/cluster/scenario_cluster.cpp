@@ -114,7 +114,8 @@ void ScenarioCluster::add_broker_node(const std::string& name,
                                       const broker::Properties& properties) {
     const bool is_controller = is_one_of(scenario_.controllers, name);
     const bool is_broker = is_one_of(scenario_.brokers, name) || !is_controller;
-    NodeConfig config = node_config(name, is_broker ? trace::NodeRole::broker : trace::NodeRole::controller);
+    NodeConfig config =
+        node_config(name, is_broker ? trace::NodeRole::broker : trace::NodeRole::controller);
     config.reactors = is_broker ? scenario_.reactors : 1;
     config.disk = scenario_.disk;
     auto parsed = broker::config_from(properties, name);
@@ -327,32 +328,34 @@ void ScenarioCluster::end_process(const std::string& name,
 }
 
 void ScenarioCluster::add_admin() {
-    world_.add_node(node_config("admin", trace::NodeRole::admin), [this](std::vector<runtime::Runtime> reactors) {
-        return std::make_unique<AdminProgram>(security_.secured("admin", reactors.front()),
-                                              client_config_,
-                                              scenario_.topics,
-                                              [this](std::optional<std::string> problem) {
-                                                  if (problem) problems_.push_back(*problem);
-                                                  world_.at(world_.now(),
-                                                            [this] { start_loads(); });
-                                              });
-    });
+    world_.add_node(node_config("admin", trace::NodeRole::admin),
+                    [this](std::vector<runtime::Runtime> reactors) {
+                        return std::make_unique<AdminProgram>(
+                            security_.secured("admin", reactors.front()),
+                            client_config_,
+                            scenario_.topics,
+                            [this](std::optional<std::string> problem) {
+                                if (problem) problems_.push_back(*problem);
+                                world_.at(world_.now(), [this] { start_loads(); });
+                            });
+                    });
 }
 
 void ScenarioCluster::add_load(const LoadSpec& load) {
     names_.push_back(load.client);
     using trace::NodeRole;
-    const NodeRole role = std::visit(overloaded{[](const ProduceLoad&) { return NodeRole::producer; },
-                                                   [](const ConsumeLoad&) { return NodeRole::consumer; },
-                                                   [](const MemberLoad&) { return NodeRole::consumer; },
-                                                   [](const WorkerLoad&) { return NodeRole::consumer; },
-                                                   [](const SourceLoad&) { return NodeRole::connector; },
-                                                   [](const JobLoad&) { return NodeRole::job; },
-                                                   [](const RegistryLoad&) { return NodeRole::registry; },
-                                                   [](const SessionLoad&) { return NodeRole::client; },
-                                                   [](const ResourceLoad&) { return NodeRole::resource; },
-                                                   [](const auto&) { return NodeRole::admin; }},
-                                        load.work);
+    const NodeRole role =
+        std::visit(overloaded{[](const ProduceLoad&) { return NodeRole::producer; },
+                              [](const ConsumeLoad&) { return NodeRole::consumer; },
+                              [](const MemberLoad&) { return NodeRole::consumer; },
+                              [](const WorkerLoad&) { return NodeRole::consumer; },
+                              [](const SourceLoad&) { return NodeRole::connector; },
+                              [](const JobLoad&) { return NodeRole::job; },
+                              [](const RegistryLoad&) { return NodeRole::registry; },
+                              [](const SessionLoad&) { return NodeRole::client; },
+                              [](const ResourceLoad&) { return NodeRole::resource; },
+                              [](const auto&) { return NodeRole::admin; }},
+                   load.work);
     world_.add_node(node_config(load.client, role),
                     [this, &load](std::vector<runtime::Runtime> reactors) {
                         stopping_.erase(*world_.find_node(load.client));

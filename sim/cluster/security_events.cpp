@@ -1,7 +1,6 @@
 // Counts and describes logins, denials and attacks; a part of ScenarioSecurity.
 
 #include "core/trace/kinds/security.hpp"
-#include "core/trace/kinds/security.hpp"
 #include "sim/cluster/scenario_security.hpp"
 
 namespace glasslog::sim {
@@ -78,10 +77,13 @@ void ScenarioSecurity::see_wire(const trace::AnyKind& kind, NodeId node) {
             count("overheard-" + e.what.text() + "s", e.connection);
             note("overheard " + name + e.what.text(),
                  fmt::format("an eavesdropper reads from {} the {} {}", name, e.what, e.text),
-                 fmt::format("um espião lê de {} {} {}", name, in_portuguese.at(e.what.text()), e.text));
+                 fmt::format("um espião lê de {} {} {}",
+                             name,
+                             in_portuguese.at(e.what.text()),
+                             e.text));
         },
         [&](const kinds::Meddled& e) {
-            if (e.what == "record") count("forged", e.connection);
+            if (e.what == trace::MessagePart::record) count("forged", e.connection);
             note("meddled " + name,
                  fmt::format("a meddler turns {} from {} into {}", e.before, name, e.after),
                  fmt::format("um intruso troca {} de {} por {}", e.before, name, e.after));

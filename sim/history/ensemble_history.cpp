@@ -37,7 +37,7 @@ void EnsembleHistory::see_znode(NodeId server, const kinds::ZnodeChanged& change
     zxid_ = change.zxid;
     reporter_ = server;
     ++change_count_;
-    if (change.change == "deleted") {
+    if (change.change == trace::ZnodeChange::deleted) {
         znodes_.erase(change.path);
     } else {
         znodes_[change.path] = {number_in(change.data), change.version, change.owner};
@@ -45,7 +45,7 @@ void EnsembleHistory::see_znode(NodeId server, const kinds::ZnodeChanged& change
 }
 
 void EnsembleHistory::see_session(NodeId server, const kinds::SessionChanged& change) {
-    if (change.change == "expired") {
+    if (change.change == trace::SessionChange::expired) {
         if (expired_.insert(change.session).second)
             ++clients_[client_of(change.session)].expired_count;
     } else if (change.server == server.value()) {
@@ -56,8 +56,9 @@ void EnsembleHistory::see_session(NodeId server, const kinds::SessionChanged& ch
 void EnsembleHistory::see_state(NodeId node, const kinds::SessionSeen& seen) {
     SessionClient& client = clients_[node];
     client.server = no_node;
-    if (seen.state == "closed" || seen.state == "expired") client.session = 0;
-    if (seen.state != "connected") return;
+    if (seen.state == trace::SeenState::closed || seen.state == trace::SeenState::expired)
+        client.session = 0;
+    if (seen.state != trace::SeenState::connected) return;
     client.session = seen.session;
     client.server = servers_.try_emplace(seen.session, no_node).first->second;
     if (owners_.emplace(seen.session, node).second) ++client.session_count;
@@ -66,7 +67,7 @@ void EnsembleHistory::see_state(NodeId node, const kinds::SessionSeen& seen) {
 void EnsembleHistory::see_role(NodeId node, const kinds::RoleClaimed& claim) {
     SessionClient& client = clients_[node];
     client.role.clear();
-    if (claim.state != "won") return;
+    if (claim.state != trace::ClaimState::won) return;
     client.role = claim.path;
     client.token = claim.token;
     ++client.turn_count;

@@ -23,11 +23,11 @@ void acknowledge_commit(GroupPartition& partition, Offset offset) {
 void change_ownership(GroupRecord& group, NodeId node, const kinds::PartitionsChanged& change) {
     ApplicationView& application = group.applications.at(node);
     application.member = change.member;
-    if (change.change == "standby") application.standby.clear();
+    if (change.change == trace::AssignmentChange::standby) application.standby.clear();
     for (const std::string& name : change.partitions.items()) {
-        if (change.change == "assigned") {
+        if (change.change == trace::AssignmentChange::assigned) {
             application.owned[name] = group.partitions[name].acknowledged;
-        } else if (change.change == "standby") {
+        } else if (change.change == trace::AssignmentChange::standby) {
             application.standby.insert(name);
         } else {
             application.owned.erase(name);
@@ -90,16 +90,15 @@ bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::GroupLoaded& e) { edit_view(node, e.group) = {.node = node}; },
         [&](const kinds::GroupChanged& e) {
             CoordinatorView& view = edit_view(node, e.group);
-            view.is_classic = e.protocol == "classic";
-            view.is_stable = e.state == "Stable";
-            view.generation = e.state == "Dead" ? 0 : e.generation;
+            view.is_classic = e.protocol == trace::GroupProtocol::classic;
+            view.is_stable = e.state == trace::GroupState::stable;
+            view.generation = e.state == trace::GroupState::dead ? 0 : e.generation;
         },
         [&](const kinds::MemberJoined& e) {
             edit_view(node, e.group).members.try_emplace(e.member);
         },
         [&](const kinds::MemberAssigned& e) {
-            edit_view(node, e.group).members[e.member] = {e.generation,
-                                                          e.partitions.items()};
+            edit_view(node, e.group).members[e.member] = {e.generation, e.partitions.items()};
         },
         [&](const kinds::MemberRemoved& e) { edit_view(node, e.group).members.erase(e.member); },
         [&](const kinds::OffsetCommitted& e) {

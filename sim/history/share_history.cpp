@@ -64,14 +64,15 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     }
     queue.start = std::max(queue.start, change.start);
     leader.locks.erase(range);
-    if (change.state == "acknowledged" || change.state == "archived")
-        queue.finished.set(range, change.state == "acknowledged");
-    if (change.state == "archiving") leader.archiving.set(range, true);
-    if (change.state == "archived") {
+    if (change.state == trace::ShareState::acknowledged ||
+        change.state == trace::ShareState::archived)
+        queue.finished.set(range, change.state == trace::ShareState::acknowledged);
+    if (change.state == trace::ShareState::archiving) leader.archiving.set(range, true);
+    if (change.state == trace::ShareState::archived) {
         for (const auto& piece : leader.archiving.within(range))
             queue.given_up.set(piece.range, true);
     }
-    if (change.state != "acquired") return;
+    if (change.state != trace::ShareState::acquired) return;
     leader.locks.set(range, change.member);
     if (!locks.empty()) return;  // renewed
     group.counts["deliveries"] += range.count();
@@ -97,15 +98,15 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     Group& group = groups_[work.group];
     const std::string name = queue_name(work);
     Queue& queue = group.queues[name];
-    if (work.what == "unconfirmed") ++group.counts["unconfirmed"];
-    if (work.what == "accepted" || work.what == "rejected")
+    if (work.what == trace::WorkStep::unconfirmed) ++group.counts["unconfirmed"];
+    if (work.what == trace::WorkStep::accepted || work.what == trace::WorkStep::rejected)
         queue.confirmed.set({work.offset, work.offset}, queue.leaders.at(queue.latest).epoch);
-    if (work.what == "accepted") {
+    if (work.what == trace::WorkStep::accepted) {
         // A late acceptance of a record below the start offset is confirmed, and has no effect.
         const auto finished = queue.finished.within({work.offset, work.offset});
         if (offset_count(finished, std::identity()) > 0) queue.accepted.insert(work.offset);
     }
-    if (work.what != "processed") return;
+    if (work.what != trace::WorkStep::processed) return;
     ++processed_count_;
     if (!queue.processed.insert(work.offset).second) {
         ++group.counts["worked-twice"];

@@ -1,9 +1,8 @@
 #include "sim/language/event_words.hpp"
 
-#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/disk.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "core/trace/kinds/transaction.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
@@ -34,7 +33,7 @@ bool is_granted_vote(const trace::Event& event) {
 
 bool is_new_quorum_leader(const trace::Event& event) {
     const auto change = trace::decode<kinds::QuorumRoleChanged>(event);
-    return change && change->role == "leader";
+    return change && change->role == trace::QuorumRole::leader;
 }
 
 bool is_new_leader(const trace::Event& event) {
@@ -44,12 +43,12 @@ bool is_new_leader(const trace::Event& event) {
 
 bool is_expired_session(const trace::Event& event) {
     const auto session = trace::decode<kinds::SessionChanged>(event);
-    return session && session->change == "expired";
+    return session && session->change == trace::SessionChange::expired;
 }
 
 bool is_won_role(const trace::Event& event) {
     const auto role = trace::decode<kinds::RoleClaimed>(event);
-    return role && role->state == "won";
+    return role && role->state == trace::ClaimState::won;
 }
 
 constexpr std::array named_events{

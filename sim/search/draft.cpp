@@ -86,8 +86,8 @@ private:
     void see_link(const trace::kinds::LinkChanged& link, Instant time) {
         const auto earlier = broken_links_.extract({link.from, link.to});
         if (!earlier.empty()) steps_[earlier.mapped()].until = time;
-        if (link.state == "up") return;
-        const char* const verb = link.state == "slow" ? "slow-link" : "cut";
+        if (link.state == trace::LinkState::up) return;
+        const char* const verb = link.state == trace::LinkState::slow ? "slow-link" : "cut";
         const auto back = broken_links_.find({link.to, link.from});
         Happened* const twin = back == broken_links_.end() ? nullptr : &steps_[back->second];
         if (twin != nullptr && twin->verb == verb &&
@@ -100,7 +100,7 @@ private:
     }
 
     void see_start(const trace::Event& event, const trace::Word<trace::NodeRole>& role) {
-        const bool is_broker = role == "broker";
+        const bool is_broker = role == trace::NodeRole::broker;
         if (!trace::is_server(role)) return;
         const char letter = is_broker ? 'b' : role.text().front();
         const auto [at, is_new] = servers_.try_emplace(event.node, Server{.name = {letter}});

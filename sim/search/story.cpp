@@ -92,7 +92,8 @@ std::vector<Incident> client_incidents(const trace::Timeline& timeline, const In
             add(fmt::format("processed offset {}", processed->offset), Sort::acknowledgement);
         const auto marker =
             is_of_aborts ? trace::decode<kinds::MarkerAppended>(event) : std::nullopt;
-        if (marker && marker->result == "abort" && !marker->topic.starts_with("__")) {
+        if (marker && marker->result == trace::MarkerResult::abort &&
+            !marker->topic.starts_with("__")) {
             const std::string what = fmt::format("stored an abort marker at offset {} of {}-{}",
                                                  marker->offset,
                                                  marker->topic,
@@ -182,7 +183,7 @@ std::string causal_shape(const trace::Timeline& timeline) {
         }
         change.clear();
         fault = injected ? injected->text.substr(0, injected->text.find(' ')) : "stop";
-        if (crash) fault = crash->how == "power" ? "power-loss" : "crash";
+        if (crash) fault = crash->how == trace::CrashSort::power ? "power-loss" : "crash";
     }
     return fault + change;
 }

@@ -63,8 +63,10 @@ std::vector<Overheard> overhear_login(const Bytes& message) {
     if (!request) return {};
     const std::string token(as_text(request->auth_bytes.view()));
     if (const std::size_t nul = token.rfind('\0'); nul != token.npos)
-        return {{0, MessagePart::name, token.substr(1, nul - 1)}, {0, MessagePart::password, token.substr(nul + 1)}};
-    if (token.starts_with("n,,n=")) return {{0, MessagePart::name, token.substr(5, token.find(",r=") - 5)}};
+        return {{0, MessagePart::name, token.substr(1, nul - 1)},
+                {0, MessagePart::password, token.substr(nul + 1)}};
+    if (token.starts_with("n,,n="))
+        return {{0, MessagePart::name, token.substr(5, token.find(",r=") - 5)}};
     const std::size_t proof = token.find(",p=");
     if (proof == token.npos) return {};
     return {{0, MessagePart::proof, token.substr(proof + 3, quoted_bytes_max / 2)}};
@@ -103,7 +105,8 @@ std::vector<trace::kinds::Meddled> meddle(Bytes& message) {
             const std::size_t at = as_text(value).find_first_of("0123456789");
             if (at == std::string_view::npos) continue;
             place_of(value)[at] = value[at] == '9' ? '1' : '9';
-            changes.push_back({0, MessagePart::record, quoted_text(value), quoted_text(place_of(value))});
+            changes.push_back(
+                {0, MessagePart::record, quoted_text(value), quoted_text(place_of(value))});
         }
         const std::span<std::uint8_t> covered =
             place_of(batch.bytes()).subspan(protocol::batch_crc_begin);
@@ -111,7 +114,8 @@ std::vector<trace::kinds::Meddled> meddle(Bytes& message) {
     }
     if (is_tls_data(before)) {
         after[tls_header_bytes] ^= 0x80;
-        changes.push_back({0, MessagePart::ciphertext, quoted_ciphertext(before), quoted_ciphertext(after)});
+        changes.push_back(
+            {0, MessagePart::ciphertext, quoted_ciphertext(before), quoted_ciphertext(after)});
     }
     message = Bytes::from(std::move(after));
     return changes;

@@ -75,17 +75,21 @@ client::RebalanceListener MemberProgram::listener() {
     out.revoked = [this](const client::PartitionSet& partitions) {
         release(trace::AssignmentChange::revoked, partitions);
     };
-    out.lost = [this](const client::PartitionSet& partitions) { release(trace::AssignmentChange::lost, partitions); };
+    out.lost = [this](const client::PartitionSet& partitions) {
+        release(trace::AssignmentChange::lost, partitions);
+    };
     return out;
 }
 
-void MemberProgram::report_change(trace::AssignmentChange change, const client::PartitionSet& partitions) {
+void MemberProgram::report_change(trace::AssignmentChange change,
+                                  const client::PartitionSet& partitions) {
     const trace::PartitionList names = partition_names(partitions);
     trace::emit(runtime_.trace,
                 trace::kinds::PartitionsChanged{load_.group, consumer_.member_id(), change, names});
 }
 
-void MemberProgram::release(trace::AssignmentChange change, const client::PartitionSet& partitions) {
+void MemberProgram::release(trace::AssignmentChange change,
+                            const client::PartitionSet& partitions) {
     for (const TopicPartition& partition : partitions)
         uncommitted_.erase(partition);
     report_change(change, partitions);

@@ -4,8 +4,8 @@
 // and commits before or after that. It reports each of these steps as a trace event.
 
 #include "core/client/group/group_consumer.hpp"
-#include "sim/workloads/workload.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "sim/workloads/workload.hpp"
 
 #include <deque>
 #include <string>

@@ -155,7 +155,9 @@ void StreamsProgram::adopt_target() {
         uncommitted_.erase(task);
     }
     unpositioned_.insert(assigned.begin(), assigned.end());
-    if (!revoked.empty()) report(epoch_ == 0 ? trace::AssignmentChange::lost : trace::AssignmentChange::revoked, revoked);
+    if (!revoked.empty())
+        report(epoch_ == 0 ? trace::AssignmentChange::lost : trace::AssignmentChange::revoked,
+               revoked);
     if (has_other_standby) report(trace::AssignmentChange::standby, held_.standby);
     if (!assigned.empty()) report(trace::AssignmentChange::assigned, assigned);
     if (!revoked.empty() || has_other_standby || stopped_) heartbeat();
@@ -244,7 +246,8 @@ void StreamsProgram::commit() {
                            gate_.wrap(committed));
 }
 
-void StreamsProgram::report(trace::AssignmentChange change, const client::PartitionSet& partitions) const {
+void StreamsProgram::report(trace::AssignmentChange change,
+                            const client::PartitionSet& partitions) const {
     const trace::PartitionList names = partition_names(partitions);
     trace::emit(runtime_.trace,
                 trace::kinds::PartitionsChanged{load_.group, member_id_, change, names});

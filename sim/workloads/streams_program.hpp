@@ -10,9 +10,9 @@
 
 #include "core/client/group/committed_offsets.hpp"
 #include "core/client/producer/producer.hpp"
+#include "core/trace/kinds/group.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/workloads/load_program.hpp"
-#include "core/trace/kinds/group.hpp"
 
 #include <deque>
 

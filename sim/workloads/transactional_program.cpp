@@ -155,9 +155,15 @@ void TransactionProgram::commit() {
 
 void ProcessorProgram::open() {
     client::RebalanceListener listener;
-    listener.assigned = [this](const client::PartitionSet& all) { report_change(trace::AssignmentChange::assigned, all); };
-    listener.revoked = [this](const client::PartitionSet& all) { report_change(trace::AssignmentChange::revoked, all); };
-    listener.lost = [this](const client::PartitionSet& all) { report_change(trace::AssignmentChange::lost, all); };
+    listener.assigned = [this](const client::PartitionSet& all) {
+        report_change(trace::AssignmentChange::assigned, all);
+    };
+    listener.revoked = [this](const client::PartitionSet& all) {
+        report_change(trace::AssignmentChange::revoked, all);
+    };
+    listener.lost = [this](const client::PartitionSet& all) {
+        report_change(trace::AssignmentChange::lost, all);
+    };
     const client::ProcessorConfig config{{.topics = {load_.topic}, .pattern = {}},
                                          member_config(load_.client, member()),
                                          producer_config()};
@@ -166,7 +172,8 @@ void ProcessorProgram::open() {
     poll();
 }
 
-void ProcessorProgram::report_change(trace::AssignmentChange change, const client::PartitionSet& partitions) {
+void ProcessorProgram::report_change(trace::AssignmentChange change,
+                                     const client::PartitionSet& partitions) {
     trace::emit(runtime_.trace,
                 trace::kinds::PartitionsChanged{member().group,
                                                 processor_->consumer().member_id(),

@@ -3,8 +3,8 @@
 // The applications that write in transactions. Each records its transactions in the History.
 
 #include "core/client/transaction/processor.hpp"
-#include "sim/workloads/workload.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "sim/workloads/workload.hpp"
 
 #include <deque>
 #include <optional>

@@ -4,9 +4,9 @@
 
 #include "core/client/admin/admin.hpp"
 #include "core/client/share/share_consumer.hpp"
+#include "core/trace/kinds/group.hpp"
 #include "sim/history/share_history.hpp"
 #include "sim/workloads/load_program.hpp"
-#include "core/trace/kinds/group.hpp"
 
 namespace glasslog::sim {
 

@@ -4,8 +4,8 @@
 
 #include "core/base/random.hpp"
 #include "core/base/time.hpp"
-#include "sim/world/latency.hpp"
 #include "core/trace/kinds/node.hpp"
+#include "sim/world/latency.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -105,7 +105,8 @@ void World::crash(NodeId node) {
     if (!is_running(node)) return;
     Engine& engine = parts_->engine;
     std::unique_ptr<Program> program = parts_->at(node).end();
-    parts_->last_crash[node] = engine.emit(node, trace::kinds::NodeCrashed{"process"});
+    parts_->last_crash[node] =
+        engine.emit(node, trace::kinds::NodeCrashed{trace::CrashSort::process});
     parts_->network.process_died(node);
     parts_->at(node).drive().process_died();
     engine.after_event([gone = std::move(program)] {});
@@ -114,7 +115,8 @@ void World::crash(NodeId node) {
 bool World::power_loss(NodeId node, const CrashModel& model) {
     Engine& engine = parts_->engine;
     std::unique_ptr<Program> program = parts_->at(node).end();
-    parts_->last_crash[node] = engine.emit(node, trace::kinds::NodeCrashed{"power"});
+    parts_->last_crash[node] =
+        engine.emit(node, trace::kinds::NodeCrashed{trace::CrashSort::power});
     parts_->network.machine_died(node);
     parts_->at(node).drive().process_died();
     const bool had_unsynced = parts_->at(node).drive().power_loss(model);

@@ -95,7 +95,8 @@ private:
 // The name of this node in the trace: "broker 1" or "controller 1"; with both in process.roles it
 // is "node 1", as in `glasslog up`.
 trace::kinds::NodeStarted start_of(const broker::Config& config) {
-    const auto role = config.roles.is_broker ? trace::NodeRole::broker : trace::NodeRole::controller;
+    const auto role =
+        config.roles.is_broker ? trace::NodeRole::broker : trace::NodeRole::controller;
     const bool is_both = config.roles.is_broker && config.roles.is_controller;
     const bool is_node = is_both && config.properties.contains("process.roles");
     return {.name = fmt::format("{} {}", is_node ? "node" : trace::spelling(role), config.node_id),

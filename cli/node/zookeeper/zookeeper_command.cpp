@@ -196,7 +196,9 @@ std::optional<IoError> serve(const zookeeper::Config& config,
                          trace = made.get();
                          return made;
                      }});
-    trace::emit(*trace, trace::kinds::NodeStarted{fmt::format("zookeeper {}", id), "zookeeper", 1});
+    trace::emit(
+        *trace,
+        trace::kinds::NodeStarted{fmt::format("zookeeper {}", id), trace::NodeRole::zookeeper, 1});
     for (const std::string& warning : zookeeper::config_warnings(config))
         trace::log(*trace, trace::LogLevel::warning, "zookeeper", warning);
     warn_of_java_options(*trace);

@@ -83,7 +83,7 @@ void Lanes::see_process(const trace::AnyKind& kind, Lane& lane) {
             lane.line = "│";
         },
         [&](const kinds::NodeCrashed& crash) {
-            if (crash.how == "power")
+            if (crash.how == trace::CrashSort::power)
                 return change(" ", Colour::red, "loses power", "fica sem energia");
             change(" ", Colour::red, "crashes", "cai");
         },
@@ -96,11 +96,13 @@ void Lanes::see_roles(const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
     kind.match(
         [&](const kinds::QuorumRoleChanged& e) {
-            if (e.role == "leader") note(Colour::cyan, "leads the quorum", "lidera o quórum");
+            if (e.role == trace::QuorumRole::leader)
+                note(Colour::cyan, "leads the quorum", "lidera o quórum");
         },
         [&](const kinds::RoleClaimed& e) {
-            if (e.state == "won") note(Colour::cyan, "wins " + e.path, "ganha " + e.path);
-            if (e.state == "resigned")
+            if (e.state == trace::ClaimState::won)
+                note(Colour::cyan, "wins " + e.path, "ganha " + e.path);
+            if (e.state == trace::ClaimState::resigned)
                 note(Colour::yellow, "gives up " + e.path, "deixa " + e.path);
         },
         [&](const kinds::LeaderChanged& e) {

@@ -336,7 +336,7 @@ void ReplicatedLog::Driver::trace_state() {
     const State& now = raft_->state();
     const trace::QuorumRole role = reported_role(now);
     // A leader resigns in the step that commits its own removal: trace the commit before the role.
-    if (traced_.role == "leader") trace_commit();
+    if (traced_.role == trace::QuorumRole::leader) trace_commit();
     if (role != traced_.role || now.epoch != traced_.epoch || now.leader != traced_.leader ||
         now.voted.id != traced_.voted) {
         traced_.role = role;

@@ -1,7 +1,8 @@
 // What clients have produced and consumed.
 
-#include "core/timeline/fold/rule.hpp"
 #include "core/trace/kinds/client.hpp"
+
+#include "core/timeline/fold/rule.hpp"
 
 #include <algorithm>
 #include <array>

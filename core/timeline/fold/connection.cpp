@@ -38,7 +38,8 @@ void infer_role(const Step& step, NodeId client, std::int16_t api_key) {
     const bool is_producer = api_key == produce && role != NodeRole::producer;
     const bool is_consumer = api_key == fetch && role == NodeRole::client;
     if (!is_producer && !is_consumer) return;
-    step.snapshot.nodes.edit()[client].edit().role = is_producer ? NodeRole::producer : NodeRole::consumer;
+    step.snapshot.nodes.edit()[client].edit().role =
+        is_producer ? NodeRole::producer : NodeRole::consumer;
 }
 
 // Each end reports the connection, and may know only its own node (merge.hpp).

@@ -179,7 +179,8 @@ void share_changed(const Step& step, const kinds::ShareChanged& k) {
 }
 
 void work_reported(const Step& step, const kinds::WorkReported& k) {
-    GroupPicture* const group = k.what == WorkStep::processed ? pictured_group(step, k.group) : nullptr;
+    GroupPicture* const group =
+        k.what == WorkStep::processed ? pictured_group(step, k.group) : nullptr;
     if (group != nullptr) ++group->processing.count;
 }
 

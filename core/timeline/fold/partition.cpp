@@ -1,7 +1,8 @@
 // The log of one partition on one node: appends, high watermark, syncs, recovery, truncation.
 
-#include "core/timeline/fold/rule.hpp"
 #include "core/trace/kinds/partition.hpp"
+
+#include "core/timeline/fold/rule.hpp"
 #include "core/trace/kinds/disk.hpp"
 #include "core/trace/kinds/tiered.hpp"
 

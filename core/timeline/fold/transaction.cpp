@@ -1,7 +1,8 @@
 // Transactions: their batches and markers in the logs, and their state at the coordinator.
 
-#include "core/timeline/fold/rule.hpp"
 #include "core/trace/kinds/transaction.hpp"
+
+#include "core/timeline/fold/rule.hpp"
 #include "core/trace/kinds/transaction.hpp"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 #include "core/timeline/query/event_index.hpp"
 #include "core/timeline/query/why.hpp"
 #include "core/timeline/snapshot/zookeeper_picture.hpp"
-#include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 
 #include <fmt/format.h>
@@ -205,7 +205,9 @@ void Chronicle::see_disk(const kinds::DiskCrashed& file) {
 // Of the reports of all servers, only the first.
 void Chronicle::see_session(const kinds::SessionChanged& change) {
     const SessionPicture* const session = names_.zookeeper->session(change.session);
-    if (change.change != SessionChange::expired || session == nullptr || session->event != incident_.id) return;
+    if (change.change != SessionChange::expired || session == nullptr ||
+        session->event != incident_.id)
+        return;
     if (!subject_.has(session->client)) return;
     incident_.sentence =
         session->client == no_node
@@ -216,7 +218,8 @@ void Chronicle::see_session(const kinds::SessionChanged& change) {
 void Chronicle::see_role(const AnyKind& kind) {
     kind.match(
         [&](const kinds::RoleClaimed& k) {
-            if (k.state == ClaimState::won) note(fmt::format("won {} with the token {}", k.path, k.token));
+            if (k.state == ClaimState::won)
+                note(fmt::format("won {} with the token {}", k.path, k.token));
             if (k.state == ClaimState::resigned) note(fmt::format("gave up {}", k.path));
         },
         [&](const kinds::TokenChecked& k) {
@@ -320,8 +323,10 @@ std::vector<Incident> most_relevant(const std::vector<Incident>& all) {
 
 // Whether the event is the result of a check, or typically follows a timeout or a restart.
 bool is_symptom(const AnyKind& kind) {
-    if (const auto* k = kind.as<kinds::SessionChanged>()) return k->change == SessionChange::expired;
-    if (const auto* k = kind.as<kinds::ZnodeChanged>()) return k->change == ZnodeChange::deleted && k->by == 0;
+    if (const auto* k = kind.as<kinds::SessionChanged>())
+        return k->change == SessionChange::expired;
+    if (const auto* k = kind.as<kinds::ZnodeChanged>())
+        return k->change == ZnodeChange::deleted && k->by == 0;
     if (const auto* k = kind.as<kinds::TokenChecked>()) return k->token < k->newest_token;
     return kind.is<kinds::InvariantViolated>() || kind.is<kinds::Expectation>() ||
            kind.is<kinds::Verdict>() || kind.is<kinds::RecoveryCut>() ||

@@ -73,9 +73,9 @@ struct NodePicture {
     std::int64_t metadata_offset = -1;
     bool is_fenced = false;  // as the newest metadata of any node has it
     QuorumPicture quorum;
-    bool is_voter = false;     // has had a role other than observer, before or after a restart
+    bool is_voter = false;       // has had a role other than observer, before or after a restart
     std::vector<NodeId> voters;  // the last reported set; empty before the first report
-    Offset voters_offset{-1};  // of the VotersRecord
+    Offset voters_offset{-1};    // of the VotersRecord
 
     // By sort: "login" with the principal; "rejected"; "denied" with operation and resource;
     // "expired" with a subject; "broken"; "forged" with the new value; each `what` of Overheard.

@@ -69,15 +69,17 @@ struct DeletedZnodePicture {
 struct SessionPicture {
     NodeId client = no_node;  // unknown if the client has no trace
     std::int32_t server = -1;
-    Duration timeout;    // zero if unknown
+    Duration timeout;            // zero if unknown
     Word<SessionChange> change;  // the last one of session_changed
     std::int64_t zxid = 0;
     Instant since;
     EventId event;
     std::optional<Instant> expires;  // unless the client sends something
-    Word<SeenState> seen;                // the last state of session_seen
+    Word<SeenState> seen;            // the last state of session_seen
 
-    bool has_ended() const { return change.is_one_of(SessionChange::closed, SessionChange::expired, SessionChange::gone); }
+    bool has_ended() const {
+        return change.is_one_of(SessionChange::closed, SessionChange::expired, SessionChange::gone);
+    }
 
     friend bool operator==(const SessionPicture&, const SessionPicture&) = default;
 };

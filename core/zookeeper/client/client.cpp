@@ -232,7 +232,8 @@ private:
 
     void enter(SessionState next) {
         state = next;
-        trace::emit(runtime_.trace, trace::kinds::SessionSeen{id.value(), static_cast<trace::SeenState>(state)});
+        trace::emit(runtime_.trace,
+                    trace::kinds::SessionSeen{id.value(), static_cast<trace::SeenState>(state)});
         runtime_.executor.post(gate_.wrap([listener = listener_, next] {
             if (listener->on_state) listener->on_state(next);
         }));

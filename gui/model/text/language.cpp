@@ -69,7 +69,8 @@ std::string Translator::translate(std::string_view english,
 }
 
 std::string Translator::in_context(std::string_view context, std::string_view english) const {
-    const char* const found = find_translation(language_, fmt::format("{}\004{}", context, english));
+    const char* const found =
+        find_translation(language_, fmt::format("{}\004{}", context, english));
     return std::string(found == nullptr ? english : found);
 }
 

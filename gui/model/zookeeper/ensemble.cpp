@@ -46,7 +46,8 @@ Servers servers_in(const trace::Snapshot& now) {
         if (node->state != trace::NodeState::up) continue;
         ++all.running_count;
         const trace::QuorumPicture& quorum = node->quorum;
-        if (quorum.role == trace::QuorumRole::follower && quorum.leader == no_node) all.is_leader_unknown = true;
+        if (quorum.role == trace::QuorumRole::follower && quorum.leader == no_node)
+            all.is_leader_unknown = true;
         const bool is_newest = all.leader == nullptr || all.leader->quorum.epoch < quorum.epoch;
         if (quorum.role == trace::QuorumRole::leader && is_newest) all.leader = &*node;
     }
@@ -61,7 +62,9 @@ bool is_zookeeper_server(const trace::Snapshot& snapshot, NodeId id) {
 }
 
 bool has_zookeeper(const trace::Snapshot& all) {
-    const auto is_server = [](const auto& entry) { return entry.second->role == trace::NodeRole::zookeeper; };
+    const auto is_server = [](const auto& entry) {
+        return entry.second->role == trace::NodeRole::zookeeper;
+    };
     return !all.zookeeper->sessions->empty() || std::ranges::any_of(*all.nodes, is_server);
 }
 
@@ -149,7 +152,7 @@ std::optional<Role> role_of(const trace::Snapshot& now, NodeId node, Translator 
         }
         if (role && role->standing >= standing) continue;
         role = trace::is_controller_path(at->first.second) ? controller_role(claim, standing, tr)
-                                                    : lock_role(claim, standing, tr);
+                                                           : lock_role(claim, standing, tr);
     }
     return role;
 }

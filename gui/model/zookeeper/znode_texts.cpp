@@ -74,7 +74,8 @@ std::string notification_text(const trace::NotificationPicture& notification,
         std::string name = session_name(now, id);
         if (delivery == trace::Delivery::received) name += " ✓";
         if (delivery == trace::Delivery::lost) name += " ✕";
-        if (delivery == trace::Delivery::sent && session != nullptr && session->seen == trace::SeenState::connected)
+        if (delivery == trace::Delivery::sent && session != nullptr &&
+            session->seen == trace::SeenState::connected)
             name += " …";
         receivers.push_back(std::move(name));
     }

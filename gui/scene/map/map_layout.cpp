@@ -153,7 +153,8 @@ private:
 
     bool is_controller(NodeId id) const {
         const auto found = view_.all.nodes->find(id);
-        return found != view_.all.nodes->end() && found->second->role == trace::NodeRole::controller;
+        return found != view_.all.nodes->end() &&
+               found->second->role == trace::NodeRole::controller;
     }
 
     bool is_placed(NodeId a, NodeId b) const {
@@ -313,7 +314,8 @@ void MapLayout::draw_links() {
     for (const auto& [key, message] : *view_.now.in_flight)
         links.try_emplace(pair_of(message.from, message.to));
     for (const trace::LinkPicture& link : *view_.now.links)
-        links[pair_of(link.from, link.to)] = {view_.tr(link.state), link.state == trace::LinkState::cut};
+        links[pair_of(link.from, link.to)] = {view_.tr(link.state),
+                                              link.state == trace::LinkState::cut};
     std::erase_if(links, [this](const auto& entry) {
         return !is_placed(entry.first.first, entry.first.second);
     });

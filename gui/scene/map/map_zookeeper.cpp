@@ -11,7 +11,7 @@ void draw_zookeeper_server(Scene& scene,
                            Box box,
                            const std::string& state) {
     const auto& role = node.quorum.role;
-    const bool leads = role == "leader";
+    const bool leads = role == trace::QuorumRole::leader;
     const bool is_running =
         node.state == trace::NodeState::up || node.state == trace::NodeState::paused;
     const Color down = has_crashed(node) ? Color::trouble : Color::outline;
@@ -28,7 +28,8 @@ void draw_zookeeper_server(Scene& scene,
     const Box line(box.left() + 4, box.top() + 6, box.width - 8, 20);
     const std::string name = view.all.node_name(node.id);
     scene.text(line, name, title.fitted(name, line.width));
-    const bool is_settled = leads || role == "follower" || role == "observer" || role.empty();
+    const bool is_settled = leads || role == trace::QuorumRole::follower ||
+                            role == trace::QuorumRole::observer || role.empty();
     const std::string text = !state.empty() ? state
                              : is_settled   ? view.tr(role)
                                             : view.tr("no leader");

@@ -225,7 +225,7 @@ void ZookeeperLayout::draw_time_left(const SessionPicture& session, Box box) {
         write(box,
               session_state_text(session, view_.tr),
               session.change == trace::SessionChange::expired ? Letters::strong(Color::trouble)
-                                          : Letters::small(Color::secondary));
+                                                              : Letters::small(Color::secondary));
         return;
     }
     if (lacks_leader(view_.now)) {

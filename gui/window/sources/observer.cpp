@@ -1,8 +1,8 @@
 #include "gui/window/sources/observer.hpp"
 
 #include "core/timeline/snapshot/group_picture.hpp"
-#include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/metadata.hpp"
 
 #include <fmt/format.h>
 
@@ -157,10 +157,9 @@ void ClusterObserver::see_partition(const Observation& seen,
     auto& isr = isr_[name];
     if (isr == partition.isr || partition.leader == no_node) return;
     isr = partition.isr;
-    out.push_back(
-        make(seen.time,
-             partition.leader,
-             kinds::IsrChanged{name.topic, name.partition, isr, partition.leader_epoch}));
+    out.push_back(make(seen.time,
+                       partition.leader,
+                       kinds::IsrChanged{name.topic, name.partition, isr, partition.leader_epoch}));
 }
 
 // The records between two polls are reported as one batch. The log end of a replica is not public:
@@ -220,8 +219,11 @@ void ClusterObserver::see_groups(const Observation& seen, std::vector<trace::Eve
         const auto& [id, group] = entry;
         const NodeId node = group.description.coordinator.node;
         if (!seen.survey.listed.contains(node) || seen.survey.groups.contains(id)) return false;
-        const auto type = trace::Word<trace::GroupProtocol>::from_text(group.description.summary.type);
-        out.push_back(make(seen.time, node, kinds::GroupChanged{id, type, trace::GroupState::dead, -1, 0, {}}));
+        const auto type =
+            trace::Word<trace::GroupProtocol>::from_text(group.description.summary.type);
+        out.push_back(make(seen.time,
+                           node,
+                           kinds::GroupChanged{id, type, trace::GroupState::dead, -1, 0, {}}));
         return true;
     });
     for (const auto& [id, group] : seen.survey.groups) {
@@ -244,7 +246,12 @@ void ClusterObserver::see_group(Instant time,
     const auto member_count = static_cast<std::int32_t>(group.description.members.size());
     if (known.description.summary.state != state || known.description.summary.type != type ||
         known.generation != group.generation) {
-        add(kinds::GroupChanged{id, trace::Word<trace::GroupProtocol>::from_text(type), trace::Word<trace::GroupState>::from_text(state), group.generation, member_count, {}});
+        add(kinds::GroupChanged{id,
+                                trace::Word<trace::GroupProtocol>::from_text(type),
+                                trace::Word<trace::GroupState>::from_text(state),
+                                group.generation,
+                                member_count,
+                                {}});
     }
     see_members(time, group, out);
     const auto add_commit = [&](const client::TopicPartition& name, Offset offset) {
@@ -299,12 +306,15 @@ void ClusterObserver::see_quorum(const Observation& seen, std::vector<trace::Eve
     for (const client::QuorumReplica& voter : seen.quorum->voters) {
         if (nodes_.insert(voter.id).second) {  // not a broker
             const std::string name = fmt::format("node {}", voter.id);
-            out.push_back(make(seen.time, voter.id, kinds::NodeStarted{name, trace::NodeRole::controller, 1}));
+            out.push_back(make(seen.time,
+                               voter.id,
+                               kinds::NodeStarted{name, trace::NodeRole::controller, 1}));
         }
         const auto [known, is_new] = voters_.try_emplace(voter.id, Leading(leader, epoch));
         if (!is_new && known->second == Leading(leader, epoch)) continue;
         known->second = {leader, epoch};
-        const auto role = voter.id == leader ? trace::QuorumRole::leader : trace::QuorumRole::follower;
+        const auto role =
+            voter.id == leader ? trace::QuorumRole::leader : trace::QuorumRole::follower;
         out.push_back(
             make(seen.time, voter.id, kinds::QuorumRoleChanged{role, epoch, leader, no_node}));
         if (!is_new) continue;
@@ -312,8 +322,7 @@ void ClusterObserver::see_quorum(const Observation& seen, std::vector<trace::Eve
         out.push_back(make(seen.time,
                            voter.id,
                            kinds::LogOpened{"__cluster_metadata", PartitionIndex(0), end, end}));
-        out.push_back(
-            make(seen.time, voter.id, kinds::QuorumVotersChanged{Offset(0), ids}));
+        out.push_back(make(seen.time, voter.id, kinds::QuorumVotersChanged{Offset(0), ids}));
     }
 }
 

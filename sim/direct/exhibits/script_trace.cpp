@@ -66,9 +66,10 @@ void show_links(Stage& stage, const direct::World& before, const direct::World& 
         const std::size_t to = link % count + 1;
         if (before.is_cut(from, to) == now.is_cut(from, to)) continue;
         stage.emit(no_node,
-                   trace::kinds::LinkChanged{now.node(from).id,
-                                             now.node(to).id,
-                                             now.is_cut(from, to) ? "cut" : "up"});
+                   trace::kinds::LinkChanged{
+                       now.node(from).id,
+                       now.node(to).id,
+                       now.is_cut(from, to) ? trace::LinkState::cut : trace::LinkState::up});
     }
 }
 
@@ -77,25 +78,25 @@ void show_links(Stage& stage, const direct::World& before, const direct::World& 
 constexpr NodeId staged_controller{partitions::brokers_max + 1};
 
 std::vector<StagedNode> staged(const partitions::World& world) {
-    std::vector<StagedNode> nodes{{staged_controller, "c1", "controller", true}};
+    std::vector<StagedNode> nodes{{staged_controller, "c1", trace::NodeRole::controller, true}};
     for (const partitions::Broker& broker : world.brokers()) {
-        nodes.push_back({broker.id, fmt::format("b{}", broker.id), "broker", broker.is_up});
+        nodes.push_back(
+            {broker.id, fmt::format("b{}", broker.id), trace::NodeRole::broker, broker.is_up});
         const metadata::BrokerPtr& registered = world.controller().latest().broker(broker.id);
         nodes.back().is_fenced = registered != nullptr && registered->is_fenced;
         for (std::size_t at = 0; at < broker.replicas.size(); ++at) {
             const partitions::Replica& replica = broker.replicas[at];
             if (!replica.is_running()) continue;
             const replication::State& state = replica.state();
-            nodes.back().logs.push_back(
-                {"orders",
-                 PartitionIndex(static_cast<std::int32_t>(at)),
-                 {replica.log.batches.begin(), replica.log.batches.end()},
-                 replica.log.start,
-                 replica.synced,
-                 state.high_watermark,
-                 replica.leads() ? broker.id : state.leader,
-                 state.leader_epoch,
-                 replica.leads() ? fmt::format("{}", fmt::join(state.isr, ",")) : ""});
+            nodes.back().logs.push_back({"orders",
+                                         PartitionIndex(static_cast<std::int32_t>(at)),
+                                         {replica.log.batches.begin(), replica.log.batches.end()},
+                                         replica.log.start,
+                                         replica.synced,
+                                         state.high_watermark,
+                                         replica.leads() ? broker.id : state.leader,
+                                         state.leader_epoch,
+                                         replica.leads() ? state.isr : trace::NodeList()});
         }
     }
     return nodes;
@@ -158,7 +159,9 @@ Expected<void, IoError> write_trace(const partitions::Script& script,
         const partitions::World before = world;
         if (!world.apply(command)) continue;
         stage.pass_time(message_of(command, before));
-        stage.show(staged(world), command.verb == partitions::Verb::power ? trace::CrashSort::power : trace::CrashSort::process);
+        stage.show(staged(world),
+                   command.verb == partitions::Verb::power ? trace::CrashSort::power
+                                                           : trace::CrashSort::process);
         if (!is_routine(command.verb)) stage.say(narration_of(command));
     }
     stage.judge(world.finding());

@@ -59,7 +59,8 @@ public:
     void pass_time(const std::optional<StagedMessage>& message = {});
 
     // The first node reports who is fenced. how: of nodes that are down now, as in NodeCrashed.
-    void show(const std::vector<StagedNode>& nodes, trace::CrashSort how = trace::CrashSort::process);
+    void show(const std::vector<StagedNode>& nodes,
+              trace::CrashSort how = trace::CrashSort::process);
 
     // A stop of the narration. sentence: without a capital and a full stop.
     void say(std::string sentence);

@@ -3,6 +3,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/base/text/phrase.hpp"
 #include "sim/language/changes.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/cluster_parser.hpp"
@@ -19,7 +20,6 @@
 #include "sim/language/parser/zookeeper_parser.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/mistakes/mistakes.hpp"
-#include "core/base/text/phrase.hpp"
 
 #include <fmt/format.h>
 
@@ -221,7 +221,8 @@ private:
             if (word == "course") scenario_.course = TRY(take_course(line));
             if (word == "twin-of") scenario_.twin_of = TRY(line.take_text());
             if (word == "level") {
-                scenario_.level = TRY(line.take_one_of({tr_later("beginner"), tr_later("intermediate"), tr_later("advanced")}));
+                scenario_.level = TRY(line.take_one_of(
+                    {tr_later("beginner"), tr_later("intermediate"), tr_later("advanced")}));
             }
             if (word == "minutes")
                 scenario_.minutes = static_cast<std::int32_t>(TRY(line.take_count(0, 10'000)));

@@ -167,7 +167,11 @@ void ResourceProgram::answer(Exchange& exchange, const std::string& request) {
     const std::int64_t token = number_in(request.substr(space + 1));
     const bool is_accepted = token >= newest_token_ || !work_.is_fenced;
     trace::emit(runtime_.trace,
-                trace::kinds::TokenChecked{trace::kinds::TokenChecked::write, from, token, newest_token_, is_accepted});
+                trace::kinds::TokenChecked{trace::kinds::TokenChecked::write,
+                                           from,
+                                           token,
+                                           newest_token_,
+                                           is_accepted});
     newest_token_ = std::max(newest_token_, token);
     exchange.send(is_accepted ? "accepted" : "rejected", {.is_response = true});
 }

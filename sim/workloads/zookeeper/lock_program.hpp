@@ -8,9 +8,9 @@
 // or "rejected".
 
 #include "core/base/clear_in_order.hpp"
+#include "core/trace/kinds/zookeeper.hpp"
 #include "sim/workloads/zookeeper/session_program.hpp"
 #include "sim/world/network/exchange.hpp"
-#include "core/trace/kinds/zookeeper.hpp"
 
 #include <deque>
 #include <memory>

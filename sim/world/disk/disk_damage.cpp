@@ -81,7 +81,9 @@ void DiskDrive::heal(ActiveFault& fault) {
     if (!held_.empty()) {
         engine_.plan(engine_.now(), lane_, Owner{}, [this] { run_held(); });
     }
-    engine_.emit(node_, trace::kinds::DiskState{faults_.empty() ? trace::kinds::DiskState::healthy : "failing"});
+    engine_.emit(
+        node_,
+        trace::kinds::DiskState{faults_.empty() ? trace::kinds::DiskState::healthy : "failing"});
 }
 
 }  // namespace glasslog::sim

@@ -2,9 +2,8 @@
 
 // Events of transactions and compaction in orders-0, for the tests of the trace and of the window.
 
-#include "core/trace/kinds/partition.hpp"
-#include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/client.hpp"
+#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "tests/core/trace/sample.hpp"
 

@@ -76,12 +76,13 @@ void Step::report_state() {
     GroupSummary summary = group.summary();
     if (is_deleted) summary.state = "Dead";
     if (std::exchange(group.reported, summary) == summary) return;
-    emit(trace::kinds::GroupChanged{.group = id(),
-                                    .protocol = trace::Word<trace::GroupProtocol>::from_text(summary.type),
-                                    .state = trace::Word<trace::GroupState>::from_text(summary.state),
-                                    .generation = summary.generation,
-                                    .members = static_cast<std::int32_t>(summary.member_count),
-                                    .reason = std::exchange(reason, {})});
+    emit(trace::kinds::GroupChanged{
+        .group = id(),
+        .protocol = trace::Word<trace::GroupProtocol>::from_text(summary.type),
+        .state = trace::Word<trace::GroupState>::from_text(summary.state),
+        .generation = summary.generation,
+        .members = static_cast<std::int32_t>(summary.member_count),
+        .reason = std::exchange(reason, {})});
 }
 
 Unexpected<Failure> fail(WireError error, std::optional<std::string> message) {

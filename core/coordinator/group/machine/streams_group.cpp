@@ -113,8 +113,7 @@ void report_streams_assignment(Step& step, const std::string& id) {
         const auto inputs =
             own == subtopologies.end() ? std::vector<std::string>() : inputs_of(*own);
         for (const PartitionIndex index : entry.partitions) {
-            if (!inputs.empty())
-                tasks.add(fmt::format("{}-{}{}", inputs[0], index, suffix));
+            if (!inputs.empty()) tasks.add(fmt::format("{}-{}{}", inputs[0], index, suffix));
         }
     };
     for (const auto& entry : current.active_tasks)

@@ -28,7 +28,7 @@ void emit_change(runtime::Trace& sink, const transaction::Record& record) {
     trace::kinds::TransactionChanged event{.transactional_id = record.id,
                                            .producer_id = no_producer_id,
                                            .producer_epoch = no_producer_epoch,
-                                           .state = "Dead",
+                                           .state = trace::TransactionPhase::dead,
                                            .reason = std::string(record.reason)};
     if (record.value) {
         event.producer_id = record.value->producer.id;
@@ -62,7 +62,9 @@ TransactionShard::TransactionShard(TransactionSurroundings& surroundings,
     : surroundings_(surroundings), coordinator_(surroundings.options) {
     const transaction::Context input = context();
     for (auto& [id, stored] : loaded) {
-        const transaction::Record record{.id = id, .value = std::move(stored), .reason = trace::kinds::TransactionChanged::loaded};
+        const transaction::Record record{.id = id,
+                                         .value = std::move(stored),
+                                         .reason = trace::kinds::TransactionChanged::loaded};
         coordinator_.load(record, log_end - 1, input);
         emit_change(surroundings_.runtime.trace, record);
     }

@@ -50,7 +50,8 @@ void EnsembleObserver::see_znode(const std::string& path,
     if (!is_new && known->version == reply.stat.version && known->owner == owner &&
         known->data == data)
         return;
-    const auto appearance = discovery == Discovery::listing ? trace::ZnodeChange::found : trace::ZnodeChange::created;
+    const auto appearance =
+        discovery == Discovery::listing ? trace::ZnodeChange::found : trace::ZnodeChange::created;
     report(no_node,
            kinds::ZnodeChanged{zxid_,
                                is_new ? appearance : trace::ZnodeChange::changed,
@@ -63,7 +64,8 @@ void EnsembleObserver::see_znode(const std::string& path,
 
 void EnsembleObserver::see_deletion(const std::string& path) {
     if (snapshot_.zookeeper->root->find(path) == nullptr) return;
-    report(no_node, kinds::ZnodeChanged{.zxid = zxid_, .change = trace::ZnodeChange::deleted, .path = path});
+    report(no_node,
+           kinds::ZnodeChanged{.zxid = zxid_, .change = trace::ZnodeChange::deleted, .path = path});
 }
 
 void EnsembleObserver::see_children(const std::string& path,
@@ -102,11 +104,16 @@ void EnsembleObserver::see_controller() {
     for (const auto& [key, claim] : *picture.claims) {
         if (claim.state == trace::ClaimState::resigned) continue;
         const bool is_current = key.first == holder && claim.token == epoch;
-        if (!is_current) report(key.first, kinds::RoleClaimed{path, trace::ClaimState::resigned, claim.token});
+        if (!is_current)
+            report(key.first, kinds::RoleClaimed{path, trace::ClaimState::resigned, claim.token});
         is_known = is_known || is_current;
     }
     if (!is_known)
-        report(holder, kinds::RoleClaimed{path, znode->changed ? trace::ClaimState::won : trace::ClaimState::found, epoch});
+        report(
+            holder,
+            kinds::RoleClaimed{path,
+                               znode->changed ? trace::ClaimState::won : trace::ClaimState::found,
+                               epoch});
 }
 
 void EnsembleObserver::see_servers(const std::vector<ServerSample>& samples,
@@ -118,7 +125,8 @@ void EnsembleObserver::see_servers(const std::vector<ServerSample>& samples,
     for (const ServerSample& sample : samples) {
         see_server(node, sample);
         see_watches(node, sample, own.value());
-        is_served = is_served || (sample.reach == Reach::answers && sample.role != "unattached");
+        is_served = is_served || (sample.reach == Reach::answers &&
+                                  sample.role != trace::QuorumRole::unattached);
         for (const auto& [id, part] : sample.sessions) {
             SessionSample& session = sessions[id];
             session.timeout_ms = std::max(session.timeout_ms, part.timeout_ms);
@@ -136,7 +144,10 @@ void EnsembleObserver::see_servers(const std::vector<ServerSample>& samples,
     for (const auto& [id, session] : *known) {
         if (sessions.contains(id) || session.has_ended()) continue;
         see_connection(id, no_node);
-        report(no_node, kinds::SessionChanged{.zxid = zxid_, .session = id, .change = trace::SessionChange::gone});
+        report(no_node,
+               kinds::SessionChanged{.zxid = zxid_,
+                                     .session = id,
+                                     .change = trace::SessionChange::gone});
     }
 }
 
@@ -156,7 +167,7 @@ void EnsembleObserver::see_server(NodeId node, const ServerSample& sample) {
     const LeaderEpoch epoch(sample.epoch);
     if (sample.role.empty() || (known.quorum.role == sample.role && known.quorum.epoch == epoch))
         return;
-    const NodeId leader = sample.role == "leader" ? node : no_node;
+    const NodeId leader = sample.role == trace::QuorumRole::leader ? node : no_node;
     report(node, kinds::QuorumRoleChanged{sample.role, epoch, leader, no_node});
 }
 

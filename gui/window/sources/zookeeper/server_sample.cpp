@@ -45,9 +45,10 @@ void read_srvr(ServerSample& sample, const AnswerLines& lines) {
     // Without a mode, the answer is "This ZooKeeper instance is not currently serving requests".
     sample.role = trace::QuorumRole::unattached;
     for (const std::string_view line : lines) {
-        if (line == "Mode: leader" || line == "Mode: standalone") sample.role = trace::QuorumRole::leader;
+        if (line == "Mode: leader" || line == "Mode: standalone")
+            sample.role = trace::QuorumRole::leader;
         if (line == "Mode: follower") sample.role = trace::QuorumRole::follower;
-if (line == "Mode: observer") sample.role = trace::QuorumRole::observer;
+        if (line == "Mode: observer") sample.role = trace::QuorumRole::observer;
         if (const auto zxid = number_after(line, "Zxid: 0x"))
             sample.epoch = std::int32_t(*zxid >> 32);
     }
