@@ -163,7 +163,8 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::QuorumRoleChanged& e) {
             QuorumMemberValues& values = members_[node];
             values.epoch = e.epoch.value();
-            if (e.role == "prospective" || e.role == "candidate") ++values.elections;
+            if (e.role == trace::QuorumRole::prospective || e.role == trace::QuorumRole::candidate)
+                ++values.elections;
         },
         [&](const kinds::QuorumCommitted& e) { members_[node].committed = e.to.value(); },
         // Values that are read from the nodes may change at these events.

@@ -62,8 +62,8 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
 }
 
 void GroupChecks::see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const {
-    const bool is_active = change.change == "assigned";
-    if (!is_active && change.change != "standby") return;
+    const bool is_active = change.change == trace::AssignmentChange::assigned;
+    if (!is_active && change.change != trace::AssignmentChange::standby) return;
     const GroupRecord& group = conditions_.group_history().groups().at(change.group);
     for (const std::string& name : change.partitions.items()) {
         const auto second = is_active ? single_owner(group, change.member, name) : std::nullopt;

@@ -74,8 +74,8 @@ void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
     raft_.see(node, kind);
     kind.match(
         [&](const kinds::QuorumRoleChanged& e) {
-            members_[node] = {e.epoch, e.role == "leader"};
-            if (e.role == "leader") exclusion_.see_leader(node, e.epoch);
+            members_[node] = {e.epoch, e.role == trace::QuorumRole::leader};
+            if (e.role == trace::QuorumRole::leader) exclusion_.see_leader(node, e.epoch);
         },
         [&](const kinds::QuorumCommitted& e) {
             const Member& member = members_[node];

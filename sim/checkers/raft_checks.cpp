@@ -29,7 +29,7 @@ void RaftChecks::see(NodeId node, const trace::AnyKind& kind) {
 void RaftChecks::see_role(NodeId node, const kinds::QuorumRoleChanged& role) {
     report_(property::never_two_leaders_in_same_epoch,
             beliefs_.see_view(node, role.epoch, role.leader));
-    if (role.role != "leader") return;
+    if (role.role != trace::QuorumRole::leader) return;
     report_(property::election_safety, elections_.see_leader(node, role.epoch));
     // A leader's vote for itself must be durable by now; before, a power loss may lose it.
     report_(property::vote_once, votes_.see_vote(node, role.epoch, node));

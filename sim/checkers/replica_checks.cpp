@@ -72,7 +72,8 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
             const auto log = partition.logs.find(node);
             if (log == partition.logs.end()) continue;
             log->second.is_open = false;
-            if (crash != nullptr && crash->how == "power") log->second.high_watermark = Offset(0);
+            if (crash != nullptr && crash->how == trace::CrashSort::power)
+                log->second.high_watermark = Offset(0);
         }
         return;
     }

@@ -91,8 +91,9 @@ std::optional<Evidence> offsets_survive_failover(const GroupRecord& group) {
 
 std::optional<std::string> generation_monotonic(const CoordinatorView& view,
                                                 const trace::kinds::GroupChanged& change) {
-    if (view.is_classic != (change.protocol == "classic")) return std::nullopt;
-    if (change.generation >= view.generation || change.state == "Dead") return std::nullopt;
+    if (view.is_classic != (change.protocol == trace::GroupProtocol::classic)) return std::nullopt;
+    if (change.generation >= view.generation || change.state == trace::GroupState::dead)
+        return std::nullopt;
     return fmt::format("the generation goes back from {} to {}",
                        view.generation,
                        change.generation);
@@ -187,7 +188,8 @@ std::optional<std::string> one_copy_per_process(const GroupRecord& group,
     const CoordinatorView& view = group.newest();
     const ApplicationView& own = group.applications.at(node);
     if (!view.members.contains(change.member)) return std::nullopt;
-    if (change.change == "standby" && own.standby.contains(task)) return std::nullopt;
+    if (change.change == trace::AssignmentChange::standby && own.standby.contains(task))
+        return std::nullopt;
     for (const auto& [id, other] : group.applications) {
         if (other.process != own.process || !view.members.contains(other.member)) continue;
         if (!other.owned.contains(task) && !other.standby.contains(task)) continue;

@@ -295,7 +295,7 @@ std::optional<std::string> added_before_data(const ProducerLedger& producer,
 std::optional<std::string> marker_is_decided(const ProducerLedger& producer,
                                              const trace::kinds::MarkerAppended& marker) {
     using Kind = log::EndMarker::Kind;
-    const Kind kind = marker.result == "commit" ? Kind::commit : Kind::abort;
+    const Kind kind = marker.result == trace::MarkerResult::commit ? Kind::commit : Kind::abort;
     if (producer.markers.contains({marker.producer_epoch, kind})) return std::nullopt;
     return fmt::format("the {} marker of {} at {} is written before the decision is committed",
                        marker.result,

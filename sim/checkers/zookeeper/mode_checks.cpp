@@ -36,7 +36,7 @@ void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
             obeyed = std::max(obeyed, e.token);
         },
         [&](const kinds::RoleClaimed& e) {
-            if (e.path != controller_path || e.state != "won") return;
+            if (e.path != controller_path || e.state != trace::ClaimState::won) return;
             const NodeId first = winners_.try_emplace(e.token, node).first->second;
             if (first == node) return;
             report_(

@@ -67,11 +67,12 @@ bool SessionsKept::disturbs(const Fault& fault, NodeId client) const {
 }
 
 std::optional<std::string> SessionsKept::see(const trace::kinds::SessionChanged& change) {
-    if (change.change == "opened")
+    if (change.change == trace::SessionChange::opened)
         timeouts_.emplace(change.session, Duration::milliseconds(change.timeout_ms));
     const NodeId client = history_.client_of(change.session);
     const bool is_wanted = history_.client(client).session == change.session;
-    if (change.change != "expired" || !is_wanted || restricted_.contains(client))
+    if (change.change != trace::SessionChange::expired || !is_wanted ||
+        restricted_.contains(client))
         return std::nullopt;
     const Duration excused = timeouts_[change.session] * 2 + look_interval;
     for (const FaultReport& report : world_.faults()) {
