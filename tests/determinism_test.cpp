@@ -9,7 +9,7 @@
 
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/reader.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>

@@ -5,7 +5,7 @@
 //
 // Seeds: GLASSLOG_SEEDS; else 5, or, as the test scenarios_explore, 20, with --full 1000.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>

@@ -40,8 +40,8 @@ std::string event_field_type(const protocol::Field& field, const trace::FieldMea
             return "list of node ids";
         case trace::FieldSort::offset_list:
             return "list of offsets and ranges";
-        case trace::FieldSort::partition_list:
-            return "list of partitions";
+        case trace::FieldSort::name_list:
+            return "list of names";
     }
     UNREACHABLE();
 }

@@ -52,7 +52,7 @@ public:
         for (const auto& [seed, line] : waiting_)
             print_json(line);
         std::ranges::stable_sort(findings_, {}, &Finding::seed);
-        if (worst_ == 0 && !inconclusive_text(bites_, marks_).empty()) worst_ = 4;
+        if (worst_ == 0 && !inconclusive_text(effects_, marks_).empty()) worst_ = 4;
         if (output_ == Output::text) print_summary();
         return static_cast<ExitCode>(worst_);
     }
@@ -68,7 +68,7 @@ private:
             // Each kind of random fault must have an effect, not each target.
             const bool is_random = fault.contains("random");
             const std::string name = fault[is_random ? "random" : "fault"].get<std::string>();
-            bites_[is_random ? "random " + name : name] += fault["bites"].get<std::uint64_t>();
+            effects_[is_random ? "random " + name : name] += fault["effects"].get<std::uint64_t>();
         }
         for (const nlohmann::json& mark : report.value("sometimes", nlohmann::json::array()))
             marks_[mark["mark"].get<std::string>()] += mark["is_reached"].get<bool>() ? 1U : 0U;
@@ -108,7 +108,7 @@ private:
                    hashes_.size(),
                    events_,
                    findings_.size());
-        for (const auto& [name, count] : bites_)
+        for (const auto& [name, count] : effects_)
             fmt::print("  {}: took effect {} time{}\n", name, count, count == 1 ? "" : "s");
         for (const auto& [mark, count] : marks_)
             fmt::print("  sometimes {}: reached in {} of {} seeds\n", mark, count, done_);
@@ -124,7 +124,7 @@ private:
             fmt::print("  … and {} more\n", findings_.size() - shown_findings_max);
         if (!findings_.empty() && findings_.front().seed != no_seed)
             fmt::print("  repeat one with --seed {}\n", findings_.front().seed);
-        fmt::print("{}", inconclusive_text(bites_, marks_));
+        fmt::print("{}", inconclusive_text(effects_, marks_));
     }
 
     SeedRange seeds_;
@@ -136,16 +136,16 @@ private:
     std::uint64_t events_ = 0;
     int worst_ = 0;
     std::set<std::string> hashes_;
-    Counts bites_;  // by the text of the fault, or its kind
+    Counts effects_;  // by the text of the fault, or its kind
     Counts marks_;
     std::vector<Finding> findings_;
 };
 
 }  // namespace
 
-std::string inconclusive_text(const Counts& bites, const Counts& marks) {
+std::string inconclusive_text(const Counts& effects, const Counts& marks) {
     std::string text;
-    for (const auto& [name, count] : bites) {
+    for (const auto& [name, count] : effects) {
         if (count > 0) continue;
         text +=
             fmt::format("  inconclusive: '{}' had no effect in any seed, so it tested nothing\n",

@@ -27,7 +27,7 @@ std::optional<SeedRange> parse_seeds(std::string_view text);
 using Counts = std::map<std::string, std::uint64_t>;
 
 // A line for each fault without an effect, and each `sometimes` mark that no seed has reached.
-std::string inconclusive_text(const Counts& bites, const Counts& marks);
+std::string inconclusive_text(const Counts& effects, const Counts& marks);
 
 enum class Output : std::uint8_t { text, json };
 

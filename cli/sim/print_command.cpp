@@ -3,6 +3,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/sim/scenario_file.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/language/parser/token_reader.hpp"
 
 #include <fmt/format.h>

@@ -5,6 +5,7 @@
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/os/trace/trace_files.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/language/parser/token_reader.hpp"
 
 #include <fmt/format.h>

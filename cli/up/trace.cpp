@@ -32,6 +32,7 @@ UpTrace::State& UpTrace::state_of(NodeId node) {
 }
 
 void UpTrace::update(NodeId node, const NodeFacts& facts) {
+    using enum trace::FaultSort;
     State& before = state_of(node);
     const State now{.node = node,
                     .has_process = facts.pid >= 0,
@@ -39,16 +40,17 @@ void UpTrace::update(NodeId node, const NodeFacts& facts) {
                     .starts = facts.starts};
     const bool has_ended = before.has_process && (!now.has_process || now.starts > before.starts);
     if (has_ended && !facts.has_ended_well) {
-        add_act(facts.signal != 0 ? "kill" : "fail", node);
+        const bool is_killed = facts.signal != 0;
+        add_act(is_killed ? "kill" : "fail", is_killed ? crash : other, node);
         add(node, kinds::NodeCrashed{trace::CrashSort::process}, trace::EventId(count_));
     }
-    if (now.starts > before.starts && now.starts > 1) add_act("restart", node);
+    if (now.starts > before.starts && now.starts > 1) add_act("restart", start, node);
     if (now.is_paused && !before.is_paused) {
-        add_act("pause", node);
+        add_act("pause", pause, node);
         add(node, kinds::NodePaused{}, trace::EventId(count_));
     }
     if (!now.is_paused && before.is_paused && !has_ended) {
-        add_act("resume", node);
+        add_act("resume", adjustment, node);
         add(node, kinds::NodeResumed{}, trace::EventId(count_));
     }
     before = now;
@@ -60,8 +62,11 @@ void UpTrace::add_link(const kinds::LinkChanged& link) {
 }
 
 // Records "kill 1" as an event of the whole cluster.
-void UpTrace::add_act(const std::string& verb, NodeId node) {
-    add(no_node, kinds::FaultInjected{fmt::format("{} {}", verb, node)}, trace::no_event);
+void UpTrace::add_act(const std::string& name, trace::FaultSort sort, NodeId node) {
+    const std::string number = std::to_string(node.value());
+    add(no_node,
+        kinds::FaultInjected{name + " " + number, name, std::vector{number}, sort},
+        trace::no_event);
 }
 
 template <typename Kind>

@@ -44,7 +44,7 @@ private:
     };
 
     State& state_of(NodeId node);
-    void add_act(const std::string& verb, NodeId node);
+    void add_act(const std::string& name, trace::FaultSort sort, NodeId node);
 
     template <typename Kind>
     void add(NodeId node, const Kind& fields, trace::EventId cause);

@@ -60,7 +60,7 @@ constexpr FieldMeaning meaning_of<NodeList>{FieldSort::node_list};
 template <>
 constexpr FieldMeaning meaning_of<OffsetList>{FieldSort::offset_list};
 template <>
-constexpr FieldMeaning meaning_of<PartitionList>{FieldSort::partition_list};
+constexpr FieldMeaning meaning_of<NameList>{FieldSort::name_list};
 
 // A kind's `walk` passes its fields to this. The codec sees a word or a list as its string.
 class KindFieldsBuilder {

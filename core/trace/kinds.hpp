@@ -38,7 +38,7 @@ enum class FieldSort : std::uint8_t {
     word,
     node_list,
     offset_list,
-    partition_list
+    name_list
 };
 
 struct FieldMeaning {

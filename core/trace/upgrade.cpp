@@ -1,6 +1,14 @@
 #include "core/trace/upgrade.hpp"
 
+#include "core/base/text/parse.hpp"
+#include "core/base/text/phrase.hpp"
 #include "core/trace/kinds.hpp"
+
+#include <fmt/format.h>
+
+#include <string_view>
+#include <utility>
+#include <vector>
 
 namespace glasslog::trace {
 namespace {
@@ -9,15 +17,90 @@ namespace {
 // in upgrade_old_event(). It recognizes an old event by a tagged field that is absent. The text
 // comes from a file, so it may be anything.
 
+FaultSort sort_of_old_fault(std::string_view name) {
+    using enum FaultSort;
+    constexpr std::pair<std::string_view, FaultSort> sorts[]{
+        {"crash", crash},
+        {"kill", crash},
+        {"power-loss", crash},
+        {"restart", start},
+        {"pause", pause},
+        {"resume", adjustment},
+        {"set", adjustment},
+        {"add-acl", adjustment},
+        {"remove-acl", adjustment},
+        {"wipe", disk_replaced},
+        {"restore", disk_restored},
+        {"eavesdrop", eavesdropper},
+        {"meddle", meddler},
+        {"expire-certificate", certificate_expired},
+        {"renew-certificate", certificate_renewed}};
+    for (const auto& [known, sort] : sorts) {
+        if (known == name) return sort;
+    }
+    return name.ends_with("-store") ? store : other;
+}
+
+// The text is "cut b1 | p1" or "heal cut b1 | p1". It does not show which words are nodes, so all
+// count as targets. A reader ignores those that name nothing.
+void upgrade(kinds::FaultInjected& fault) {
+    if (!fault.name.empty()) return;
+    constexpr std::string_view heal = "heal ";
+    if (fault.text.starts_with(heal)) fault.ended = fault.text.substr(heal.size());
+    for (const std::string_view word : split_list(fault.is_end() ? fault.ended : fault.text, ' ')) {
+        if (fault.name.empty()) {
+            fault.name = word;
+        } else if (word != "|" && word != "->") {
+            fault.targets.add(std::string(word));
+        }
+    }
+    fault.sort = sort_of_old_fault(fault.name);
+}
+
+// Reads "expected lost(p1) == 0, but the left side was 7 and the right side 0".
+void upgrade_false_comparison(kinds::Verdict& verdict, std::string_view text) {
+    const std::vector<std::string_view> words = split_list(text, ' ');
+    if (words.size() != 15 || words[5] != "the" || words[6] != "left") return;
+    const std::string_view right = words[3].substr(0, words[3].size() - 1);
+    const std::string comparison = fmt::format("{} {} {}", words[1], words[2], right);
+    Phrase summary = phrase("expected %1, but the left side was %2 and the right side %3",
+                            comparison,
+                            words[9],
+                            words[14]);
+    const bool is_loss = comparison.starts_with("lost(");
+    verdict.is_damage =
+        comparison.ends_with(" == 0") && (is_loss || comparison.starts_with("duplicated("));
+    if (verdict.is_damage)
+        summary.pattern =
+            is_loss ? "records that count as written are missing: %2" : "records are stored twice";
+    verdict.summary = summary.packed();
+}
+
+// The text may begin with "line 7: ". That of `else fail` follows in parentheses.
+void upgrade(kinds::Verdict& verdict) {
+    if (verdict.is_held || !verdict.summary.empty()) return;
+    std::string_view text = verdict.text;
+    const std::size_t colon = text.find(": ");
+    if (text.starts_with("line ") && colon != text.npos) {
+        text.remove_prefix(colon + 2);
+        verdict.summary = text;
+    }
+    if (text.starts_with("expected ")) upgrade_false_comparison(verdict, text);
+    if (text.starts_with("the log could not be read")) verdict.summary = "the log cannot be read";
+    const std::size_t open = text.rfind(" (");
+    if (text.starts_with("the condition was not met") && open != text.npos && text.ends_with(')'))
+        verdict.summary = text.substr(open + 2, text.size() - open - 3);
+}
+
 template <typename... Kinds>
-void upgrade_one_of([[maybe_unused]] std::uint16_t number, [[maybe_unused]] void* fields) {
+void upgrade_one_of(std::uint16_t number, void* fields) {
     ((number == Kinds::kind.number ? upgrade(*static_cast<Kinds*>(fields)) : void()), ...);
 }
 
 }  // namespace
 
 void upgrade_old_event(std::uint16_t number, void* fields) {
-    upgrade_one_of<>(number, fields);
+    upgrade_one_of<kinds::FaultInjected, kinds::Verdict>(number, fields);
 }
 
 }  // namespace glasslog::trace

@@ -68,14 +68,17 @@ Question question_of(const kinds::Asked& asked) {
     return question;
 }
 
-// The trace names the end of a fault "heal" and the fault: "heal pause p1".
-Bilingual step_text(const std::string& step) {
-    constexpr std::string_view heal = "heal ";
-    constexpr std::string_view heal_pause = "heal pause ";
-    if (step.starts_with(heal_pause))
-        return tr_both("%1 continues", step.substr(heal_pause.size()));
-    if (step.starts_with(heal)) return tr_both("end of %1", step.substr(heal.size()));
-    return {step, {}};
+Bilingual step_text(const kinds::FaultInjected& fault) {
+    if (!fault.is_end()) return {fault.text, {}};
+    if (fault.sort == trace::FaultSort::pause) return tr_both("%1 continues", fault.targets.text());
+    return tr_both("end of %1", fault.ended);
+}
+
+MarkKind mark_kind_of(const kinds::FaultInjected& fault) {
+    using enum trace::FaultSort;
+    const bool is_cure =
+        fault.is_end() || fault.sort.is_one_of(start, adjustment, certificate_renewed);
+    return is_cure ? MarkKind::cure : MarkKind::fault;
 }
 
 }  // namespace
@@ -188,11 +191,8 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
     };
     kind.match(
         [&](const kinds::FaultInjected& k) {
-            const std::string verb = k.text.substr(0, k.text.find(' '));
-            const bool is_cure = verb == "restart" || verb == "resume" || verb == "heal" ||
-                                 verb == "set" || verb == "renew-certificate" ||
-                                 verb.ends_with("-acl");
-            mark(is_cure ? MarkKind::cure : MarkKind::fault, step_text(k.text));
+            mark(mark_kind_of(k), step_text(k));
+            if (k.sort == trace::FaultSort::start) starts_[k.targets.text()] = event.id;
         },
         [&](const kinds::RecoveryCut&) { mark(MarkKind::fault, tr_both("log truncated")); },
         [&](const kinds::QuorumRoleChanged& k) {
@@ -222,9 +222,10 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
         [&](const kinds::NodeStarted& k) {
             if (!names_.insert_or_assign(event.node, k.name).second) return;
             // The step `restart` also starts a node for the first time.
-            for (Mark& one : marks_) {
-                if (one.text.en == "restart " + k.name) one.text = tr_both("%1 starts", k.name);
-            }
+            const auto start = starts_.find(k.name);
+            if (start == starts_.end()) return;
+            const auto one = std::ranges::find(marks_, start->second, &Mark::event);
+            if (one != marks_.end()) one->text = tr_both("%1 starts", k.name);
         },
         [&](const kinds::InvariantViolated& k) {
             if (!violation_) violation_ = event.id;

@@ -154,8 +154,9 @@ private:
     std::optional<trace::EventId> loss_;
     Bilingual loss_reason_;
     std::vector<trace::NodePicture> expected_nodes_;
-    std::map<NodeId, std::string> names_;    // of nodes that have started
-    std::map<std::string, NodeId> leaders_;  // of partitions
+    std::map<NodeId, std::string> names_;           // of nodes that have started
+    std::map<std::string, trace::EventId> starts_;  // the last step that has started each node
+    std::map<std::string, NodeId> leaders_;         // of partitions
 };
 
 }  // namespace glasslog::gui

@@ -7,7 +7,7 @@
 #include "core/trace/kinds/lesson.hpp"
 #include "gui/page/player.hpp"
 #include "gui/page/state.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <functional>

@@ -1,12 +1,12 @@
 #include "sim/checkers/condition_evaluator.hpp"
 
+#include "core/base/check.hpp"
 #include "core/timeline/snapshot/snapshot.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
-#include "sim/checkers/tiers.hpp"
-#include "sim/language/parser/step_parser.hpp"
+#include "sim/checkers/condition_table.hpp"
 
 #include <fmt/format.h>
 
@@ -76,26 +76,39 @@ bool compare(std::int64_t left, Relation relation, std::int64_t right) {
     return false;
 }
 
-std::int64_t key_count(const ConsumerHistory& consumer) {
-    std::int64_t sum = 0;
-    for (const auto& [partition, table] : consumer.tables)
-        sum += std::ssize(table);
-    return sum;
+bool applies_to(const FalseMeaning& meaning, const Comparison& comparison) {
+    if (meaning.pattern == nullptr || meaning.relation != comparison.relation) return false;
+    const auto* const number = std::get_if<Number>(&comparison.right);
+    return !meaning.right || (number != nullptr && number->value == *meaning.right);
 }
 
-// See ScenarioSecurity::counts().
-std::int64_t count_of(const Call& call, const std::map<std::string, std::int64_t>& bound) {
-    const auto node = bound.find(call.argument);
-    if (node == bound.end()) return -1;
-    const auto count = bound.find(fmt::format("{} {}", call.function, node->second));
-    return count == bound.end() ? 0 : count->second;
+trace::kinds::Affected affected_by(const Call& call) {
+    const Subject subject = find_condition_row(call.function)->function.subject;
+    if (subject == Subject::partition) return {.partition = call.argument};
+    if (subject == Subject::group || subject == Subject::queue) return {.group = call.argument};
+    if (subject == Subject::server || subject == Subject::znode || subject == Subject::node)
+        return {};
+    return {.client = call.argument};
 }
 
-std::int64_t total_of(const ConsumerHistory& consumer) {
-    std::int64_t sum = 0;
-    for (const auto& [key, number] : consumer.numbers)
-        sum += number;
-    return sum;
+// Completes a mismatch whose comparison and values are set.
+void interpret(Mismatch& mismatch, const Comparison& comparison) {
+    const auto* const call = std::get_if<Call>(&comparison.left);
+    const FalseMeaning known =
+        call == nullptr ? FalseMeaning{} : find_condition_row(call->function)->if_false;
+    if (call != nullptr) mismatch.affected = affected_by(*call);
+    if (!comparison.set.empty()) {
+        mismatch.meaning =
+            phrase("expected %1, but the left side was %2", mismatch.comparison, mismatch.found);
+    } else if (applies_to(known, comparison)) {
+        mismatch.meaning = {known.pattern, {call->argument, mismatch.found, mismatch.wanted}};
+        mismatch.is_damage = known.is_damage;
+    } else {
+        mismatch.meaning = phrase("expected %1, but the left side was %2 and the right side %3",
+                                  mismatch.comparison,
+                                  mismatch.found,
+                                  mismatch.wanted);
+    }
 }
 
 }  // namespace
@@ -202,17 +215,6 @@ bool ConditionEvaluator::see_tiers(NodeId node, const trace::AnyKind& kind) {
         [](const kinds::RemoteSegmentDeleted&) {});
 }
 
-std::optional<std::int64_t> ConditionEvaluator::of_tiers(const Call& call) const {
-    if (call.function == "disk-bytes") return disk_bytes(*world_, call.argument);
-    if (call.function == "store-bytes") return store_bytes(*world_, call.argument);
-    const auto found = partitions_.find(call.argument);
-    const bool is_known = found != partitions_.end();
-    if (call.function == "copied-end") return is_known ? found->second.copied_end : 0;
-    if (call.function == "remote-reads") return is_known ? found->second.remote_reads : 0;
-    if (call.function == "starts-from-store") return is_known ? found->second.starts_from_store : 0;
-    return std::nullopt;
-}
-
 void ReplicatedPartition::see_leader(const kinds::LeaderChanged& change) {
     if (change.leader_epoch < leader_epoch) return;
     leader_epoch = change.leader_epoch;
@@ -270,81 +272,6 @@ std::int64_t ConditionEvaluator::behind(const std::string& consumer) const {
     return sum;
 }
 
-std::int64_t ConditionEvaluator::of_partition(const std::string& function,
-                                              const PartitionValues& values) const {
-    if (function == "log-start") return values.log_start;
-    if (function == "local-start") return std::max(values.log_start, values.local_start);
-    if (function == "log-end") return values.log_end;
-    if (function == "high-watermark") return values.high_watermark;
-    if (function == "last-stable")
-        return values.held_at >= 0 ? values.held_at : values.high_watermark;
-    if (function == "markers") return values.markers;
-    if (function == "synced") return values.synced;
-    if (function == "leader") return values.leader;
-    if (function == "follower") return values.follower;
-    if (function == "isr") return values.isr;
-    if (function == "recoveries") return values.recoveries;
-    if (function == "recovery-cuts") return values.cuts;
-    if (function == "compactions") return values.compactions;
-    if (function == "compacted") return values.compacted;
-    CHECK(function == "cut-bytes", "{}", function);
-    return values.cut_bytes;
-}
-
-std::int64_t ConditionEvaluator::of_member(const Call& call,
-                                           const std::map<std::string, std::int64_t>& bound) const {
-    const auto node = bound.find(call.argument);
-    if (node == bound.end()) return -1;
-    if (call.function == "metadata-version") {
-        const auto level = bound.find(fmt::format("metadata-version {}", node->second));
-        return level == bound.end() ? -1 : level->second;
-    }
-    const NodeId id(static_cast<std::int32_t>(node->second));
-    if (call.function == "led-by" || call.function == "in-sync-on")
-        return of_broker(call.function, id);
-    const auto found = members_.find(id);
-    const QuorumMemberValues values =
-        found == members_.end() ? QuorumMemberValues() : found->second;
-    if (call.function == "epoch") return values.epoch;
-    if (call.function == "elections") return values.elections;
-    // A follower receives the high watermark before it has written the records below it.
-    const auto log = partitions_.find("__cluster_metadata-0");
-    if (log == partitions_.end() || !log->second.replicas.contains(id)) return values.committed;
-    return std::min(values.committed, log->second.replicas.at(id).log_end);
-}
-
-std::int64_t ConditionEvaluator::of_broker(const std::string& function, NodeId broker) const {
-    return std::ranges::count_if(partitions_, [&](const auto& entry) {
-        const auto& [name, partition] = entry;
-        if (name.starts_with("__")) return false;
-        if (function == "led-by") return partition.leader == broker;
-        return std::ranges::count(partition.isr, broker) > 0;
-    });
-}
-
-std::int64_t ConditionEvaluator::of_group(const std::string& function,
-                                          const GroupRecord& group) const {
-    const CoordinatorView& view = group.newest();
-    const auto is_idle = [](const auto& entry) { return entry.second.partitions.empty(); };
-    if (function == "coordinator") return partition(group.offsets_partition).leader;
-    if (function == "members") return std::ssize(view.members);
-    if (function == "idle") return std::ranges::count_if(view.members, is_idle);
-    if (function == "generation") return view.generation;
-    if (function == "stable") return view.is_stable ? 1 : 0;
-    if (function == "refused-commits") return group.refused;
-    if (function == "processed-twice") return group.repeated;
-    std::int64_t sum = 0;
-    for (const auto& [name, one] : group.partitions) {
-        const std::int64_t committed = std::max(Offset(0), view.committed(name)).value();
-        if (function == "offsets") sum += committed;
-        if (function == "lag")
-            sum += std::max(partition(name).high_watermark, committed) - committed;
-        if (function == "processed") sum += std::ssize(one.processed);
-        if (function == "skipped") sum += group.skipped(name);
-    }
-    return sum;
-}
-
 void ConditionEvaluator::coordinates(const std::string& writer, PartitionIndex partition) {
     state_partitions_[writer] = fmt::format("__transaction_state-{}", partition);
 }
@@ -356,90 +283,28 @@ bool ConditionEvaluator::are_transaction_states_replicated() const {
     });
 }
 
-std::int64_t ConditionEvaluator::of_writer(const std::string& function,
-                                           const std::string& writer) const {
-    if (function == "transaction-coordinator")
-        return partition(state_partitions_.at(writer)).leader;
-    const TransactionalClient& client = history_.transactions().clients().at(writer);
-    if (function == "commits") return client.commits;
-    return function == "aborts" ? client.aborts : client.fenced;
+PartitionValues ConditionEvaluator::transaction_state(const std::string& writer) const {
+    return partition(state_partitions_.at(writer));
 }
 
-std::int64_t ConditionEvaluator::of_queue(const std::string& function,
-                                          const std::string& group) const {
-    return shares_.value(function, group, [this](const std::string& name) {
+QueueCounts ConditionEvaluator::queue(const std::string& share_group) const {
+    return shares_.counts(share_group, [this](const std::string& name) {
         return Offset(partition(name).high_watermark);
     });
 }
 
-std::int64_t ConditionEvaluator::of_topics(const std::string& function,
-                                           const std::string& creator) const {
-    const auto found = history_.creators().find(creator);
-    if (found == history_.creators().end()) return 0;
-    if (function == "topics-asked") return std::ssize(found->second.topics);
-    if (function == "topics-failed") return found->second.failed;
-    return function == "topics-lost" ? found->second.lost : found->second.acked;
-}
-
 std::int64_t ConditionEvaluator::call(const Call& call,
                                       const std::map<std::string, std::int64_t>& bound) const {
-    const auto function = std::ranges::find_if(condition_functions(), [&](const auto& f) {
-        return f.name == call.function;
-    });
-    CHECK(function != condition_functions().end(), "{}", call.function);
-    if (function->subject == Subject::partition) {
-        if (const auto value = of_tiers(call)) return *value;
-        return of_partition(call.function, partition(call.argument));
-    }
-    if (call.function == "running") {
-        const auto running = bound.find("running " + call.argument);
-        return running == bound.end() ? 0 : running->second;
-    }
-    if (function->subject == Subject::opener) return count_of(call, bound);
-    if (function->subject == Subject::znode)
-        return ensemble_.of_znode(call.function, call.argument);
-    if (function->subject == Subject::zookeeper_client) {
-        const auto node = bound.find(call.argument);
-        if (node == bound.end()) return -1;
-        return ensemble_.of_client(call.function, NodeId(static_cast<std::int32_t>(node->second)));
-    }
-    if (function->subject == Subject::group)
-        return of_group(call.function, groups_.groups().at(call.argument));
-    if (function->subject == Subject::queue) return of_queue(call.function, call.argument);
-    if (call.function == "assigned") return std::ssize(groups_.application(call.argument).owned);
-    if (call.function == "processed-by") return groups_.application(call.argument).processed;
-    if (function->subject == Subject::server) return of_member(call, bound);
-    if (function->subject == Subject::creator) return of_topics(call.function, call.argument);
-    if (function->subject == Subject::changer || function->subject == Subject::mover)
-        return history_.changes(call.argument);
-    if (call.function == "pipelined") return history_.pipelined_reads(call.argument).count;
-    if (call.function == "stale-reads") return history_.pipelined_reads(call.argument).stale_count;
-    if (function->subject == Subject::writer) return of_writer(call.function, call.argument);
-    if (function->subject == Subject::resumer) return history_.stored(call.argument).position;
-    if (function->subject == Subject::registry) return history_.refused_schemas(call.argument);
-    if (call.function == "aborted-read")
-        return history_.transactions().aborted_received(call.argument);
-    if (call.function == "behind") return behind(call.argument);
-    const auto producer = history_.producers().find(call.argument);
-    if (producer != history_.producers().end()) {
-        if (call.function == "produced") return std::ssize(producer->second.records);
-        if (call.function == "acked") return producer->second.acked;
-        if (call.function == "failed") return producer->second.failed;
-        const ProducerAudit audit = audit_producer(history_, call.argument);
-        if (call.function == "in-log") return audit.in_log;
-        if (call.function == "lost") return audit.lost;
-        if (call.function == "duplicated") return audit.duplicated;
-    }
-    const auto consumer = history_.consumers().find(call.argument);
-    if (consumer != history_.consumers().end()) {
-        if (call.function == "consumed") return consumer->second.consumed;
-        if (call.function == "reordered") return consumer->second.reordered;
-        if (call.function == "gaps") return consumer->second.gaps;
-        if (call.function == "repeats") return consumer->second.repeats;
-        if (call.function == "keys") return key_count(consumer->second);
-        if (call.function == "total") return total_of(consumer->second);
-    }
-    return 0;
+    const ConditionRow* const row = find_condition_row(call.function);
+    CHECK(row != nullptr, "{}", call.function);
+    const Subject subject = row->function.subject;
+    const bool needs_node = subject == Subject::server || subject == Subject::zookeeper_client ||
+                            subject == Subject::opener;
+    // A role such as `controller` has no value while no node plays it.
+    const auto node = bound.find(call.argument);
+    if (node == bound.end())
+        return needs_node ? -1 : row->evaluate({*this, call.argument, no_node});
+    return row->evaluate({*this, call.argument, NodeId(static_cast<std::int32_t>(node->second))});
 }
 
 std::optional<std::int64_t> ConditionEvaluator::value(
@@ -483,23 +348,27 @@ bool ConditionEvaluator::holds_for_set(const Comparison& comparison,
     return (isr == right) == (comparison.relation == Relation::equal);
 }
 
-std::string ConditionEvaluator::why_not(const Condition& condition,
-                                        const std::map<std::string, std::int64_t>& bound) const {
+std::optional<Mismatch> ConditionEvaluator::mismatch(
+    const Condition& condition, const std::map<std::string, std::int64_t>& bound) const {
+    const auto text_of = [&](const Term& term) {
+        const std::optional<std::int64_t> number = value(term, bound);
+        return number ? std::to_string(*number) : std::string("unknown");
+    };
     for (const Comparison& comparison : condition) {
         if (holds({comparison}, bound)) continue;
-        const auto left = value(comparison.left, bound);
-        const auto right = value(comparison.right, bound);
-        const auto say = [](std::optional<std::int64_t> number) {
-            return number ? std::to_string(*number) : std::string("unknown");
-        };
-        if (!comparison.set.empty())
-            return fmt::format("{}, but the left side was {}", print({comparison}), say(left));
-        return fmt::format("{}, but the left side was {} and the right side {}",
-                           print({comparison}),
-                           say(left),
-                           say(right));
+        Mismatch first;
+        first.comparison = print({comparison});
+        first.found = text_of(comparison.left);
+        if (comparison.set.empty()) first.wanted = text_of(comparison.right);
+        interpret(first, comparison);
+        return first;
     }
-    return "";
+    return std::nullopt;
+}
+
+std::string Mismatch::text() const {
+    const std::string left = fmt::format("{}, but the left side was {}", comparison, found);
+    return wanted.empty() ? left : left + " and the right side " + wanted;
 }
 
 }  // namespace glasslog::sim

@@ -1,9 +1,10 @@
 #pragma once
 
-// ConditionEvaluator: computes the values that conditions compare, and evaluates conditions. Values
+// ConditionEvaluator: collects the values that conditions compare, and evaluates conditions. Values
 // of partitions, groups and quorum members come from trace events, values of clients from the
-// History.
+// History. The functions that read them are the rows of condition_table.cpp.
 
+#include "core/base/text/phrase.hpp"
 #include "core/trace/event.hpp"
 #include "sim/history/ensemble_history.hpp"
 #include "sim/history/group_history.hpp"
@@ -35,6 +36,8 @@ struct PartitionValues {
     std::int64_t compactions = 0;  // cleaned segments that have replaced others
     std::int64_t compacted = 0;    // records that they have removed
     std::int64_t local_start = 0;
+
+    std::int64_t last_stable() const { return held_at >= 0 ? held_at : high_watermark; }
 };
 
 // The latest values of a partition on each of its brokers, its leader and its ISR.
@@ -58,7 +61,20 @@ struct QuorumMemberValues {
     std::int64_t elections = 0;  // elections and pre-votes that it started
 };
 
-class World;
+// The first false comparison of a condition.
+struct Mismatch {
+    std::string comparison;  // "log-end(orders-0) == 60"
+    std::string found;       // the value of the left side, or "unknown"
+    std::string wanted;      // that of the right side; empty if it is a set
+    Phrase meaning;  // says what has gone wrong, for a reader who does not know the scenario
+    bool is_damage = false;           // see FalseMeaning
+    trace::kinds::Affected affected;  // what the argument on the left side names
+
+    // Returns "log-end(orders-0) == 60, but the left side was 52 and the right side 60".
+    std::string text() const;
+};
+
+class ScenarioCluster;
 
 class ConditionEvaluator {
 public:
@@ -72,10 +88,9 @@ public:
                                       const std::map<std::string, std::int64_t>& bound) const;
     bool holds(const Condition& condition, const std::map<std::string, std::int64_t>& bound) const;
 
-    // Describes the first comparison that does not hold: "log-end(orders-0) == 60, but the left
-    // side was 52 and the right side 60".
-    std::string why_not(const Condition& condition,
-                        const std::map<std::string, std::int64_t>& bound) const;
+    // Returns nothing if the condition holds.
+    std::optional<Mismatch> mismatch(const Condition& condition,
+                                     const std::map<std::string, std::int64_t>& bound) const;
 
     // The values of the leader's log; recoveries of all replicas.
     PartitionValues partition(const std::string& name) const;
@@ -87,8 +102,8 @@ public:
     // that it reads.
     std::int64_t behind(const std::string& consumer) const;
 
-    // For the functions that measure files and objects.
-    void measure_in(World& world) { world_ = &world; }
+    // Must be called before a function asks for the state of nodes, files or objects.
+    void measure_in(ScenarioCluster& cluster) { cluster_ = &cluster; }
 
     // Registers a partition that a consumer reads, for behind().
     void reads(const std::string& consumer, TopicPartition partition);
@@ -107,29 +122,33 @@ public:
 
     const ShareHistory& share_history() const { return shares_; }
 
-    // A function of conditions about a share group.
-    std::int64_t of_queue(const std::string& function, const std::string& group) const;
-
     EnsembleHistory& ensemble_history() { return ensemble_; }
+
+    const EnsembleHistory& ensemble_history() const { return ensemble_; }
+
+    const History& history() const { return history_; }
+
+    ScenarioCluster& cluster() const { return *cluster_; }
+
+    const std::map<std::string, ReplicatedPartition>& partitions() const { return partitions_; }
+
+    const std::map<NodeId, QuorumMemberValues>& quorum_members() const { return members_; }
+
+    QueueCounts queue(const std::string& share_group) const;
+
+    // Returns the values of the partition of __transaction_state that coordinates this load.
+    PartitionValues transaction_state(const std::string& writer) const;
 
 private:
     bool see_server(NodeId node, const trace::AnyKind& kind);
     bool see_transactions(NodeId node, const trace::AnyKind& kind);
     bool see_tiers(NodeId node, const trace::AnyKind& kind);
-    std::optional<std::int64_t> of_tiers(const Call& call) const;
     bool holds_for_set(const Comparison& comparison,
                        const std::map<std::string, std::int64_t>& bound) const;
-    std::int64_t of_group(const std::string& function, const GroupRecord& group) const;
     std::int64_t call(const Call& call, const std::map<std::string, std::int64_t>& bound) const;
-    std::int64_t of_member(const Call& call,
-                           const std::map<std::string, std::int64_t>& bound) const;
-    std::int64_t of_broker(const std::string& function, NodeId broker) const;
-    std::int64_t of_writer(const std::string& function, const std::string& writer) const;
-    std::int64_t of_topics(const std::string& function, const std::string& creator) const;
-    std::int64_t of_partition(const std::string& function, const PartitionValues& values) const;
 
     const History& history_;
-    World* world_ = nullptr;
+    ScenarioCluster* cluster_ = nullptr;
     GroupHistory groups_;
     ShareHistory shares_;
     EnsembleHistory ensemble_;

@@ -118,6 +118,27 @@ void Expectations::check(const ExpectViolation& expect) {
         {.text = summary.text(), .name = "expected a violation of " + name, .summary = summary});
 }
 
+void Expectations::check(const ExpectCondition& expect, const std::optional<Mismatch>& mismatch) {
+    if (!mismatch) return checked_.push_back({.text = print(expect.condition), .is_met = true});
+    checked_.push_back({.text = print(expect.condition),
+                        .is_met = false,
+                        .comparison = mismatch->comparison,
+                        .summary = mismatch->meaning.packed(),
+                        .affected = mismatch->affected,
+                        .found = mismatch->found,
+                        .wanted = mismatch->wanted});
+    see_mismatch(expect.place, *mismatch);
+}
+
+void Expectations::see_mismatch(TextPlace place, const Mismatch& mismatch) {
+    problem({.text = "expected " + mismatch.text(),
+             .line = place.line,
+             .name = "expected " + mismatch.comparison,
+             .affected = mismatch.affected,
+             .summary = mismatch.meaning,
+             .is_damage = mismatch.is_damage});
+}
+
 void Expectations::conclude(const std::map<std::string, std::int64_t>& bound,
                             const ConditionEvaluator& conditions) {
     for (const Always& always : scenario_.always) {
@@ -127,14 +148,10 @@ void Expectations::conclude(const std::map<std::string, std::int64_t>& bound,
     for (const Expect& expect : scenario_.expects) {
         if (const auto* const violation = std::get_if<ExpectViolation>(&expect)) {
             check(*violation);
-            continue;
+        } else {
+            const auto& wanted = std::get<ExpectCondition>(expect);
+            check(wanted, conditions.mismatch(wanted.condition, bound));
         }
-        const auto& [condition, place] = std::get<ExpectCondition>(expect);
-        checked_.push_back({print(condition), conditions.holds(condition, bound)});
-        if (checked_.back().is_met) continue;
-        problem({.text = "expected " + conditions.why_not(condition, bound),
-                 .line = place.line,
-                 .name = "expected " + print(condition)});
     }
 }
 

@@ -18,12 +18,6 @@ namespace glasslog::sim {
 
 class Expectations {
 public:
-    // One `expect`, after it was checked.
-    struct Checked {
-        std::string text;
-        bool is_met = false;
-    };
-
     explicit Expectations(const Scenario& scenario) : scenario_(scenario) {}
 
     // True if an `always` or `expect violation` line has this property.
@@ -61,6 +55,9 @@ public:
 
     void problem(Problem reason) { problems_.push_back(std::move(reason)); }
 
+    // Called if the condition of an `expect` or a `check` is false.
+    void see_mismatch(TextPlace place, const Mismatch& mismatch);
+
     void on_violation(UniqueFunction<void(const Violation&)> callback) {
         on_violation_ = std::move(callback);
     }
@@ -76,13 +73,15 @@ public:
 
     const std::vector<Violation>& violations() const { return violations_; }
 
-    const std::vector<Checked>& checked() const { return checked_; }
+    // Returns one event for each `expect`, after conclude().
+    const std::vector<trace::kinds::Expectation>& checked() const { return checked_; }
 
     // The verdict of a run without problems: the list of checks that passed.
     std::string summary() const;
 
 private:
     void check(const ExpectViolation& expect);
+    void check(const ExpectCondition& expect, const std::optional<Mismatch>& mismatch);
     bool is_expected(const Property& name, const Affected& affected) const;
     bool is_demanded(const Property& name, const Affected& affected) const;
 
@@ -95,7 +94,7 @@ private:
     std::set<std::string> excuses_;
     std::vector<Violation> violations_;  // the first of each name; if expected, of each load
     std::vector<Problem> problems_;
-    std::vector<Checked> checked_;
+    std::vector<trace::kinds::Expectation> checked_;
     UniqueFunction<void(const Violation&)> on_violation_;
     UniqueFunction<Instant()> now_;
 };

@@ -26,7 +26,7 @@ std::string Problem::text_with_line() const {
 // The line is left out: the trace has the printed scenario, whose lines have other numbers, and
 // must replay from it.
 trace::kinds::Verdict Problem::verdict() const {
-    return {false, text, property, packed_summary(summary), affected};
+    return {false, text, property, packed_summary(summary), affected, is_damage};
 }
 
 }  // namespace glasslog::sim

@@ -34,6 +34,7 @@ struct Problem {
     std::string property = {};  // empty if the problem is not a violation
     Affected affected = {};
     std::optional<Phrase> summary = {};  // for the window, which shows `text` without one
+    bool is_damage = false;              // see FalseMeaning
 
     // "line 9: expected …"
     std::string text_with_line() const;

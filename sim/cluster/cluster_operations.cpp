@@ -36,7 +36,12 @@ void ScenarioCluster::move_replicas(NodeId node) {
 }
 
 void ScenarioCluster::change_acl(const AclStep& step) {
-    world_.emit(no_node, trace::kinds::FaultInjected{print_acl_step(step)});
+    const std::string user = step.acl.principal.substr(step.acl.principal.find(':') + 1);
+    world_.emit(no_node,
+                trace::kinds::FaultInjected{.text = print_acl_step(step),
+                                            .name = step.is_added ? "add-acl" : "remove-acl",
+                                            .targets = std::vector{user, step.acl.resource},
+                                            .sort = FaultSort::adjustment});
     operator_client().change_acl(step);
 }
 

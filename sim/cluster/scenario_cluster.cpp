@@ -287,14 +287,9 @@ bool ScenarioCluster::has_damaged_server() {
 // True when a fault made the node's disk fail or return wrong data.
 bool ScenarioCluster::has_disk_fault(NodeId node) {
     return std::ranges::any_of(world_.faults(), [node](const FaultReport& report) {
-        return std::visit(overloaded{[node](const FullDisk& f) { return f.node == node; },
-                                     [node](const FailSync& f) { return f.node == node; },
-                                     [node](const BitRot& f) { return f.node == node; },
-                                     [node](const DeadDisk& f) { return f.node == node; },
-                                     [node](const FailRead& f) { return f.node == node; },
-                                     [node](const NoDescriptors& f) { return f.node == node; },
-                                     [](const auto&) { return false; }},
-                          report.fault);
+        const FaultKind& kind = kind_of(report.fault);
+        return kind.part == FaultPart::disk && kind.harm != FaultHarm::none &&
+               nodes_of(report.fault).front() == node;
     });
 }
 

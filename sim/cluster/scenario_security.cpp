@@ -84,7 +84,7 @@ Certificate ScenarioSecurity::certificate_of(const std::string& name) const {
     if (login->user == cluster_user)
         certificate.subject = fmt::format("CN={}{}", name, cluster_subject_end);
     for (const Attack& one : attacks_) {
-        if (one.verb == "expire-certificate" && world_.name_of(one.node) == name)
+        if (one.is(FaultSort::certificate_expired) && world_.name_of(one.node) == name)
             certificate.ends_at_ms = std::min(certificate.ends_at_ms, one.since_ms - 1);
     }
     return certificate;
@@ -130,11 +130,11 @@ ConnectionPtr ScenarioSecurity::wrap(const std::string& name,
 
 // --- faults -------------------------------------------------------------------------------------
 
-bool ScenarioSecurity::is_attacked(const char* verb, std::int64_t connection) const {
+bool ScenarioSecurity::is_attacked(FaultSort attacker, std::int64_t connection) const {
     const Ends& link = ends(connection);
     const auto has = [&link](NodeId node) { return node == link.client || node == link.server; };
     return std::ranges::any_of(attacks_, [&](const Attack& one) {
-        return one.verb == verb && has(one.node) && (one.other == no_node || has(one.other));
+        return one.is(attacker) && has(one.node) && (one.other == no_node || has(one.other));
     });
 }
 
@@ -146,33 +146,33 @@ void ScenarioSecurity::attack(runtime::Trace& trace, std::int64_t connection, By
             trace::emit(trace, event);
         }
     };
-    if (is_attacked("eavesdrop", connection)) report(overhear(message));
-    if (!is_attacked("meddle", connection)) return;
+    if (is_attacked(FaultSort::eavesdropper, connection)) report(overhear(message));
+    if (!is_attacked(FaultSort::meddler, connection)) return;
     if (spec_.has_tls || is_load(world_.name_of(ends(connection).client))) report(meddle(message));
 }
 
-FaultId ScenarioSecurity::inject(const std::string& verb, NodeId node, NodeId other) {
+FaultId ScenarioSecurity::inject(const FaultKind& kind, const std::vector<NodeId>& nodes) {
+    const std::vector<FaultArgument> arguments(nodes.begin(), nodes.end());
+    const trace::kinds::FaultInjected event = fault_event(kind, arguments, world_.node_names());
+    world_.emit(no_node, event);
     for (Attack& one : attacks_) {
-        const bool is_ended = one.verb == "expire-certificate" && one.node == node;
-        if (verb == "renew-certificate" && is_ended) one.verb.clear();
+        const bool has_expired =
+            one.is(FaultSort::certificate_expired) && one.node == nodes.front();
+        if (has_expired && kind.sort == FaultSort::certificate_renewed) one.is_over = true;
     }
     const WallTime wall = WorldConfig().wall_start + (world_.now() - Instant());
-    attacks_.push_back({verb, node, other, wall.milliseconds()});
+    attacks_.push_back({event, nodes.front(), nodes.back(), wall.milliseconds()});
     return FaultId(static_cast<std::int32_t>(attacks_.size()) - 1);
 }
 
 void ScenarioSecurity::heal(FaultId id) {
     Attack& one = attacks_[static_cast<std::size_t>(id.value())];
-    if (one.verb.empty()) return;
-    std::string text = fmt::format("heal {} {}", one.verb, world_.name_of(one.node));
-    if (!std::exchange(one.verb, {}).ends_with("-certificate"))
-        text += " | " + (one.other == no_node ? "others" : world_.name_of(one.other));
-    world_.emit(no_node, trace::kinds::FaultInjected{text});
+    if (!std::exchange(one.is_over, true)) world_.emit(no_node, healing_event(one.event));
 }
 
 void ScenarioSecurity::heal_all() {
     for (Attack& one : attacks_)
-        one.verb.clear();
+        one.is_over = true;
 }
 
 // The names are those that the node uses, prefixes of them, and others that almost match.

@@ -1,7 +1,7 @@
 #pragma once
 
 // ScenarioSecurity: gives the nodes of a scenario their settings, passwords and certificates,
-// carries out the faults of is_security_fault(), and counts what happens to each client.
+// carries out the faults of FaultPart::security, and counts what happens to each client.
 
 #include "core/broker/config/config.hpp"
 #include "core/metadata/image/records.hpp"
@@ -16,6 +16,17 @@
 #include <set>
 
 namespace glasslog::sim {
+
+// What has happened on the connections that one node has opened.
+struct ConnectionCounts {
+    std::int64_t logins = 0;
+    std::int64_t rejected_logins = 0;
+    std::int64_t denials = 0;
+    std::int64_t overheard_passwords = 0;
+    std::int64_t overheard_records = 0;
+    std::int64_t forged_records = 0;
+    std::int64_t tls_failures = 0;
+};
 
 // Without a `security` line it changes nothing.
 class ScenarioSecurity {
@@ -50,8 +61,8 @@ public:
 
     // --- faults
 
-    // For all but `change-acl`. other: no_node for all others.
-    FaultId inject(const std::string& verb, NodeId node, NodeId other);
+    // Begins a fault of FaultOperation::attack. `nodes` are as many as its kind has.
+    FaultId inject(const FaultKind& kind, const std::vector<NodeId>& nodes);
     void heal(FaultId id);
     void heal_all();
 
@@ -63,8 +74,7 @@ public:
     // Returns true if counts() has changed.
     bool see(const trace::Event& event);
 
-    // For conditions: "denied 5", with the number of the node that opened the connections.
-    const std::map<std::string, std::int64_t>& counts() const { return counts_; }
+    const std::map<NodeId, ConnectionCounts>& counts() const { return counts_; }
 
     // Called for the first event of each sort, with a sentence in English and in Portuguese.
     using Listener = std::function<void(const std::string& en, const std::string& pt)>;
@@ -82,10 +92,13 @@ public:
 
 private:
     struct Attack {
-        std::string verb;  // empty when it is healed
+        trace::kinds::FaultInjected event;
         NodeId node;
-        NodeId other;
+        NodeId other;               // no_node stands for all others
         std::int64_t since_ms = 0;  // by the wall clock
+        bool is_over = false;
+
+        bool is(FaultSort sort) const { return !is_over && event.sort == sort; }
     };
 
     const LoadSpec* find_load(const std::string& name) const;
@@ -95,11 +108,11 @@ private:
     ConnectionPtr wrap(const std::string& name,
                        const runtime::Runtime& runtime,
                        ConnectionPtr inner);
-    bool is_attacked(const char* verb, std::int64_t connection) const;
+    bool is_attacked(FaultSort attacker, std::int64_t connection) const;
     void attack(runtime::Trace& trace, std::int64_t connection, Bytes& message);
     void see_access(const trace::AnyKind& kind);
     void see_wire(const trace::AnyKind& kind, NodeId node);
-    void count(const std::string& what, std::int64_t connection);
+    ConnectionCounts& counts_of(std::int64_t connection);
     void note(const std::string& key, const std::string& en, const std::string& pt);
 
     const Scenario& scenario_;
@@ -109,7 +122,7 @@ private:
     std::list<LayeredTransport> transports_;  // also of processes that have ended
     std::vector<Attack> attacks_;             // by id
     std::map<std::int64_t, Ends> connections_;
-    std::map<std::string, std::int64_t> counts_;
+    std::map<NodeId, ConnectionCounts> counts_;
     std::set<std::string> noted_;
     Listener on_note_;
     std::function<void(const Message&)> on_message_;

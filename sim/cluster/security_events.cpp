@@ -34,7 +34,7 @@ void ScenarioSecurity::see_access(const trace::AnyKind& kind) {
     };
     kind.match(
         [&](const kinds::LoggedIn& e) {
-            count("logins", e.connection);
+            ++counts_of(e.connection).logins;
             if (!is_load(world_.name_of(ends(e.connection).client))) return;
             say(e.connection,
                 "{0} logs in at {1} as {2} ({3})",
@@ -43,7 +43,7 @@ void ScenarioSecurity::see_access(const trace::AnyKind& kind) {
                 e.mechanism);
         },
         [&](const kinds::LoginRejected& e) {
-            count("rejected-logins", e.connection);
+            ++counts_of(e.connection).rejected_logins;
             say(e.connection,
                 "{1} rejects the login of {0}: {2}",
                 "{1} rejeita o login de {0}: {2}",
@@ -51,7 +51,7 @@ void ScenarioSecurity::see_access(const trace::AnyKind& kind) {
                 "");
         },
         [&](const kinds::AccessDenied& e) {
-            count("denied", e.connection);
+            ++counts_of(e.connection).denials;
             const bool has_rule = !e.rule.empty();
             say(e.connection,
                 has_rule ? "{1} denies {0} {2}, by the ACL {3}"
@@ -74,7 +74,9 @@ void ScenarioSecurity::see_wire(const trace::AnyKind& kind, NodeId node) {
     const std::string& name = world_.name_of(node);
     kind.match(
         [&](const kinds::Overheard& e) {
-            count("overheard-" + e.what.text() + "s", e.connection);
+            if (e.what == trace::MessagePart::password)
+                ++counts_of(e.connection).overheard_passwords;
+            if (e.what == trace::MessagePart::record) ++counts_of(e.connection).overheard_records;
             note("overheard " + name + e.what.text(),
                  fmt::format("an eavesdropper reads from {} the {} {}", name, e.what, e.text),
                  fmt::format("um espião lê de {} {} {}",
@@ -83,13 +85,13 @@ void ScenarioSecurity::see_wire(const trace::AnyKind& kind, NodeId node) {
                              e.text));
         },
         [&](const kinds::Meddled& e) {
-            if (e.what == trace::MessagePart::record) count("forged", e.connection);
+            if (e.what == trace::MessagePart::record) ++counts_of(e.connection).forged_records;
             note("meddled " + name,
                  fmt::format("a meddler turns {} from {} into {}", e.before, name, e.after),
                  fmt::format("um intruso troca {} de {} por {}", e.before, name, e.after));
         },
         [&](const kinds::TlsFailed& e) {
-            count("tls-failures", e.connection);
+            ++counts_of(e.connection).tls_failures;
             const bool is_changed = e.expired.empty();
             const std::string en = is_changed ? "a message was changed"
                                               : "the certificate " + e.expired + " has expired";
@@ -101,8 +103,8 @@ void ScenarioSecurity::see_wire(const trace::AnyKind& kind, NodeId node) {
         });
 }
 
-void ScenarioSecurity::count(const std::string& what, std::int64_t connection) {
-    ++counts_[fmt::format("{} {}", what, ends(connection).client.value())];
+ConnectionCounts& ScenarioSecurity::counts_of(std::int64_t connection) {
+    return counts_[ends(connection).client];
 }
 
 void ScenarioSecurity::note(const std::string& key, const std::string& en, const std::string& pt) {

@@ -111,39 +111,14 @@ NodeId EnsembleHistory::holder(const std::string& path) const {
     return found;
 }
 
-std::int64_t EnsembleHistory::of_client(const std::string& function, NodeId node) const {
-    const SessionClient one = client(node);
-    if (function == "sessions") return one.session_count;
-    if (function == "expired") return one.expired_count;
-    if (function == "connected") return one.server == no_node ? 0 : 1;
-    if (function == "server") return one.server.value();
-    if (function == "events") return one.event_count;
-    if (function == "rejected") return one.rejected_count;
-    if (function == "copy") return one.copy;
-    if (function == "holds") return one.role.empty() ? 0 : 1;
-    if (function == "token") return one.token;
-    if (function == "turns") return one.turn_count;
-    if (function == "tokens-accepted") return one.accepted_count;
-    if (function == "tokens-fenced") return one.fenced_count;
-    CHECK(function == "tokens-stale", "{}", function);
-    return one.stale_count;
+EnsembleHistory::Znode EnsembleHistory::znode(const std::string& path) const {
+    const auto found = znodes_.find(path);
+    return found == znodes_.end() ? Znode() : found->second;
 }
 
-std::int64_t EnsembleHistory::of_znode(const std::string& function, const std::string& path) const {
-    if (function == "children") return child_count(path);
-    if (function == "wake-ups") return wake_up_count(path);
-    if (function == "holder") return holder(path).value();
-    if (function == "holders") {
-        return std::ranges::count_if(clients_,
-                                     [&](const auto& entry) { return entry.second.role == path; });
-    }
-    const auto found = znodes_.find(path);
-    if (function == "exists") return found != znodes_.end() || path == "/" ? 1 : 0;
-    if (found == znodes_.end()) return -1;
-    if (function == "data") return found->second.number;
-    if (function == "version") return found->second.version;
-    CHECK(function == "owner", "{}", function);
-    return client_of(found->second.owner).value();
+std::int64_t EnsembleHistory::holder_count(const std::string& path) const {
+    return std::ranges::count_if(clients_,
+                                 [&](const auto& entry) { return entry.second.role == path; });
 }
 
 std::int64_t EnsembleHistory::child_count(const std::string& path) const {

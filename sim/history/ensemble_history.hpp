@@ -41,6 +41,12 @@ std::int64_t number_in(std::string_view data);
 
 class EnsembleHistory {
 public:
+    struct Znode {
+        std::int64_t number = -1;  // its data, see number_in()
+        std::int32_t version = -1;
+        std::int64_t owner = 0;  // the session of an ephemeral znode
+    };
+
     // Returns true when the event changed a value that conditions can use.
     bool see(NodeId node, const trace::AnyKind& kind);
 
@@ -57,25 +63,25 @@ public:
     // Znodes created, changed and deleted so far.
     std::int64_t change_count() const { return change_count_; }
 
-    // The functions of conditions: docs/reference/conditions.md.
-    std::int64_t of_client(const std::string& function, NodeId node) const;
-    std::int64_t of_znode(const std::string& function, const std::string& path) const;
+    bool exists(const std::string& path) const { return path == "/" || znodes_.contains(path); }
+
+    // Returns the initial values of Znode if there is none at this path.
+    Znode znode(const std::string& path) const;
+    std::int64_t child_count(const std::string& path) const;
+
+    // Returns the number of clients that believe to have this role.
+    std::int64_t holder_count(const std::string& path) const;
+
+    // Returns the number of watch events that clients have received for this znode and its subtree.
+    std::int64_t wake_up_count(const std::string& path) const;
 
 private:
-    struct Znode {
-        std::int64_t number = -1;
-        std::int32_t version = 0;
-        std::int64_t owner = 0;
-    };
-
     void see_znode(NodeId server, const trace::kinds::ZnodeChanged& change);
     void see_session(NodeId server, const trace::kinds::SessionChanged& change);
     void see_state(NodeId node, const trace::kinds::SessionSeen& seen);
     void see_role(NodeId node, const trace::kinds::RoleClaimed& claim);
     void see_token(NodeId node, const trace::kinds::TokenChecked& check);
     void see_end(NodeId node);
-    std::int64_t child_count(const std::string& path) const;
-    std::int64_t wake_up_count(const std::string& path) const;
 
     // Every server reports every transaction. The report of the first one counts.
     std::int64_t zxid_ = 0;

@@ -75,8 +75,8 @@ void ShareHistory::see_change(NodeId node, const trace::kinds::ShareChanged& cha
     if (change.state != trace::ShareState::acquired) return;
     leader.locks.set(range, change.member);
     if (!locks.empty()) return;  // renewed
-    group.counts["deliveries"] += range.count();
-    if (change.deliveries > 1) group.counts["redeliveries"] += range.count();
+    group.counts.deliveries += range.count();
+    if (change.deliveries > 1) group.counts.redeliveries += range.count();
     if (change.deliveries > delivery_count_max_) {
         note(property::delivery_limit,
              name,
@@ -98,7 +98,7 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     Group& group = groups_[work.group];
     const std::string name = queue_name(work);
     Queue& queue = group.queues[name];
-    if (work.what == trace::WorkStep::unconfirmed) ++group.counts["unconfirmed"];
+    if (work.what == trace::WorkStep::unconfirmed) ++group.counts.unconfirmed;
     if (work.what == trace::WorkStep::accepted || work.what == trace::WorkStep::rejected)
         queue.confirmed.set({work.offset, work.offset}, queue.leaders.at(queue.latest).epoch);
     if (work.what == trace::WorkStep::accepted) {
@@ -109,10 +109,10 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     if (work.what != trace::WorkStep::processed) return;
     ++processed_count_;
     if (!queue.processed.insert(work.offset).second) {
-        ++group.counts["worked-twice"];
+        ++group.counts.worked_twice;
         note(property::worked_once, name, work.offset, "is processed a second time");
     } else if (const Offset highest = *queue.processed.rbegin(); highest > work.offset) {
-        ++group.counts["overtaken"];
+        ++group.counts.overtaken;
         note(property::worked_in_order,
              name,
              work.offset,
@@ -175,23 +175,18 @@ void ShareHistory::check_letters(const std::string& name,
     }
 }
 
-std::int64_t ShareHistory::value(const std::string& function,
-                                 const std::string& group,
-                                 const EndOf& end_of) const {
+QueueCounts ShareHistory::counts(const std::string& group, const EndOf& end_of) const {
     const Group& own = groups_.at(group);
-    if (own.counts.contains(function)) return own.counts.at(function);
-    std::int64_t sum = 0;
+    QueueCounts sum = own.counts;
     for (const auto& [name, queue] : own.queues) {
         const auto finished = queue.finished.within(all_offsets);
-        if (function == "accepted") sum += offset_count(finished, std::identity());
-        if (function == "archived") sum += offset_count(finished, std::logical_not());
-        if (function == "locked" && queue.latest != no_node)
-            sum +=
+        sum.accepted += offset_count(finished, std::identity());
+        sum.archived += offset_count(finished, std::logical_not());
+        if (queue.latest != no_node)
+            sum.locked +=
                 offset_count(queue.leaders.at(queue.latest).locks.within(all_offsets), any_value);
-        if (function == "queued")
-            sum += std::max<std::int64_t>(
-                end_of(name) - std::max(queue.first, Offset(0)) - offset_count(finished, any_value),
-                0);
+        const std::int64_t written = end_of(name) - std::max(queue.first, Offset(0));
+        sum.queued += std::max<std::int64_t>(written - offset_count(finished, any_value), 0);
     }
     return sum;
 }

@@ -14,6 +14,22 @@
 
 namespace glasslog::sim {
 
+// What has become of the records of a share group, over all its partitions.
+struct QueueCounts {
+    // These count records by their present state.
+    std::int64_t accepted = 0;
+    std::int64_t archived = 0;
+    std::int64_t locked = 0;
+    std::int64_t queued = 0;  // unfinished
+
+    // These count what has happened.
+    std::int64_t deliveries = 0;
+    std::int64_t redeliveries = 0;
+    std::int64_t unconfirmed = 0;  // acknowledgements that have failed
+    std::int64_t worked_twice = 0;
+    std::int64_t overtaken = 0;
+};
+
 class ShareHistory {
 public:
     using EndOf = std::function<Offset(const std::string& partition)>;
@@ -27,10 +43,8 @@ public:
     // Returns true if the event concerns a share group.
     bool see(NodeId node, const trace::AnyKind& kind);
 
-    // The value of a function of conditions. end_of: the high watermark.
-    std::int64_t value(const std::string& function,
-                       const std::string& group,
-                       const EndOf& end_of) const;
+    // end_of returns the high watermark of a partition.
+    QueueCounts counts(const std::string& group, const EndOf& end_of) const;
 
     // Checks "no-record-passed". Called once, at the end.
     void conclude() const;
@@ -70,7 +84,7 @@ private:
 
     struct Group {
         std::map<std::string, Queue> queues;
-        std::map<std::string, std::int64_t> counts;  // by the name of their function
+        QueueCounts counts;  // without the present states
     };
 
     void see_change(NodeId node, const trace::kinds::ShareChanged& change);

@@ -12,7 +12,7 @@ inline constexpr Duration settling_time = Duration::seconds(1);
 
 // One kind of random fault: `crash 0.2/s ..2s`.
 struct ChaosKind {
-    std::string verb;                       // of those that chaos_words() names
+    const FaultKind* fault = nullptr;
     std::int64_t per_thousand_seconds = 0;  // 0 in a line with an event
     Duration lasting_min;
     Duration lasting_max = Duration::seconds(1);

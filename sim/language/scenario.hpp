@@ -7,6 +7,7 @@
 #include "core/base/time.hpp"
 #include "sim/language/chaos_lines.hpp"
 #include "sim/language/claims.hpp"
+#include "sim/language/condition_function.hpp"
 #include "sim/language/ecosystem_loads.hpp"
 #include "sim/language/extension.hpp"
 #include "sim/language/steps.hpp"
@@ -17,6 +18,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <variant>
@@ -230,6 +232,7 @@ struct Scenario {
     std::vector<TimedFault> timed_faults;
     std::vector<Use> uses;
     Extensions extensions;  // that `uses` can name; set by the program, and not printed
+    std::span<const ConditionFunction> functions;  // that conditions can call; not printed
 
     // The members above include the changes. `unchanged_setup` is print_setup() without them, so
     // that a change can be removed from the printed scenario; it is empty if there are no changes.

@@ -5,7 +5,7 @@
 #include "core/base/time.hpp"
 #include "sim/language/security.hpp"
 #include "sim/language/zookeeper_loads.hpp"
-#include "sim/world/disk/crash_model.hpp"
+#include "sim/world/fault_kind.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -37,7 +37,7 @@ struct Name {
     TextPlace place;
 };
 
-// log-end(orders-0), lost(p1), …; see condition_evaluator.hpp.
+// log-end(orders-0), lost(p1), …; see condition_function.hpp.
 struct Call {
     std::string function;
     std::string argument;
@@ -107,24 +107,15 @@ struct TryStep {
     std::string pt;
 };
 
-// A fault: its verb (kind_of(Fault), or "stop": an orderly stop) and the verb's arguments. Nodes
-// are resolved when the step runs: "b1", "controller", or "{L}" of a let. label: `as split`.
-// lasting: `for 2s`.
+// A fault of the catalogue. Its nodes are resolved when the step runs: "b1", "controller",
+// "leader(orders-0)", "others", or "{L}" of a let.
 struct FaultStep {
-    std::string verb;
-    std::string first;
-    std::string second;
-    std::int64_t number = 0;
-    Duration time;
-    std::string path;
-    std::string release;  // of `upgrade`; empty: the newest
-    std::optional<CrashModel> model;
-    std::optional<Duration> lasting;
-    std::string label;
-    TextPlace place;
-
-    // Such a fault has no node: `first` is "others".
-    bool is_of_store() const { return verb.ends_with("-store"); }
+    const FaultKind* kind = nullptr;
+    std::vector<std::string> nodes = {};     // as many as kind->nodes says
+    std::vector<FaultArgument> values = {};  // one for each of kind->parameters
+    std::optional<Duration> lasting = {};    // `for 2s`
+    std::string label = {};                  // `as split`
+    TextPlace place = {};
 };
 
 struct HealStep {

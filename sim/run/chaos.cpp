@@ -1,7 +1,7 @@
 #include "sim/run/chaos.hpp"
 
 #include "core/base/random.hpp"
-#include "sim/language/parser/step_parser.hpp"
+#include "sim/language/parser/fault_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -16,27 +16,10 @@ constexpr Duration pair_gap_max = Duration::milliseconds(300);
 
 }  // namespace
 
-FaultStep random_fault(const ChaosKind& kind, const std::string& target, Duration lasting) {
-    static const std::map<std::string, std::int64_t> numbers{{"slow-disk", 20},
-                                                             {"flaky-store", 3},
-                                                             {"throttle", 200'000},
-                                                             {"full-disk", 20'000},
-                                                             {"clock-drift", 50'000},
-                                                             {"clock-jump", 20'000'000'000}};
-    static const std::map<std::string, Duration> times{{"slow-link", Duration::milliseconds(20)},
-                                                       {"slow-store", Duration::milliseconds(700)},
-                                                       {"stale-store", Duration::seconds(2)},
-                                                       {"clock-skew", Duration::seconds(30)},
-                                                       {"clock-jump", Duration::seconds(3)}};
-    FaultStep step;
-    step.verb = kind.verb;
-    step.first = step.is_of_store() ? "others" : target;
-    step.second = "others";
-    step.path = step.verb == "dead-directory" ? "data2" : "data/";
-    step.lasting = lasting;
-    if (const auto number = numbers.find(step.verb); number != numbers.end())
-        step.number = number->second;
-    if (const auto time = times.find(step.verb); time != times.end()) step.time = time->second;
+FaultStep random_fault(const FaultKind& kind, const std::string& target, Duration lasting) {
+    FaultStep step{.kind = &kind, .values = values_in_chaos(kind), .lasting = lasting};
+    if (kind.nodes != FaultNodes::none) step.nodes.push_back(target);
+    if (kind.has_two_nodes()) step.nodes.emplace_back("others");
     return step;
 }
 
@@ -137,8 +120,9 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
     std::erase_if(faulty, [now](const auto& entry) { return entry.second <= now; });
     if (faulty.contains(node) || std::ssize(faulty) >= line.chaos.at_most) return std::nullopt;
     faulty[node] = now + lasting + settling_time;
-    FaultStep step = random_fault(kind, node, lasting);
-    if (other < line.nodes.size() && other != target) step.second = line.nodes[other];
+    FaultStep step = random_fault(*kind.fault, node, lasting);
+    if (kind.fault->has_two_nodes() && other < line.nodes.size() && other != target)
+        step.nodes.back() = line.nodes[other];
     happen_(std::move(step));
     return lasting;
 }
@@ -147,7 +131,7 @@ std::uint64_t ChaosPlay::draw(const Line& line,
                               const char* purpose,
                               const ChaosKind& kind,
                               std::uint64_t bound) {
-    const std::string key = fmt::format("{} {} {}", line.key, purpose, kind.verb);
+    const std::string key = fmt::format("{} {} {}", line.key, purpose, kind.fault->name);
     return glasslog::below(world_.draw(no_node, "chaos", key), bound);
 }
 

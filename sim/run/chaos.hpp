@@ -13,9 +13,9 @@
 
 namespace glasslog::sim {
 
-// A random fault of one node, or of its links to all others, with moderate values for the arguments
-// of its verb.
-FaultStep random_fault(const ChaosKind& kind, const std::string& target, Duration lasting);
+// Returns a fault of one node, or of its links to all others, with the arguments of
+// FaultKind::in_chaos.
+FaultStep random_fault(const FaultKind& kind, const std::string& target, Duration lasting);
 
 class ChaosPlay {
 public:

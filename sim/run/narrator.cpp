@@ -1,6 +1,7 @@
 #include "sim/run/narrator.hpp"
 
 #include "core/trace/kinds/lesson.hpp"
+#include "sim/checkers/condition_table.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -27,9 +28,7 @@ void Narrator::define(const LetStep& let, std::int64_t value) {
     const auto* const name = std::get_if<Name>(&let.value);
     const auto* const call = std::get_if<Call>(&let.value);
     const bool is_role =
-        call != nullptr && (call->function == "leader" || call->function == "follower" ||
-                            call->function.ends_with("coordinator") || call->function == "owner" ||
-                            call->function == "holder" || call->function == "server");
+        call != nullptr && find_condition_row(call->function)->function.yields == Yields::node;
     std::string text = std::to_string(value);
     if (name != nullptr || is_role) {
         const bool exists = value >= 1 && value <= world_.node_count();

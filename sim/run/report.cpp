@@ -43,8 +43,8 @@ std::string report_text(const RunReport& report) {
         out += fmt::format("  {} {}: had an effect {} time{}\n",
                            report.faults[i].injected_at,
                            report.fault_texts[i],
-                           report.faults[i].bites,
-                           report.faults[i].bites == 1 ? "" : "s");
+                           report.faults[i].effects,
+                           report.faults[i].effects == 1 ? "" : "s");
     }
     for (const std::string& problem : report.unread_trace)
         out += fmt::format("  the trace is incomplete: {}\n", problem);
@@ -89,14 +89,15 @@ std::string report_json(const RunReport& report) {
     }
     out += "],\"faults\":[";
     for (std::size_t i = 0; i < report.faults.size(); ++i) {
-        const std::string kind = report.are_random[i] ? fmt::format(",\"random\":\"{}\"",
-                                                                    kind_of(report.faults[i].fault))
-                                                      : "";
-        out += fmt::format("{}{{\"fault\":{},\"at_ns\":{},\"bites\":{}{}}}",
+        const std::string kind =
+            report.are_random[i]
+                ? fmt::format(",\"random\":\"{}\"", kind_of(report.faults[i].fault).name)
+                : "";
+        out += fmt::format("{}{{\"fault\":{},\"at_ns\":{},\"effects\":{}{}}}",
                            i > 0 ? "," : "",
                            json_string(report.fault_texts[i]),
                            report.faults[i].injected_at.nanoseconds(),
-                           report.faults[i].bites,
+                           report.faults[i].effects,
                            kind);
     }
     return out + fmt::format(

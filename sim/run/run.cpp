@@ -30,7 +30,7 @@ struct Run::Parts {
           cluster(scenario, seed, history, conditions.ensemble_history(), options.choose),
           expectations(scenario),
           steps(scenario, cluster, conditions, expectations) {
-        conditions.measure_in(cluster.world());
+        conditions.measure_in(cluster);
         add_applications();
         watch_workers(scenario, conditions.share_history(), expectations.reporter());
         checkers.emplace(Checkers::Context{scenario,
@@ -212,7 +212,7 @@ void Run::Parts::wait_for_queues() {
         if (worker == nullptr ||
             !cluster.world().is_running(*cluster.world().find_node(load.client)))
             continue;
-        const auto queued = [&] { return conditions.of_queue("queued", worker->group); };
+        const auto queued = [&] { return conditions.queue(worker->group).queued; };
         if (run_until([&] { return queued() == 0; }, converge_limit) || is_aborted) continue;
         expectations.report(property::queue_drains,
                             {fmt::format("{}: {} records are unfinished {} after the end",
@@ -476,8 +476,8 @@ void Run::Parts::end_of_run(RunReport& report) {
     World& world = cluster.world();
     report.title = scenario.title;
     report.seed = seed;
-    for (const Expectations::Checked& expectation : expectations.checked())
-        world.emit(no_node, trace::kinds::Expectation{expectation.text, expectation.is_met});
+    for (const trace::kinds::Expectation& expectation : expectations.checked())
+        world.emit(no_node, expectation);
     for (const Problem& problem : expectations.problems()) {
         report.problems.push_back(problem.text_with_line());
         if (problem.property.empty()) report.other_problems.push_back(problem);
@@ -485,14 +485,12 @@ void Run::Parts::end_of_run(RunReport& report) {
     report.violations = expectations.violations();
     if (marks) report.marks = marks->marks();
     report.faults = world.faults();
-    std::vector<std::string> names;
-    for (std::int32_t i = 1; i <= world.node_count(); ++i)
-        names.push_back(world.name_of(NodeId(i)));
+    const std::vector<std::string> names = world.node_names();
     for (const FaultReport& fault : report.faults) {
-        report.fault_texts.push_back(text(fault.fault, names));
+        report.fault_texts.push_back(fault_event(fault.fault, names).text);
         const bool is_asked_for = !steps.is_by_chance(fault.id);
         report.are_random.push_back(!is_asked_for);
-        if (fault.bites > 0 || !is_asked_for || !report.problems.empty()) continue;
+        if (fault.effects > 0 || !is_asked_for || !report.problems.empty()) continue;
         if (next_branch > 0) continue;  // a branch is an experiment, not a test
         report.code = RunCode::false_green;
         report.verdict =

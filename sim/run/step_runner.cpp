@@ -2,7 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/trace/log.hpp"
-#include "sim/language/parser/security_parser.hpp"
+#include "sim/checkers/condition_table.hpp"
 #include "sim/language/parser/step_parser.hpp"
 
 #include <fmt/format.h>
@@ -14,48 +14,22 @@ namespace glasslog::sim {
 
 namespace {
 
-constexpr Duration bounce_time = Duration::milliseconds(50);  // unless `for` is given
-constexpr Duration look_again = Duration::milliseconds(5);    // while a node stops in order
+constexpr Duration look_again = Duration::milliseconds(5);  // while a node stops in order
 
-// Targets that depend on a partition or a group: "leader(orders-0)".
-const std::string leader_of = "leader(";
-const std::string follower_of = "follower(";
-const std::string followers_of = "followers(";
-const std::string coordinator_of = "coordinator(";
-const std::string transaction_coordinator_of = "transaction-coordinator(";
-const std::string owner_of = "owner(";
-const std::string holder_of = "holder(";
-const std::string server_of = "server(";
+// This is the only name that stands for several nodes: "followers(orders-0)".
+constexpr std::string_view followers_of = "followers(";
 
-// These faults end by a restart, all others by healing.
-bool ends_by_restart(const std::string& verb) {
-    return verb == "crash" || verb == "power-loss" || verb == "bounce" || verb == "stop" ||
-           verb == "wipe" || verb == "restore" || verb == "upgrade";
+// Returns the call that a node of a step is, if it is one: "leader(orders-0)".
+std::optional<Call> call_in(const std::string& name) {
+    const std::size_t open = name.find('(');
+    if (open == std::string::npos || name.starts_with(followers_of)) return std::nullopt;
+    return Call{name.substr(0, open), name.substr(open + 1, name.size() - open - 2), {}};
 }
 
-// A broker must be restarted to use these partitions again.
-bool takes_partitions_offline(const std::string& verb) {
-    return verb == "full-disk" || verb == "no-descriptors" || verb == "fail-read" ||
-           verb == "dead-directory";
-}
-
-// These verbs are carried out by the cluster, not by the world.
-bool is_of_cluster(const std::string& verb) {
-    return verb == "stop" || verb == "clone" || verb == "wipe" || verb == "backup" ||
-           verb == "restore" || verb == "upgrade" || verb == "move-replicas" ||
-           is_security_fault(verb);
-}
-
-// Why the name of a step refers to no node.
+// Says why the name of a step refers to no node.
 std::string missing_node(const std::string& name) {
-    if (name.starts_with(leader_of)) return "the partition has no leader at this time";
-    if (name.starts_with(follower_of)) return "the partition has no follower at this time";
-    if (name.starts_with(coordinator_of)) return "the group has no coordinator at this time";
-    if (name.starts_with(transaction_coordinator_of))
-        return "the transactional id has no coordinator at this time";
-    if (name.starts_with(owner_of)) return "the znode has no owner at this time";
-    if (name.starts_with(holder_of)) return "the lock has no holder at this time";
-    if (name.starts_with(server_of)) return "the client has no connection at this time";
+    if (const auto call = call_in(name))
+        return std::string(find_condition_row(call->function)->without_node);
     if (name.starts_with("ensemble-")) return "the ensemble has no such server at this time";
     if (name == "controller") return "there is no active controller at this time";
     if (name == "follower") return "no controller except the active one is running at this time";
@@ -129,11 +103,13 @@ void StepRunner::give_up(std::size_t block) {
     if (!is_waiting_ || next_ != block) return;
     const When& when = std::get<When>(scenario_.blocks[block].trigger);
     is_waiting_ = false;
-    const std::string why = conditions_.why_not(when.condition, bound());
+    // The condition can have become true at this very instant.
+    const std::optional<Mismatch> mismatch = conditions_.mismatch(when.condition, bound());
     const std::string late = fmt::format("the condition was not met within {}: ", when.within);
-    Problem problem{.text = late + why,
+    Problem problem{.text = mismatch ? late + mismatch->text() : late,
                     .line = scenario_.blocks[block].place.line,
                     .name = late + print(when.condition)};
+    if (mismatch) problem.affected = mismatch->affected;
     if (!when.fail.empty()) {
         problem.text += " (" + when.fail + ")";
         problem.summary = Phrase{when.fail, {}};
@@ -154,25 +130,12 @@ void StepRunner::end() {
 const std::map<std::string, std::int64_t>& StepRunner::bound() {
     World& world = cluster_.world();
     bound_["none"] = no_node.value();
-    for (const std::string& name : cluster_.names()) {
-        const NodeId node = *world.find_node(name);
-        bound_[name] = node.value();
-        bound_["running " + name] = world.is_running(node) ? 1 : 0;
-        bound_[fmt::format("metadata-version {}", node)] = cluster_.metadata_version(node);
-    }
-    for (const auto& [name, count] : cluster_.security().counts())
-        bound_[name] = count;
+    for (const std::string& name : cluster_.names())
+        bound_[name] = world.find_node(name)->value();
     for (const std::string role :
          {"controller", "follower", "ensemble-leader", "ensemble-follower"}) {
         bound_.erase(role);
-        const auto node = node_of(role);
-        bound_["running " + role] = node ? 1 : 0;
-        if (node) bound_[role] = node->value();
-    }
-    for (const auto& [name, value] : std::map(bound_)) {
-        if (!name.starts_with("{")) continue;
-        const auto node = node_of(name);
-        bound_["running " + name] = node && *node != no_node && world.is_running(*node) ? 1 : 0;
+        if (const auto node = node_of(role)) bound_[role] = node->value();
     }
     return bound_;
 }
@@ -192,8 +155,12 @@ void StepRunner::skip(const Step& step, const std::string& reason) {
 }
 
 void StepRunner::perform(const Step& step) {
-    const auto configure = [&](const auto& change) {
-        cluster_.world().emit(no_node, trace::kinds::FaultInjected{print(step)});
+    const auto configure = [&](const auto& change, const std::string& target) {
+        cluster_.world().emit(no_node,
+                              trace::kinds::FaultInjected{.text = print(step),
+                                                          .name = "set",
+                                                          .targets = std::vector{target},
+                                                          .sort = FaultSort::adjustment});
         cluster_.configure(change);
     };
     std::visit(
@@ -205,8 +172,8 @@ void StepRunner::perform(const Step& step) {
                 cluster_.operator_client().recreate(*topic);
             },
             [&](const GrowStep& s) { cluster_.grow(s); },
-            [&](const SetTopicStep& s) { configure(s); },
-            [&](const SetProducerStep& s) { configure(s); },
+            [&](const SetTopicStep& s) { configure(s, s.topic); },
+            [&](const SetProducerStep& s) { configure(s, s.producer); },
             [&](const ReassignStep& s) { reassign(s); },
             [&](const ZnodeStep& s) { request(s); },
             [&](const AclStep& s) { cluster_.change_acl(s); },
@@ -222,11 +189,8 @@ void StepRunner::perform(const Step& step) {
             },
             [&](const LetStep& s) { define(s); },
             [&](const CheckStep& s) {
-                if (conditions_.holds(s.condition, bound())) return;
-                expectations_.problem(
-                    {.text = "expected " + conditions_.why_not(s.condition, bound()),
-                     .line = s.place.line,
-                     .name = "expected " + print(s.condition)});
+                if (const auto mismatch = conditions_.mismatch(s.condition, bound()))
+                    expectations_.see_mismatch(s.place, *mismatch);
             },
             [&](const auto& s) { narrator_.perform(s); }},
         step);
@@ -256,7 +220,12 @@ void StepRunner::reassign(const ReassignStep& step) {
             resolved.brokers.push_back(cluster_.world().name_of(node));
         }
     }
-    cluster_.world().emit(no_node, trace::kinds::FaultInjected{print(Step(resolved))});
+    trace::NameList targets = resolved.brokers;
+    targets.add(step.partition);
+    cluster_.world().emit(no_node,
+                          trace::kinds::FaultInjected{.text = print(Step(resolved)),
+                                                      .name = "reassign",
+                                                      .targets = targets});
     cluster_.operator_client().reassign(step.partition, std::move(replicas));
 }
 
@@ -284,46 +253,37 @@ std::optional<std::string> StepRunner::refusal_of(const Step& step) {
 }
 
 std::optional<std::string> StepRunner::refusal_of(const FaultStep& step) {
-    World& world = cluster_.world();
-    if (step.first.starts_with(followers_of) || step.second.starts_with(followers_of)) {
-        const bool has_second = step.verb != "bit-rot" && !step.second.empty();
-        if (nodes_of(step.first).empty() || (has_second && nodes_of(step.second).empty()))
-            return "no such node at this time";
-        return std::nullopt;
+    for (const std::string& name : step.nodes) {
+        if (nodes_of(name).empty()) return "no such node at this time";
     }
-    const auto node = node_of(step.first);
-    const auto second = step.verb == "bit-rot" || step.second.empty() ? node : node_of(step.second);
-    if (!node || !second) return "no such node at this time";
-    if (*node == no_node) return std::nullopt;
-    const bool must_run = step.verb == "crash" || step.verb == "bounce" || step.verb == "stop" ||
-                          step.verb == "pause";
-    if (must_run && !world.is_running(*node)) return step.first + " is not running";
-    if (step.verb == "restart" && world.is_running(*node))
-        return step.first + " is already running";
-    if (step.verb == "stop" && cluster_.is_stopping(*node))
-        return step.first + " is already stopping";
-    if (step.verb == "pause" && world.is_paused(*node)) return step.first + " is already paused";
-    if (step.verb == "resume" && !world.is_paused(*node)) return step.first + " is not paused";
-    if (step.verb == "power-loss" && !world.is_running(*node) && !world.disk(*node).has_unsynced())
-        return step.first + " has no unsynced data to lose";
+    if (step.kind->needs == NodeNeed::nothing) return std::nullopt;
+    const std::string& name = step.nodes.front();
+    if (name.starts_with(followers_of)) return std::nullopt;
+    const std::optional<std::string> state = unmet_need(step.kind->needs, *node_of(name));
+    return state ? std::optional(name + " " + *state) : std::nullopt;
+}
+
+// Returns the rest of a sentence that begins with the name of the node.
+std::optional<std::string> StepRunner::unmet_need(NodeNeed need, NodeId node) {
+    World& world = cluster_.world();
+    const bool is_running = world.is_running(node);
+    const bool must_run = need == NodeNeed::running || need == NodeNeed::running_not_stopping ||
+                          need == NodeNeed::running_not_paused;
+    if (must_run && !is_running) return "is not running";
+    if (need == NodeNeed::down && is_running) return "is already running";
+    if (need == NodeNeed::running_not_stopping && cluster_.is_stopping(node))
+        return "is already stopping";
+    if (need == NodeNeed::running_not_paused && world.is_paused(node)) return "is already paused";
+    if (need == NodeNeed::paused && !world.is_paused(node)) return "is not paused";
+    if (need == NodeNeed::running_or_unsynced && !is_running && !world.disk(node).has_unsynced())
+        return "has no unsynced data to lose";
     return std::nullopt;
 }
 
 std::optional<NodeId> StepRunner::node_of(const std::string& name) {
     if (name == "others") return no_node;
-    for (const std::string& role : {leader_of,
-                                    follower_of,
-                                    coordinator_of,
-                                    transaction_coordinator_of,
-                                    owner_of,
-                                    holder_of,
-                                    server_of}) {
-        if (!name.starts_with(role)) continue;
-        const Call call{role.substr(0, role.size() - 1),
-                        name.substr(role.size(), name.size() - role.size() - 1),
-                        {}};
-        const std::int64_t node =
-            conditions_.value(call, role == server_of ? bound() : bound_).value_or(-1);
+    if (const auto call = call_in(name)) {
+        const std::int64_t node = conditions_.value(*call, bound()).value_or(-1);
         if (node < 1) return std::nullopt;
         return NodeId(static_cast<std::int32_t>(node));
     }
@@ -347,14 +307,15 @@ std::vector<NodeId> StepRunner::nodes_of(const std::string& name) {
     return node ? std::vector{*node} : std::vector<NodeId>();
 }
 
+// --- faults -------------------------------------------------------------------------------------
+
 // "crash followers(orders-0)" is one fault for each follower.
 bool StepRunner::inject_for_each(const FaultStep& step) {
-    for (std::string FaultStep::*const which : {&FaultStep::first, &FaultStep::second}) {
-        const std::string name = step.*which;
-        if (!name.starts_with(followers_of)) continue;
-        for (const NodeId node : nodes_of(name)) {
+    for (std::size_t at = 0; at < step.nodes.size(); ++at) {
+        if (!step.nodes[at].starts_with(followers_of)) continue;
+        for (const NodeId node : nodes_of(step.nodes[at])) {
             FaultStep one = step;
-            one.*which = cluster_.world().name_of(node);
+            one.nodes[at] = cluster_.world().name_of(node);
             inject(one);
         }
         return true;
@@ -364,94 +325,101 @@ bool StepRunner::inject_for_each(const FaultStep& step) {
 
 void StepRunner::inject(const FaultStep& step) {
     if (inject_for_each(step)) return;
-    World& world = cluster_.world();
-    const auto node = node_of(step.first);
-    const auto fault = fault_of(step);
-    const bool lacks_second =
-        is_security_fault(step.verb) && !step.second.empty() && !node_of(step.second);
-    if (!node || lacks_second || (!fault && !is_of_cluster(step.verb) && step.verb != "resume")) {
-        expectations_.problem({fmt::format("{}: {}",
-                                           print(Step(step)),
-                                           missing_node(node ? step.second : step.first)),
-                               step.place.line});
-        return;
+    std::vector<NodeId> nodes;
+    for (const std::string& name : step.nodes) {
+        const std::optional<NodeId> node = node_of(name);
+        if (!node) return report_problem(step, missing_node(name));
+        nodes.push_back(*node);
     }
-    if (step.verb == "resume") {
-        resume(*node);
-        return;
-    }
-    Injected injected{FaultId(0), step.verb, *node};
-    if (is_security_fault(step.verb)) {
-        injected = inject_security(step, *node);
-    } else if (is_of_cluster(step.verb)) {
-        change_cluster(step, *node);
-    } else {
-        injected.id = world.inject(*fault);
-    }
+    const Injected injected = carry_out(step, nodes);
     if (!step.label.empty()) labels_[step.label].push_back(injected);
     lasts(injected, step);
 }
 
-void StepRunner::change_cluster(const FaultStep& step, NodeId node) {
-    World& world = cluster_.world();
-    const std::string name = world.name_of(node);
-    if (step.verb == "stop") return cluster_.stop(node);
-    const auto problem = [&](const std::string& what) {
-        expectations_.problem({fmt::format("{}: {}", print(Step(step)), what), step.place.line});
-    };
-    const std::vector<std::string> servers =
-        step.verb == "clone" ? server_names(scenario_) : all_server_names(scenario_);
-    if (std::ranges::find(servers, name) == servers.end())  // possible only with a let
-        return problem(name + " is not a broker or controller");
-    world.emit(no_node, trace::kinds::FaultInjected{step.verb + " " + name});
-    if (step.verb == "wipe") return cluster_.wipe(name);
-    if (step.verb == "move-replicas") return cluster_.move_replicas(node);
-    if (step.verb == "upgrade") return cluster_.upgrade(name, step.release);
-    if (step.verb == "backup") return cluster_.backup(name);
-    if (step.verb == "restore") {
-        if (!cluster_.restore(name)) problem("there is no backup of " + name);
-        return;
-    }
-    if (!cluster_.clone(name)) problem(name + "-copy is still running");
+void StepRunner::report_problem(const FaultStep& step, const std::string& what) {
+    expectations_.problem({fmt::format("{}: {}", print(Step(step)), what), step.place.line});
 }
 
-StepRunner::Injected StepRunner::inject_security(const FaultStep& step, NodeId node) {
-    World& world = cluster_.world();
-    ScenarioSecurity& security = cluster_.security();
-    Injected injected{FaultId(0), step.verb, node};
-    if (step.verb == "change-acl") {
-        injected.acl = security.random_acl_change(node);
+StepRunner::Injected StepRunner::carry_out(const FaultStep& step,
+                                           const std::vector<NodeId>& nodes) {
+    const FaultOperation operation = step.kind->operation;
+    Injected injected{.kind = step.kind, .node = nodes.empty() ? no_node : nodes.front()};
+    if (operation == FaultOperation::inject_into_world) {
+        injected.id = cluster_.world().inject(fault_of(step, nodes));
+    } else if (operation == FaultOperation::attack) {
+        injected.id = cluster_.security().inject(*step.kind, nodes);
+    } else if (operation == FaultOperation::change_acl) {
+        injected.acl = cluster_.security().random_acl_change(injected.node);
         cluster_.change_acl(*injected.acl);
-        return injected;
+    } else if (operation == FaultOperation::stop) {
+        cluster_.stop(injected.node);
+    } else if (operation == FaultOperation::resume) {
+        resume(injected.node);
+    } else {
+        operate(step, injected.node);
     }
-    const bool is_of_link = !step.verb.ends_with("-certificate");
-    const NodeId other = is_of_link ? *node_of(step.second) : no_node;
-    std::string text = step.verb + " " + world.name_of(node);
-    if (is_of_link) text += " | " + (other == no_node ? "others" : world.name_of(other));
-    world.emit(no_node, trace::kinds::FaultInjected{text});
-    injected.id = security.inject(step.verb, node, other);
     return injected;
 }
 
-// Plans the end of the fault, when it has a duration.
-void StepRunner::lasts(const Injected& injected, const FaultStep& step) {
+Fault StepRunner::fault_of(const FaultStep& step, const std::vector<NodeId>& nodes) const {
+    std::vector<FaultArgument> arguments(nodes.begin(), nodes.end());
+    for (std::size_t at = 0; at < step.values.size(); ++at) {
+        const bool is_model =
+            step.kind->parameters.at(at).type == FaultParameter::Type::crash_model;
+        const bool is_left_out = std::holds_alternative<std::monostate>(step.values[at]);
+        arguments.push_back(is_model && is_left_out ? FaultArgument(scenario_.crash_model)
+                                                    : step.values[at]);
+    }
+    return step.kind->world.make(arguments);
+}
+
+// Carries out what an operator does to a whole server.
+void StepRunner::operate(const FaultStep& step, NodeId server) {
     World& world = cluster_.world();
-    std::optional<Duration> lasting = step.lasting;
-    if ((step.verb == "bounce" || step.verb == "upgrade") && !lasting) lasting = bounce_time;
-    if (!lasting || step.verb == "move-replicas") return;
-    world.at(world.now() + *lasting, [this, injected] { end_fault(injected); });
+    const FaultOperation operation = step.kind->operation;
+    const std::string name = world.name_of(server);
+    const std::vector<std::string> servers =
+        operation == FaultOperation::clone ? server_names(scenario_) : all_server_names(scenario_);
+    if (std::ranges::count(servers, name) == 0)  // possible only with a let
+        return report_problem(step, name + " is not a broker or controller");
+    const FaultArgument arguments[]{server};
+    world.emit(no_node, fault_event(*step.kind, arguments, world.node_names()));
+    if (operation == FaultOperation::wipe) cluster_.wipe(name);
+    if (operation == FaultOperation::move_replicas) cluster_.move_replicas(server);
+    if (operation == FaultOperation::backup) cluster_.backup(name);
+    if (operation == FaultOperation::restore && !cluster_.restore(name))
+        report_problem(step, "there is no backup of " + name);
+    if (operation == FaultOperation::clone && !cluster_.clone(name))
+        report_problem(step, name + "-copy is still running");
+    if (operation == FaultOperation::upgrade) {
+        const auto* const release = std::get_if<std::string>(&step.values.front());
+        cluster_.upgrade(name, release == nullptr ? "" : *release);
+    }
+}
+
+// Plans the end of the fault, if it has a duration. Even a fault of the world that is over at once
+// has an end, at which chaos restarts its node if that is down.
+void StepRunner::lasts(const Injected& injected, const FaultStep& step) {
+    const FaultKind& kind = *step.kind;
+    if (!step.lasting && kind.lasts == Duration()) return;
+    if (kind.ends_by == FaultEnding::nothing && !kind.is_in_world()) return;
+    World& world = cluster_.world();
+    world.at(world.now() + step.lasting.value_or(kind.lasts),
+             [this, injected] { end_fault(injected); });
 }
 
 void StepRunner::end_fault(const Injected& fault) {
     World& world = cluster_.world();
-    if (ends_by_restart(fault.verb)) return start_again(fault.id, fault.node);
-    if (fault.acl) return cluster_.change_acl({fault.acl->acl, !fault.acl->is_added});
-    if (is_security_fault(fault.verb)) return cluster_.security().heal(fault.id);
-    if (fault.verb == "clone") return cluster_.end_clone(world.name_of(fault.node));
+    const FaultKind& kind = *fault.kind;
+    if (kind.ends_by == FaultEnding::restart) return start_again(fault.id, fault.node);
+    if (fault.acl) cluster_.change_acl({fault.acl->acl, !fault.acl->is_added});
+    if (kind.operation == FaultOperation::attack) cluster_.security().heal(fault.id);
+    if (kind.operation == FaultOperation::clone) cluster_.end_clone(world.name_of(fault.node));
+    if (!kind.is_in_world()) return;
     world.heal(fault.id);
     if (!by_chance_.contains(fault.id) || fault.node == no_node) return;
     // After an error of the disk, the process has ended, or some of its partitions are offline.
-    if (takes_partitions_offline(fault.verb)) cluster_.stop(fault.node);
+    if (kind.harm == FaultHarm::offline_partitions) cluster_.stop(fault.node);
     start_again(fault.id, fault.node);
 }
 
@@ -475,38 +443,42 @@ void StepRunner::happen(FaultStep step) {
                    std::ranges::count(words.sessions, name) >
                0;
     };
-    if (is_client(step.first) && is_client(step.second)) step.second = "others";
-    const NodeId node = node_of(step.first).value_or(no_node);
-    const bool is_up = node != no_node && world.is_running(node) && !world.is_paused(node);
-    if (!is_up && !step.is_of_store()) return;
-    if (!step.second.empty() && !node_of(step.second)) return;
-    if (step.verb == "wrong-host" && step.second == "others") return;
-    if (is_up && is_replicated_broker(world.name_of(node)) && !spend_budget(step.verb)) return;
-    if (step.verb == "upgrade" && cluster_.metadata(node) == nullptr) return;
-    if (on_random_fault_) on_random_fault_({world.now() - Instant(), step});
-    if (is_security_fault(step.verb)) return lasts(inject_security(step, node), step);
-    if (is_of_cluster(step.verb)) {
-        change_cluster(step, node);
-        return lasts({FaultId(0), step.verb, node}, step);
+    const FaultKind& kind = *step.kind;
+    if (kind.has_two_nodes() && std::ranges::all_of(step.nodes, is_client))
+        step.nodes.back() = "others";
+    if (kind.others == OthersAllowed::never && step.nodes.back() == "others") return;
+    std::vector<NodeId> nodes;
+    for (const std::string& name : step.nodes) {
+        const std::optional<NodeId> node = node_of(name);
+        if (!node) return;
+        nodes.push_back(*node);
     }
-    const FaultId id = world.inject(*fault_of(step));
-    by_chance_.insert(id);
-    lasts({id, step.verb, node}, step);
+    if (!nodes.empty() && !admit_by_chance(kind, nodes.front())) return;
+    if (on_random_fault_) on_random_fault_({world.now() - Instant(), step});
+    const Injected injected = carry_out(step, nodes);
+    if (kind.is_in_world()) by_chance_.insert(injected.id);
+    lasts(injected, step);
+}
+
+// Returns true if a random fault may strike the node now, and then charges it to the budget.
+bool StepRunner::admit_by_chance(const FaultKind& kind, NodeId node) {
+    World& world = cluster_.world();
+    if (!world.is_running(node) || world.is_paused(node)) return false;
+    if (is_replicated_broker(world.name_of(node)) && !spend_budget(kind.harm)) return false;
+    return kind.operation != FaultOperation::upgrade || cluster_.metadata(node) != nullptr;
 }
 
 // Replication survives that one broker loses data, if no other one ends uncleanly until all
 // replicas are in sync again (KIP-966). Returns false if this fault would exceed that.
-bool StepRunner::spend_budget(const std::string& verb) {
+bool StepRunner::spend_budget(FaultHarm harm) {
     // A broker that has lost power stays in the ISR until its session ends, but is not ready.
     const bool is_complete = cluster_.are_replicas_in_sync() && cluster_.are_brokers_ready();
     if (is_complete) has_lost_data_ = false;
-    if (verb == "power-loss" || verb == "fail-sync") {
+    if (harm == FaultHarm::data_loss) {
         if (is_complete) has_lost_data_ = true;
         return is_complete;
     }
-    const bool is_unclean =
-        verb == "crash" || verb == "dead-disk" || takes_partitions_offline(verb);
-    return !is_unclean || !has_lost_data_;
+    return harm == FaultHarm::none || !has_lost_data_;
 }
 
 bool StepRunner::is_replicated_broker(const std::string& name) const {
@@ -522,57 +494,6 @@ void StepRunner::resume(NodeId node) {
             cluster_.world().heal(report.id);
         }
     }
-}
-
-std::optional<Fault> StepRunner::fault_of(const FaultStep& step) {
-    const auto first = node_of(step.first);
-    const auto second =
-        step.verb == "bit-rot" || step.second.empty() ? first : node_of(step.second);
-    if (!first || !second) return std::nullopt;
-    const NodeId a = *first;
-    const NodeId b = *second;
-    const auto count = static_cast<std::uint64_t>(step.number);
-    const std::map<std::string, Fault> faults{
-        {"crash", Crash{a}},
-        {"bounce", Crash{a}},
-        {"power-loss", PowerLoss{a, step.model.value_or(scenario_.crash_model)}},
-        {"restart", Restart{a}},
-        {"pause", Pause{a}},
-        {"busy", Busy{a}},
-        {"wrong-host", WrongHost{a, b}},
-        {"fail-read", FailRead{a, step.path}},
-        {"no-descriptors", NoDescriptors{a}},
-        {"cut", Cut{a, b}},
-        {"cut-one-way", CutOneWay{a, b}},
-        {"clog", Clog{a, b}},
-        {"stall-connections", StallConnections{a, b}},
-        {"slow-link", SlowLink{a, b, step.time}},
-        {"throttle", Throttle{a, b, count}},
-        {"reset", Reset{a, b}},
-        {"half-open", HalfOpen{a, b}},
-        {"refuse-connects", RefuseConnects{a}},
-        {"hang-connects", HangConnects{a}},
-        {"slow-disk", SlowDisk{a, step.number}},
-        {"stall-disk", StallDisk{a}},
-        {"full-disk", FullDisk{a, count}},
-        {"fail-sync", FailSync{a, step.path}},
-        {"bit-rot",
-         BitRot{a,
-                step.path,
-                count,
-                static_cast<std::uint8_t>(step.second.empty() ? 0 : step.second[0] - '0')}},
-        {"dead-disk", DeadDisk{a}},
-        {"dead-directory", DeadDisk{a, step.path.substr(0, step.path.find('/'))}},
-        {"slow-store", StoreFault{StoreFault::Kind::slow, step.time}},
-        {"flaky-store", StoreFault{StoreFault::Kind::flaky, {}, count}},
-        {"dead-store", StoreFault{StoreFault::Kind::dead}},
-        {"stale-store", StoreFault{StoreFault::Kind::stale, step.time}},
-        {"clock-skew", ClockSkew{a, step.time}},
-        {"clock-drift", ClockDrift{a, static_cast<std::int32_t>(step.number)}},
-        {"clock-jump", ClockJump{a, step.time, Duration::nanoseconds(step.number)}}};
-    const auto found = faults.find(step.verb);
-    if (found == faults.end()) return std::nullopt;
-    return found->second;
 }
 
 }  // namespace glasslog::sim

@@ -61,16 +61,16 @@ public:
     // The node that a name in a step refers to now; no_node for "others".
     std::optional<NodeId> node_of(const std::string& name);
 
-    // Values of lets ("L", "{L}") and of nodes ("b1"; "controller", while there is an active one),
-    // "running b1", and "metadata-version 1" with the number of a node.
+    // Returns the values of lets ("L", "{L}") and of nodes ("b1"; "controller", while there is an
+    // active one).
     const std::map<std::string, std::int64_t>& bound();
 
 private:
-    // A fault that can be ended. Faults of the cluster have the id 0, or one of ScenarioSecurity.
+    // A fault that can be ended. Its id is one of the world, one of ScenarioSecurity, or 0.
     struct Injected {
+        const FaultKind* kind = nullptr;
+        NodeId node;  // the first one; no_node for a fault of the store
         FaultId id{0};
-        std::string verb;
-        NodeId node;
         std::optional<AclStep> acl = {};  // that `change-acl` has chosen
     };
 
@@ -84,18 +84,21 @@ private:
     void request(const ZnodeStep& step);
     void inject(const FaultStep& step);
     bool inject_for_each(const FaultStep& step);
-    Injected inject_security(const FaultStep& step, NodeId node);
+    Injected carry_out(const FaultStep& step, const std::vector<NodeId>& nodes);
+    void operate(const FaultStep& step, NodeId server);
+    void report_problem(const FaultStep& step, const std::string& what);
     void lasts(const Injected& injected, const FaultStep& step);
     void end_fault(const Injected& fault);
     void start_again(FaultId after, NodeId node);
-    void change_cluster(const FaultStep& step, NodeId node);
     void happen(FaultStep step);
-    bool spend_budget(const std::string& verb);
+    bool admit_by_chance(const FaultKind& kind, NodeId node);
+    bool spend_budget(FaultHarm harm);
     bool is_replicated_broker(const std::string& name) const;
     void resume(NodeId node);
     std::optional<std::string> refusal_of(const FaultStep& step);
     std::vector<NodeId> nodes_of(const std::string& name);
-    std::optional<Fault> fault_of(const FaultStep& step);
+    std::optional<std::string> unmet_need(NodeNeed need, NodeId node);
+    Fault fault_of(const FaultStep& step, const std::vector<NodeId>& nodes) const;
 
     const Scenario& scenario_;
     ScenarioCluster& cluster_;

@@ -16,6 +16,9 @@ namespace {
 // A simulated cluster needs this long for its first election, and for its topics.
 constexpr Duration draft_head_start = Duration::seconds(3);
 
+// A trace does not have the delay of a slow link.
+constexpr Duration drafted_link_delay = Duration::milliseconds(100);
+
 // Beyond these, a draft would run for too long to be edited.
 constexpr std::int64_t drafted_rate_max = 1'000;
 constexpr std::int64_t drafted_size_max = 10'000;
@@ -28,13 +31,15 @@ public:
         end_ = event.time;
         trace::decode(event).match(
             [&](const kinds::NodeStarted& e) { see_start(event, e.role); },
-            [&](const kinds::NodeCrashed&) { see_end(event.node, "crash", event.time); },
-            [&](const kinds::NodeStopped&) { see_end(event.node, "stop", event.time); },
+            [&](const kinds::NodeCrashed&) { see_end(event.node, kind_of(Crash{}), event.time); },
+            [&](const kinds::NodeStopped&) {
+                see_end(event.node, kind_of(FaultOperation::stop), event.time);
+            },
             [&](const kinds::NodePaused&) {
-                steps_.push_back({event.time, "pause", event.node});
+                steps_.push_back({event.time, &kind_of(Pause{}), event.node});
             },
             [&](const kinds::NodeResumed&) {
-                steps_.push_back({event.time, "resume", event.node});
+                steps_.push_back({event.time, &kind_of(FaultOperation::resume), event.node});
             },
             [&](const kinds::LinkChanged& e) { see_link(e, event.time); },
             [&](const kinds::LogOpened& e) {
@@ -75,7 +80,7 @@ private:
 
     struct Happened {
         Instant time;
-        std::string_view verb;
+        const FaultKind* kind;
         NodeId node;
         NodeId peer = no_node;  // of a link
         std::optional<Instant> until;
@@ -87,16 +92,17 @@ private:
         const auto earlier = broken_links_.extract({link.from, link.to});
         if (!earlier.empty()) steps_[earlier.mapped()].until = time;
         if (link.state == trace::LinkState::up) return;
-        const char* const verb = link.state == trace::LinkState::slow ? "slow-link" : "cut";
+        const FaultKind* const kind =
+            link.state == trace::LinkState::slow ? &kind_of(SlowLink{}) : &kind_of(Cut{});
         const auto back = broken_links_.find({link.to, link.from});
         Happened* const twin = back == broken_links_.end() ? nullptr : &steps_[back->second];
-        if (twin != nullptr && twin->verb == verb &&
+        if (twin != nullptr && twin->kind == kind &&
             time - twin->time < Duration::milliseconds(10)) {
             twin->has_both_directions = true;
             return;
         }
         broken_links_[{link.from, link.to}] = steps_.size();
-        steps_.push_back({time, verb, link.from, link.to});
+        steps_.push_back({time, kind, link.from, link.to});
     }
 
     void see_start(const trace::Event& event, const trace::Word<trace::NodeRole>& role) {
@@ -106,15 +112,15 @@ private:
         const auto [at, is_new] = servers_.try_emplace(event.node, Server{.name = {letter}});
         Server& server = at->second;
         // A process that is killed cannot report it.
-        see_end(event.node, "crash", server.seen_at);
-        if (!is_new) steps_.push_back({event.time, "restart", event.node});
+        see_end(event.node, kind_of(Crash{}), server.seen_at);
+        if (!is_new) steps_.push_back({event.time, &kind_of(Restart{}), event.node});
         server.is_running = true;
     }
 
-    void see_end(NodeId node, const char* verb, Instant time) {
+    void see_end(NodeId node, const FaultKind& kind, Instant time) {
         const auto server = servers_.find(node);
         if (server != servers_.end() && std::exchange(server->second.is_running, false))
-            steps_.push_back({time, verb, node});
+            steps_.push_back({time, &kind, node});
     }
 
     void see_batch(const trace::kinds::BatchAppended& batch, Instant time) {
@@ -183,18 +189,20 @@ private:
         return topics + loads;
     }
 
-    std::string link_text(const Happened& step, const std::string& peer) const {
+    void complete_link_fault(FaultStep& fault, const Happened& step) const {
         const std::int64_t ms = (step.until.value_or(end_) - step.time).milliseconds();
-        const bool is_cut = step.verb == "cut";
-        return (is_cut && !step.has_both_directions ? " -> " : " | ") + peer +
-               (is_cut ? " for " : " by 100ms for ") +
-               duration_text(Duration::milliseconds(std::max<std::int64_t>(ms, 1)));
+        fault.lasting = Duration::milliseconds(std::max<std::int64_t>(ms, 1));
+        if (step.kind == &kind_of(SlowLink{})) {
+            fault.values = {drafted_link_delay};
+        } else if (!step.has_both_directions) {
+            fault.kind = &kind_of(CutOneWay{});
+        }
     }
 
     // The last stop of each server is the end of the trace, not a fault.
     std::string step_lines() {
         std::ranges::stable_sort(steps_, {}, &Happened::time);
-        while (!steps_.empty() && steps_.back().verb == "stop")
+        while (!steps_.empty() && steps_.back().kind->operation == FaultOperation::stop)
             steps_.pop_back();
         std::string lines;
         for (const Happened& step : steps_) {
@@ -202,12 +210,15 @@ private:
             if (server == servers_.end()) continue;
             const auto peer = servers_.find(step.peer);
             if (step.peer != no_node && peer == servers_.end()) continue;
-            // A link may be idle in the simulator, and a step without an effect is inconclusive.
-            lines += step.peer == no_node ? "" : "chaos ";
-            lines +=
-                fmt::format("at {} {} {}", time_text(step.time), step.verb, server->second.name);
-            if (step.peer != no_node) lines += link_text(step, peer->second.name);
-            lines += "\n";
+            FaultStep fault{.kind = step.kind, .nodes = {server->second.name}};
+            if (step.peer != no_node) {
+                fault.nodes.push_back(peer->second.name);
+                complete_link_fault(fault, step);
+                // A link may be idle in the simulator, and a step without an effect is
+                // inconclusive.
+                lines += "chaos ";
+            }
+            lines += fmt::format("at {} {}\n", time_text(step.time), print(Step(fault)));
         }
         return lines;
     }

@@ -1,7 +1,5 @@
 #include "sim/search/happens_before.hpp"
 
-#include "core/base/text/parse.hpp"
-
 #include <boost/graph/adjacency_list.hpp>
 #include <boost/graph/breadth_first_search.hpp>
 
@@ -37,13 +35,13 @@ public:
             },
             [&](const kinds::NodeCrashed&) { silence(event.node, position); },
             [&](const kinds::NodeStopped&) { silence(event.node, position); },
-            [&](const kinds::FaultInjected& fault) { strike(fault.text, position); });
+            [&](const kinds::FaultInjected& fault) { strike(fault.targets, position); });
     }
 
 private:
-    void strike(const std::string& fault, std::size_t position) {
-        for (const std::string_view word : split_list(fault, ' ')) {
-            const auto node = nodes_.find(std::string(word));
+    void strike(const trace::NameList& targets, std::size_t position) {
+        for (const std::string& name : targets.items()) {
+            const auto node = nodes_.find(name);
             if (node == nodes_.end()) continue;
             before_next_[node->second].push_back(position);
             silence(node->second, position);

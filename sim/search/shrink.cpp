@@ -1,8 +1,8 @@
 #include "sim/search/shrink.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 #include "sim/world/drop_chunks.hpp"
 
 #include <algorithm>

@@ -6,6 +6,7 @@
 #include "core/trace/kinds/transaction.hpp"
 #include "core/zookeeper/wire/types.hpp"
 #include "sim/search/happens_before.hpp"
+#include "sim/world/fault_kind.hpp"
 
 #include <fmt/format.h>
 
@@ -182,8 +183,11 @@ std::string causal_shape(const trace::Timeline& timeline) {
             continue;
         }
         change.clear();
-        fault = injected ? injected->text.substr(0, injected->text.find(' ')) : "stop";
-        if (crash) fault = crash->how == trace::CrashSort::power ? "power-loss" : "crash";
+        fault = injected ? injected->name : std::string(kind_of(FaultOperation::stop).name);
+        if (crash)
+            fault =
+                (crash->how == trace::CrashSort::power ? kind_of(PowerLoss{}) : kind_of(Crash{}))
+                    .name;
     }
     return fault + change;
 }

@@ -113,10 +113,11 @@ void add_priorities(Scenario& scenario, Dice& dice) {
     for (std::size_t i = 0; i < change_count; ++i) {
         const Duration time = dice.between(scenario.chaos.front().from, end);
         const Duration lasting = dice.between(Duration::milliseconds(1), end - time);
-        FaultStep step = random_fault({.verb = "slow-link"}, dice.pick(servers), lasting);
-        step.second = dice.pick(nodes);
-        step.time = Duration::milliseconds(std::int64_t{4} << dice.below(9));
-        if (step.first != step.second) scenario.timed_faults.push_back({time, std::move(step)});
+        FaultStep step = random_fault(kind_of(SlowLink{}), dice.pick(servers), lasting);
+        step.nodes[1] = dice.pick(nodes);
+        step.values = {Duration::milliseconds(std::int64_t{4} << dice.below(9))};
+        if (step.nodes[0] != step.nodes[1])
+            scenario.timed_faults.push_back({time, std::move(step)});
     }
 }
 
@@ -148,7 +149,7 @@ std::vector<GridFault> grid_of(const Scenario& scenario) {
         for (std::int64_t i = 0; i < times_per_line; ++i) {
             for (const Duration lasting : {brief, kind.lasting_max})
                 grid.push_back(
-                    {&line, {line.from + step * i, random_fault(kind, target, lasting)}});
+                    {&line, {line.from + step * i, random_fault(*kind.fault, target, lasting)}});
         }
     };
     for (const Chaos& line : scenario.chaos) {
@@ -164,7 +165,10 @@ std::vector<GridFault> grid_of(const Scenario& scenario) {
 bool fits_budget(const GridFault& first, const GridFault& second) {
     const Duration settled = first.fault.time + *first.fault.step.lasting + settling_time;
     if (first.line->targets != second.line->targets || second.fault.time >= settled) return true;
-    return second.line->at_most > 1 && first.fault.step.first != second.fault.step.first;
+    const auto struck = [](const FaultStep& step) {
+        return step.nodes.empty() ? std::string() : step.nodes.front();
+    };
+    return second.line->at_most > 1 && struck(first.fault.step) != struck(second.fault.step);
 }
 
 // The seeds number all single faults, and then all pairs. The seed of the world stays the same.

@@ -1,7 +1,7 @@
 #pragma once
 
 // An injected fault. The world owns it; the network, disk or clock that it affects counts its
-// bites.
+// effects.
 
 #include "sim/world/fault.hpp"
 
@@ -14,7 +14,7 @@ struct ActiveFault {
     Fault fault;
     Instant injected_at;
     bool is_healed = false;
-    std::uint64_t bites = 0;
+    std::uint64_t effects = 0;
     std::uint64_t held_before = 0;  // Pause: Engine::held_count of its node when it began
 };
 

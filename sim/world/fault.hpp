@@ -1,8 +1,11 @@
 #pragma once
 
-// The faults that the simulator can inject. A fault is a value. The world injects it
-// (World::inject), heals it if it can be healed, and counts its bites, that is, how often it had an
-// effect. A run in which a fault never had an effect does not test the fault.
+// The faults that the world can inject. A fault is a value. The world injects it (World::inject),
+// heals it if it can be healed, and counts how often it had an effect. A run in which a fault never
+// had an effect does not test the fault.
+//
+// Each struct has a row in fault_table.cpp, which gives it its name. arguments() lists its nodes
+// and then its parameters, in the order in which a scenario writes them.
 
 #include "core/base/ids.hpp"
 #include "core/base/strong.hpp"
@@ -11,35 +14,43 @@
 
 #include <cstdint>
 #include <string>
+#include <tuple>
 #include <variant>
-#include <vector>
 
 namespace glasslog::sim {
 
-// --- processes. They bite once, if the process is in the state that they change. A pause bites for
-// each event that had to wait, counted when it heals.
+// --- processes. These have one effect, if the process is in the state that they change. A pause
+// has one for each event that had to wait, counted when it heals.
 
 // The process ends. Its machine and page cache stay; peers get connection resets.
 struct Crash {
     NodeId node;
+
+    auto arguments() { return std::tie(node); }
 };
 
 // The machine loses power: peers get no reset, and `model` decides what remains of unsynced data.
-// Bites on a running machine, and on one whose page cache held unsynced data.
+// It has an effect on a running machine, and on one whose page cache held unsynced data.
 struct PowerLoss {
     NodeId node;
     CrashModel model;
+
+    auto arguments() { return std::tie(node, model); }
 };
 
 // Starts the program again on the data that its disk holds.
 struct Restart {
     NodeId node;
+
+    auto arguments() { return std::tie(node); }
 };
 
 // The process is paused. Its sockets stay open, and receive bytes until their buffers are full.
 // Healing resumes the process.
 struct Pause {
     NodeId node;
+
+    auto arguments() { return std::tie(node); }
 };
 
 // One reactor, chosen at random, is busy with a long task: it handles nothing until the fault is
@@ -47,36 +58,46 @@ struct Pause {
 struct Busy {
     NodeId node;
     std::int32_t reactor = 0;
+
+    auto arguments() { return std::tie(node); }
 };
 
-// --- network. They can be healed, and bite for each packet that they affect. A loss overrides a
-// hold, a hold overrides delays, and delays add up.
+// --- network. These have an effect on each packet that they lose, hold or delay. A loss overrides
+// a hold, a hold overrides delays, and delays add up.
 
 // Drops all packets between the two nodes. no_node: all other nodes.
 struct Cut {
     NodeId a;
     NodeId b;
+
+    auto arguments() { return std::tie(a, b); }
 };
 
 // Drops all packets in one direction.
 struct CutOneWay {
     NodeId from;
     NodeId to;
+
+    auto arguments() { return std::tie(from, to); }
 };
 
 // Holds packets in both directions; healing delivers them.
 struct Clog {
     NodeId a;
     NodeId b;
+
+    auto arguments() { return std::tie(a, b); }
 };
 
-// The same only for the connections that exist now, as if they took a congested route. New
+// Holds packets only on the connections that exist now, as if they took a congested route. New
 // connections work, and held packets arrive even if their sender has closed the connection. So a
 // request can arrive after its retry.
 struct StallConnections {
     NodeId a;
     NodeId b;
     std::int64_t last_connection = 0;  // set by the network
+
+    auto arguments() { return std::tie(a, b); }
 };
 
 // Delays every packet in both directions by `extra`.
@@ -84,6 +105,8 @@ struct SlowLink {
     NodeId a;
     NodeId b;
     Duration extra;
+
+    auto arguments() { return std::tie(a, b, extra); }
 };
 
 // Limits the bandwidth of each direction of the link.
@@ -91,29 +114,39 @@ struct Throttle {
     NodeId a;
     NodeId b;
     std::uint64_t bytes_per_second = 0;
+
+    auto arguments() { return std::tie(a, b, bytes_per_second); }
 };
 
-// Resets every connection between the two nodes now; bites for each.
+// Resets every connection between the two nodes now, with one effect for each.
 struct Reset {
     NodeId a;
     NodeId b;
+
+    auto arguments() { return std::tie(a, b); }
 };
 
 // `silent` drops its connections to `other` without a reset; `other` keeps sending until TCP times
-// out. New connections work. Bites for each connection.
+// out. New connections work. It has one effect for each connection.
 struct HalfOpen {
     NodeId silent;
     NodeId other;
+
+    auto arguments() { return std::tie(silent, other); }
 };
 
 // Connections to `node` are refused.
 struct RefuseConnects {
     NodeId node;
+
+    auto arguments() { return std::tie(node); }
 };
 
 // Attempts to connect to `node` get no answer.
 struct HangConnects {
     NodeId node;
+
+    auto arguments() { return std::tie(node); }
 };
 
 // The host name of `from` leads to `to`, as with an old DNS entry or a reused address. New
@@ -121,25 +154,33 @@ struct HangConnects {
 struct WrongHost {
     NodeId from;
     NodeId to;
+
+    auto arguments() { return std::tie(from, to); }
 };
 
-// --- disks. They bite for each operation that they affect.
+// --- disks. These have an effect on each operation that they delay or fail.
 
 // Every operation takes `factor` times as long.
 struct SlowDisk {
     NodeId node;
     std::int64_t factor = 1;
+
+    auto arguments() { return std::tie(node, factor); }
 };
 
 // No operation completes until the fault is healed.
 struct StallDisk {
     NodeId node;
+
+    auto arguments() { return std::tie(node); }
 };
 
 // No more than `free_bytes` can be written. Then no file and no directory can be created either.
 struct FullDisk {
     NodeId node;
     std::uint64_t free_bytes = 0;
+
+    auto arguments() { return std::tie(node, free_bytes); }
 };
 
 // The next sync of a file whose path begins with `path` fails once; the file is poisoned, and what
@@ -147,46 +188,67 @@ struct FullDisk {
 struct FailSync {
     NodeId node;
     std::string path;
+
+    auto arguments() { return std::tie(node, path); }
 };
 
-// Permanently flips one bit of a file, on the disk and in the page cache. Bites if a read returns
-// this bit.
+// Permanently flips one bit of a file, on the disk and in the page cache. It has an effect if a
+// read returns this bit.
 struct BitRot {
     NodeId node;
     std::string path;
     std::uint64_t position = 0;
     std::uint8_t bit = 0;
+
+    auto arguments() { return std::tie(node, path, position, bit); }
 };
 
 // Reads of files whose path begins with `path` fail.
 struct FailRead {
     NodeId node;
     std::string path;
+
+    auto arguments() { return std::tie(node, path); }
 };
 
 // No file can be opened: the process has too many open files.
 struct NoDescriptors {
     NodeId node;
+
+    auto arguments() { return std::tie(node); }
 };
 
-// Every operation fails. With a directory, such as "data2", only those in it.
+// Every operation fails.
 struct DeadDisk {
     NodeId node;
-    std::string directory = {};
+
+    auto arguments() { return std::tie(node); }
 };
 
-// --- clocks. They bite each time a process reads a clock that they changed.
+// Every operation in one log directory, such as "data2", fails.
+struct DeadDirectory {
+    NodeId node;
+    std::string directory;
+
+    auto arguments() { return std::tie(node, directory); }
+};
+
+// --- clocks. These have an effect each time a process reads a clock that they changed.
 
 // The wall clock is ahead by `by` (behind when negative) until the fault is healed.
 struct ClockSkew {
     NodeId node;
     Duration by;
+
+    auto arguments() { return std::tie(node, by); }
 };
 
 // Both clocks run faster by this many parts per million (slower when negative).
 struct ClockDrift {
     NodeId node;
     std::int32_t parts_per_million = 0;
+
+    auto arguments() { return std::tie(node, parts_per_million); }
 };
 
 // The monotonic clock jumps forward by `monotonic` (not negative), the wall clock by `wall`.
@@ -194,18 +256,36 @@ struct ClockJump {
     NodeId node;
     Duration monotonic;
     Duration wall;
+
+    auto arguments() { return std::tie(node, monotonic, wall); }
 };
 
-// --- the object store. It bites for each call that it affects.
+// --- the object store. These have an effect on each call that they change.
 
-// slow: each call takes `time` longer. flaky: one call in `every` fails, possibly after it has
-// taken effect. dead: all calls fail. stale: a get sees a put or a remove only after `time`.
-struct StoreFault {
-    enum class Kind : std::uint8_t { slow, flaky, dead, stale };
+// Each call takes `extra` longer.
+struct SlowStore {
+    Duration extra;
 
-    Kind kind = Kind::dead;
-    Duration time = {};
-    std::uint64_t every = 0;
+    auto arguments() { return std::tie(extra); }
+};
+
+// One call in `every` fails, possibly after it has taken effect.
+struct FlakyStore {
+    std::uint64_t every = 1;
+
+    auto arguments() { return std::tie(every); }
+};
+
+// All calls fail.
+struct DeadStore {
+    auto arguments() { return std::tie(); }
+};
+
+// A get sees a put or a remove only after `delay`.
+struct StaleStore {
+    Duration delay;
+
+    auto arguments() { return std::tie(delay); }
 };
 
 using Fault = std::variant<Crash,
@@ -232,10 +312,14 @@ using Fault = std::variant<Crash,
                            FailRead,
                            NoDescriptors,
                            DeadDisk,
+                           DeadDirectory,
                            ClockSkew,
                            ClockDrift,
                            ClockJump,
-                           StoreFault>;
+                           SlowStore,
+                           FlakyStore,
+                           DeadStore,
+                           StaleStore>;
 
 using FaultId = Strong<struct FaultIdTag, std::int32_t>;
 
@@ -245,17 +329,7 @@ struct FaultReport {
     Fault fault;
     Instant injected_at;
     bool is_healed = false;
-    std::uint64_t bites = 0;
+    std::uint64_t effects = 0;
 };
-
-// True for faults that last until they are healed; false for faults with a single or permanent
-// effect.
-bool heals(const Fault& fault);
-
-// "power-loss", "slow-disk": the verb of the scenario language.
-std::string kind_of(const Fault& fault);
-
-// "cut b1 | p1". names[i]: of node i + 1.
-std::string text(const Fault& fault, const std::vector<std::string>& names);
 
 }  // namespace glasslog::sim

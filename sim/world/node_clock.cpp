@@ -34,17 +34,17 @@ std::int64_t NodeClock::elapsed(Instant world) const {
 }
 
 Instant NodeClock::now() const {
-    if (drifting_ != nullptr) ++drifting_->bites;
+    if (drifting_ != nullptr) ++drifting_->effects;
     for (ActiveFault* jump : jumps_)
-        ++jump->bites;
+        ++jump->effects;
     return Instant::from_nanoseconds(elapsed(engine_.now()) - booted_at_local_ + jumped_);
 }
 
 WallTime NodeClock::wall() const {
     std::int64_t ns = wall_base_ns_ + elapsed(engine_.now());
-    if (drifting_ != nullptr) ++drifting_->bites;
+    if (drifting_ != nullptr) ++drifting_->effects;
     for (ActiveFault* fault : wall_faults_) {
-        ++fault->bites;
+        ++fault->effects;
         if (const auto* skew = std::get_if<ClockSkew>(&fault->fault)) ns += skew->by.nanoseconds();
     }
     return WallTime::from_milliseconds(ns / million);

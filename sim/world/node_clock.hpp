@@ -79,7 +79,7 @@ private:
 
     std::int64_t wall_base_ns_;  // at local 0
 
-    // The faults that change the time that now() or wall() returns. They bite at each call.
+    // The faults that change the time that now() or wall() returns. Each call is an effect.
     std::vector<ActiveFault*> drifts_;
     ActiveFault* drifting_ =
         nullptr;  // the one in force; nullptr also when it does not change the rate

@@ -109,9 +109,9 @@ void SimStore::send(Call call) {
         runtime::Executor& executor = *call.executor;
         executor.post([this, call = std::move(call)]() mutable {
             Duration delay = store_latency.sample(draw());
-            if (ActiveFault* const slow = find(StoreFault::Kind::slow)) {
-                ++slow->bites;
-                delay = delay + std::get<StoreFault>(slow->fault).time;
+            if (ActiveFault* const slow = find<SlowStore>()) {
+                ++slow->effects;
+                delay = delay + std::get<SlowStore>(slow->fault).extra;
             }
             after(delay, [this, call = std::move(call)]() mutable { receive(std::move(call)); });
         });
@@ -120,18 +120,18 @@ void SimStore::send(Call call) {
 
 void SimStore::receive(Call call) {
     const std::string key = call.key;
-    if (ActiveFault* const dead = find(StoreFault::Kind::dead)) {
-        ++dead->bites;
+    if (ActiveFault* const dead = find<DeadStore>()) {
+        ++dead->effects;
         if (below(draw(), 2) == 0)
             return answer(std::move(call), {}, store_error(IoCode::refused, key));
         return answer(std::move(call), store_timeout, store_error(IoCode::timed_out, key));
     }
-    ActiveFault* const flaky = find(StoreFault::Kind::flaky);
-    if (flaky == nullptr || below(draw(), std::get<StoreFault>(flaky->fault).every) != 0) {
+    ActiveFault* const flaky = find<FlakyStore>();
+    if (flaky == nullptr || below(draw(), std::get<FlakyStore>(flaky->fault).every) != 0) {
         Expected<Bytes, IoError> result = execute(call);
         return answer(std::move(call), {}, std::move(result));
     }
-    ++flaky->bites;
+    ++flaky->effects;
     // A third each: without effect, with effect now, with effect later.
     if (const std::uint64_t fate = below(draw(), 3); fate > 0 && !call.range) {
         after(fate == 1 ? Duration() : Latency{{}, store_timeout}.sample(draw()),
@@ -153,9 +153,9 @@ Expected<Bytes, IoError> SimStore::execute(const Call& call) {
             static_cast<std::size_t>(std::min<std::uint64_t>(call.range->position, seen->size()));
         return seen->slice(from, std::min(call.range->max_bytes, seen->size() - from));
     }
-    if (ActiveFault* const fault = find(StoreFault::Kind::stale)) {
-        ++fault->bites;
-        stale_[call.key] = {engine_.now() + std::get<StoreFault>(fault->fault).time, seen};
+    if (ActiveFault* const fault = find<StaleStore>()) {
+        ++fault->effects;
+        stale_[call.key] = {engine_.now() + std::get<StaleStore>(fault->fault).delay, seen};
     }
     objects_.erase(call.key);
     if (call.content) objects_.emplace(call.key, *call.content);
@@ -174,9 +174,10 @@ void SimStore::after(Duration delay, runtime::Task task) {
     engine_.plan(engine_.now() + delay, lane_, Owner{}, std::move(task));
 }
 
-ActiveFault* SimStore::find(StoreFault::Kind kind) const {
+template <typename F>
+ActiveFault* SimStore::find() const {
     for (ActiveFault* const one : faults_) {
-        if (!one->is_healed && std::get<StoreFault>(one->fault).kind == kind) return one;
+        if (!one->is_healed && std::holds_alternative<F>(one->fault)) return one;
     }
     return nullptr;
 }

@@ -24,7 +24,7 @@ public:
     // A client for one reactor of one process. It is valid as long as the store.
     runtime::ObjectStore& attach(const runtime::Runtime& reactor);
 
-    // The fault is a StoreFault, and applies until it is marked as healed.
+    // The fault applies until it is marked as healed.
     void inject(ActiveFault& fault) { faults_.push_back(&fault); }
 
     // By key; also those that a get misses for now.
@@ -45,7 +45,8 @@ private:
     Expected<Bytes, IoError> execute(const Call& call);
     void answer(Call call, Duration delay, Expected<Bytes, IoError> result);
     void after(Duration delay, runtime::Task task);
-    ActiveFault* find(StoreFault::Kind kind) const;
+    template <typename F>
+    ActiveFault* find() const;
     std::uint64_t draw();
 
     Engine& engine_;

@@ -23,12 +23,8 @@ struct World::Parts {
         return *nodes[index];
     }
 
-    std::vector<std::string> names() const {
-        std::vector<std::string> out;
-        for (const auto& node : nodes)
-            out.push_back(node->config().name);
-        return out;
-    }
+    void inject_into_device(ActiveFault& active);
+    void heal_in_device(ActiveFault& active);
 
     WorldConfig config;
     Engine engine;
@@ -187,29 +183,43 @@ bool World::run_to_end(Duration limit) {
 
 // --- faults -------------------------------------------------------------------------------------
 
+void World::Parts::inject_into_device(ActiveFault& active) {
+    const FaultPart part = kind_of(active.fault).part;
+    if (part == FaultPart::network) return network.inject(active);
+    if (part == FaultPart::store) return store.inject(active);
+    auto& node = at(nodes_of(active.fault).front());
+    if (part == FaultPart::disk) return node.drive().inject(active);
+    CHECK(part == FaultPart::clock, "a fault of a process needs a case in World::inject");
+    node.clock().inject(active);
+}
+
+// The store needs no call, because it skips the faults that are marked as healed.
+void World::Parts::heal_in_device(ActiveFault& active) {
+    const FaultPart part = kind_of(active.fault).part;
+    if (part == FaultPart::network) network.heal(active);
+    if (part == FaultPart::disk) at(nodes_of(active.fault).front()).drive().heal(active);
+    if (part == FaultPart::clock) at(nodes_of(active.fault).front()).clock().heal(active);
+}
+
 FaultId World::inject(Fault fault) {
     const FaultId id(static_cast<std::int32_t>(parts_->faults.size()) + 1);
     parts_->faults.push_back({id, std::move(fault), now(), false, 0, 0});
     ActiveFault& active = parts_->faults.back();
-    const std::string words = text(active.fault, parts_->names());
     const trace::EventId outer = parts_->engine.cause();
     // The cause of a restart is the crash, not the condition or time that the scenario waited for.
     const auto* const again = std::get_if<Restart>(&active.fault);
     const auto ended = parts_->last_crash.find(again == nullptr ? no_node : again->node);
     if (ended != parts_->last_crash.end()) parts_->engine.set_cause(ended->second);
-    const trace::EventId event = emit(no_node, trace::kinds::FaultInjected{words});
-    parts_->engine.set_cause(event);
-    const auto process = [&](NodeId node, bool bites) {
-        active.bites += bites ? 1 : 0;
+    parts_->engine.set_cause(emit(no_node, fault_event(active.fault, node_names())));
+    const auto process = [&](NodeId node, bool has_effect) {
+        active.effects += has_effect ? 1 : 0;
         return node;
     };
-    const auto disk = [&](NodeId node) { parts_->at(node).drive().inject(active); };
-    const auto clock = [&](NodeId node) { parts_->at(node).clock().inject(active); };
     std::visit(overloaded{[&](const Crash& f) { crash(process(f.node, is_running(f.node))); },
                           [&](const PowerLoss& f) {
                               const bool was_running = is_running(f.node);
                               const bool had_unsynced = power_loss(f.node, f.model);
-                              active.bites += was_running || had_unsynced ? 1 : 0;
+                              active.effects += was_running || had_unsynced ? 1 : 0;
                           },
                           [&](const Restart& f) { restart(process(f.node, !is_running(f.node))); },
                           [&](const Pause& f) {
@@ -224,19 +234,7 @@ FaultId World::inject(Fault fault) {
                               active.held_before = parts_->engine.held_count(f.node);
                               parts_->engine.set_busy(f.node, f.reactor, true);
                           },
-                          [&](const FailRead& f) { disk(f.node); },
-                          [&](const NoDescriptors& f) { disk(f.node); },
-                          [&](const SlowDisk& f) { disk(f.node); },
-                          [&](const StallDisk& f) { disk(f.node); },
-                          [&](const FullDisk& f) { disk(f.node); },
-                          [&](const FailSync& f) { disk(f.node); },
-                          [&](const BitRot& f) { disk(f.node); },
-                          [&](const DeadDisk& f) { disk(f.node); },
-                          [&](const ClockSkew& f) { clock(f.node); },
-                          [&](const ClockDrift& f) { clock(f.node); },
-                          [&](const ClockJump& f) { clock(f.node); },
-                          [&](const StoreFault&) { parts_->store.inject(active); },
-                          [&](const auto&) { parts_->network.inject(active); }},
+                          [&](const auto&) { parts_->inject_into_device(active); }},
                active.fault);
     parts_->engine.set_cause(outer);
     return id;
@@ -247,37 +245,32 @@ void World::heal(FaultId id) {
     CHECK(index < parts_->faults.size(), "fault {}", id);
     ActiveFault& active = parts_->faults[index];
     if (!heals(active.fault) || std::exchange(active.is_healed, true)) return;
-    const std::string words = "heal " + text(active.fault, parts_->names());
-    emit(no_node, trace::kinds::FaultInjected{words});
-    const auto disk = [&](NodeId node) { parts_->at(node).drive().heal(active); };
-    const auto clock = [&](NodeId node) { parts_->at(node).clock().heal(active); };
-    std::visit(overloaded{[&](const Pause& f) {
-                              active.bites = parts_->engine.held_count(f.node) - active.held_before;
-                              resume(f.node);
-                          },
-                          [&](const Busy& f) {
-                              active.bites = parts_->engine.held_count(f.node) - active.held_before;
-                              parts_->engine.set_busy(f.node, f.reactor, false);
-                          },
-                          [&](const FailRead& f) { disk(f.node); },
-                          [&](const NoDescriptors& f) { disk(f.node); },
-                          [&](const SlowDisk& f) { disk(f.node); },
-                          [&](const StallDisk& f) { disk(f.node); },
-                          [&](const FullDisk& f) { disk(f.node); },
-                          [&](const FailSync& f) { disk(f.node); },
-                          [&](const DeadDisk& f) { disk(f.node); },
-                          [&](const ClockSkew& f) { clock(f.node); },
-                          [&](const ClockDrift& f) { clock(f.node); },
-                          [](const StoreFault&) {},
-                          [&](const auto&) { parts_->network.heal(active); }},
-               active.fault);
+    emit(no_node, healing_event(fault_event(active.fault, node_names())));
+    std::visit(
+        overloaded{[&](const Pause& f) {
+                       active.effects = parts_->engine.held_count(f.node) - active.held_before;
+                       resume(f.node);
+                   },
+                   [&](const Busy& f) {
+                       active.effects = parts_->engine.held_count(f.node) - active.held_before;
+                       parts_->engine.set_busy(f.node, f.reactor, false);
+                   },
+                   [&](const auto&) { parts_->heal_in_device(active); }},
+        active.fault);
 }
 
 std::vector<FaultReport> World::faults() const {
     std::vector<FaultReport> out;
     for (const ActiveFault& f : parts_->faults)
-        out.push_back({f.id, f.fault, f.injected_at, f.is_healed, f.bites});
+        out.push_back({f.id, f.fault, f.injected_at, f.is_healed, f.effects});
     return out;
+}
+
+std::vector<std::string> World::node_names() const {
+    std::vector<std::string> names;
+    for (const auto& node : parts_->nodes)
+        names.push_back(node->config().name);
+    return names;
 }
 
 void World::crash_at_boundary(NodeId node, std::uint64_t n, std::optional<CrashModel> model) {

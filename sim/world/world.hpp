@@ -16,7 +16,7 @@
 #include "core/trace/event.hpp"
 #include "sim/world/config.hpp"
 #include "sim/world/disk/disk_image.hpp"
-#include "sim/world/fault.hpp"
+#include "sim/world/fault_kind.hpp"
 #include "sim/world/network/link_filter.hpp"
 
 #include <cstdint>
@@ -118,6 +118,9 @@ public:
     FaultId inject(Fault fault);
     void heal(FaultId id);
     std::vector<FaultReport> faults() const;
+
+    // Returns the names of all nodes, as fault_event() takes them.
+    std::vector<std::string> node_names() const;
 
     // Plans a power loss (without a model: a process crash) instead of the n-th change of the
     // node's disk from now on (0: the next change). Changes are writes, truncations, syncs,

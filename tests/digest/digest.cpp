@@ -4,8 +4,8 @@
 // cluster that has a broker at 127.0.0.1:PORT. Prints the digest of each partition.
 
 #include "core/os/os_node.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/direct/partitions/world.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 #include "sim/run/run.hpp"
 #include "tests/digest/script.hpp"
 

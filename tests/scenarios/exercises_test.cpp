@@ -3,7 +3,7 @@
 //
 // Seeds: GLASSLOG_SEEDS; else 3.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>

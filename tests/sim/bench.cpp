@@ -4,7 +4,7 @@
 // One broker with two reactors, 1,000 records of 100 bytes a second, acks=all, linger 10 ms, one
 // consumer, every fourth message in chunks: the load of the goal in docs/explanation/simulation.md.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>

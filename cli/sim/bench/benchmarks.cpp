@@ -6,9 +6,9 @@
 #include "cli/sim/workers.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/timeline/snapshot/timeline.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/direct/raft/bench.hpp"
 #include "sim/direct/raft/explorer.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 #include "sim/properties/anomalies/checker.hpp"
 #include "sim/search/shrink.hpp"
 

@@ -1,5 +1,6 @@
 #include "cli/sim/course/grader.hpp"
 
+#include "sim/checkers/parse.hpp"
 #include "sim/language/changes.hpp"
 #include "sim/run/run.hpp"
 

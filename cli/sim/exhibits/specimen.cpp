@@ -2,10 +2,10 @@
 
 #include "cli/sim/explore/explorer.hpp"
 #include "core/base/text/parse.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/direct/exhibits/narration.hpp"
 #include "sim/direct/exhibits/script_trace.hpp"
 #include "sim/direct/raft/shrink.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/story.hpp"
 

@@ -1,6 +1,7 @@
 #include "cli/sim/explore/commands.hpp"
 
 #include "cli/sim/scenario_file.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/search/strategy.hpp"
 
 #include <fmt/format.h>

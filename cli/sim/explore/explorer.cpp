@@ -12,31 +12,26 @@
 namespace glasslog::cli {
 namespace {
 
-// The world counts the effects of other faults; these two are steps of the cluster.
-bool always_takes_effect(const std::string& verb) {
-    return verb == "stop" || verb == "upgrade";
-}
-
 // Each kind of random fault must take effect in some run, not on each of its targets.
-Counts bites_of(const sim::Scenario& requested, const RecordedRun& run) {
-    Counts bites;
+Counts effects_of(const sim::Scenario& requested, const RecordedRun& run) {
+    Counts effects;
     for (const sim::Chaos& line : requested.chaos) {
         for (const sim::ChaosKind& kind : line.kinds)
-            bites["random " + kind.verb];
+            effects[fmt::format("random {}", kind.fault->name)];
     }
-    const auto add = [&](const std::string& verb, std::uint64_t count) {
-        if (const auto kind = bites.find("random " + verb); kind != bites.end())
+    const auto add = [&](std::string_view name, std::uint64_t count) {
+        if (const auto kind = effects.find(fmt::format("random {}", name)); kind != effects.end())
             kind->second += count;
     };
-    for (const auto& [verb, count] : run.random_verbs)
-        add(verb, always_takes_effect(verb) ? count : 0);
+    for (const auto& [name, count] : run.random_operations)
+        add(name, count);
     const sim::RunReport& report = run.report;
     for (std::size_t at = 0; at < report.faults.size(); ++at) {
-        const std::uint64_t count = report.faults[at].bites;
-        if (report.are_random[at]) add(kind_of(report.faults[at].fault), count);
-        if (!report.are_random[at]) bites[report.fault_texts[at]] += count;
+        const std::uint64_t count = report.faults[at].effects;
+        if (report.are_random[at]) add(kind_of(report.faults[at].fault).name, count);
+        if (!report.are_random[at]) effects[report.fault_texts[at]] += count;
     }
-    return bites;
+    return effects;
 }
 
 class Explorer {
@@ -92,7 +87,7 @@ private:
         RecordedRun run = record_run(*varied);
         result.hash = fmt::format("{:016x}", run.report.hash);
         result.simulated_ms = run.report.simulated.milliseconds();
-        result.bites = bites_of(scenario, run);
+        result.effects = effects_of(scenario, run);
         for (const sim::Mark& mark : run.report.marks)
             result.marks[mark.text] = mark.is_reached ? 1 : 0;
         result.coverage = coverage_.add(run.events);
@@ -138,7 +133,8 @@ RecordedRun record_run(const sim::Scenario& scenario) {
         if (run.events.size() < trace::Timeline::events_max) run.events.push_back(event);
     };
     options.on_random_fault = [&run](const sim::TimedFault& fault) {
-        ++run.random_verbs[fault.step.verb];
+        const sim::FaultKind& kind = *fault.step.kind;
+        if (!kind.is_in_world()) ++run.random_operations[std::string(kind.name)];
     };
     run.report = sim::run_scenario(scenario, scenario.seed, std::move(options));
     return run;

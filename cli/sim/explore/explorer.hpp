@@ -41,7 +41,8 @@ Expected<void, IoError> explore(const Exploration& exploration, Summary& summary
 struct RecordedRun {
     sim::RunReport report;
     std::vector<trace::Event> events;
-    Counts random_verbs;  // how often each kind was injected
+    // The random faults whose effects the world does not count, by name. Each is one effect.
+    Counts random_operations;
 };
 
 RecordedRun record_run(const sim::Scenario& scenario);

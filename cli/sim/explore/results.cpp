@@ -66,7 +66,7 @@ std::string line_of(const RunResult& result) {
               {"build", result.key.build},
               {"hash", result.hash},
               {"simulated_ms", result.simulated_ms},
-              {"faults", result.bites},
+              {"faults", result.effects},
               {"sometimes", result.marks},
               {"coverage", result.coverage}};
     if (result.failure) {
@@ -87,7 +87,7 @@ std::optional<RunResult> parse_result(std::string_view line) try {
     json.at("build").get_to(result.key.build);
     json.at("hash").get_to(result.hash);
     json.at("simulated_ms").get_to(result.simulated_ms);
-    json.at("faults").get_to(result.bites);
+    json.at("faults").get_to(result.effects);
     json.at("sometimes").get_to(result.marks);
     json.at("coverage").get_to(result.coverage);
     if (result.simulated_ms < 0 || result.simulated_ms > simulated_ms_max) return std::nullopt;
@@ -140,7 +140,7 @@ bool Summary::add(const RunResult& result) {
     builds_.insert(result.key.build);
     simulated_ms_ += result.simulated_ms;
     ++by_strategy_[result.key.strategy];
-    add_counts(bites_[path], result.bites);
+    add_counts(effects_[path], result.effects);
     add_counts(marks_[path], result.marks);
     if (result.failure) {
         Finding& finding = findings_[result.failure->name];
@@ -160,14 +160,14 @@ Counts Summary::joined(const std::map<std::string, Counts>& by_scenario) {
 }
 
 std::string Summary::progress() const {
-    const Counts bites = joined(bites_);
+    const Counts effects = joined(effects_);
     const auto has_effect = [](const auto& entry) { return entry.second > 0; };
     return fmt::format("{}, {} simulated, coverage {}, {} of {} took effect, {}",
                        counted(runs_.size(), "run"),
                        time_text(simulated_ms_),
                        coverage_.size(),
-                       std::ranges::count_if(bites, has_effect),
-                       counted(bites.size(), "fault"),
+                       std::ranges::count_if(effects, has_effect),
+                       counted(effects.size(), "fault"),
                        counted(findings_.size(), "failure"));
 }
 
@@ -207,7 +207,7 @@ std::string Summary::text() const {
     if (builds_.size() > 1) text += fmt::format("  builds: {}\n", fmt::join(builds_, ", "));
     for (const auto& [mark, count] : joined(marks_))
         text += fmt::format("  sometimes {}: reached in {}\n", mark, counted(count, "run"));
-    text += inconclusive_text(joined(bites_), joined(marks_));
+    text += inconclusive_text(joined(effects_), joined(marks_));
     if (diverged_)
         text += fmt::format("  diverged: two results of {} differ\n", arguments_of(*diverged_));
     for (const auto& [name, finding] : findings_)
@@ -229,7 +229,7 @@ Json Summary::json() const {
             {"strategies", by_strategy_},
             {"simulated_ms", simulated_ms_},
             {"coverage", coverage_.size()},
-            {"faults", joined(bites_)},
+            {"faults", joined(effects_)},
             {"sometimes", joined(marks_)},
             {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
             {"failures", std::move(failures)}};
@@ -239,7 +239,7 @@ ExitCode Summary::exit_code() const {
     if (diverged_) return ExitCode::nondeterminism;
     if (!findings_.empty()) return ExitCode::failed;
     const bool is_conclusive =
-        !runs_.empty() && inconclusive_text(joined(bites_), joined(marks_)).empty();
+        !runs_.empty() && inconclusive_text(joined(effects_), joined(marks_)).empty();
     return is_conclusive ? ExitCode::done : ExitCode::false_green;
 }
 

@@ -34,7 +34,7 @@ struct RunResult {
     std::string scenario;  // its path
     std::string hash;      // of the trace
     std::int64_t simulated_ms = 0;
-    Counts bites;                         // by the text of a fault, or its kind
+    Counts effects;                       // by the text of a fault, or its kind
     Counts marks;                         // 1 if reached
     std::vector<std::uint32_t> coverage;  // the pairs that were new to its worker
     std::optional<sim::Failure> failure;
@@ -93,7 +93,7 @@ private:
     std::int64_t simulated_ms_ = 0;
     Counts by_strategy_;
     std::map<std::string, std::string> paths_;  // of the scenarios, by their hashes
-    std::map<std::string, Counts> bites_;       // by these paths
+    std::map<std::string, Counts> effects_;     // by these paths
     std::map<std::string, Counts> marks_;
     std::map<std::string, Finding> findings_;  // by Failure::name
 };

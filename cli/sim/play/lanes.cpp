@@ -57,12 +57,10 @@ void Lanes::see(const trace::Event& event) {
             lane_of_[node_] = std::size_t(name - options_.nodes.begin());
     }
     if (const auto* const fault = kind.as<trace::kinds::FaultInjected>()) {
-        // The others have a row in the column of their node.
-        const std::string verb = fault->text.substr(0, fault->text.find(' '));
-        const bool is_of_process =
-            verb == "crash" || verb == "power-loss" || verb == "restart" || verb == "pause";
-        if (!is_of_process)
-            say(now_, "» " + fault->text, verb == "heal" ? Colour::green : Colour::red);
+        using enum trace::FaultSort;
+        const bool has_row_in_lane = fault->sort.is_one_of(crash, start, pause);
+        if (fault->is_end() || !has_row_in_lane)
+            say(now_, "» " + fault->text, fault->is_end() ? Colour::green : Colour::red);
     }
     const auto lane = lane_of_.find(node_);
     if (lane == lane_of_.end()) return;

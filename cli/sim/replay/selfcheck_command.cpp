@@ -5,6 +5,7 @@
 #include "cli/sim/replay/selfcheck.hpp"
 #include "cli/sim/scenario_file.hpp"
 #include "core/base/text/parse.hpp"
+#include "sim/checkers/parse.hpp"
 
 #include <fmt/format.h>
 

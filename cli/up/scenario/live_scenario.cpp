@@ -4,17 +4,12 @@
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 
 namespace glasslog::cli {
 namespace {
-
-constexpr std::array<std::string_view, 6> process_verbs{
-    "crash", "bounce", "stop", "restart", "pause", "resume"};
-constexpr std::array<std::string_view, 5> link_verbs{
-    "cut", "cut-one-way", "clog", "slow-link", "reset"};
 
 class LiveReader {
 public:
@@ -41,8 +36,7 @@ private:
         return Unexpected{
             InputError{place.line == 0 ? where_ : fmt::format("{}:{}", where_, place.line),
                        what + " works only in the simulator",
-                       "at, after or chaos, with crash, bounce, stop, restart, pause, resume, cut, "
-                       "clog, slow-link or reset",
+                       "at, after or chaos, with " + live_fault_words(),
                        hint}};
     }
 
@@ -56,12 +50,12 @@ private:
     }
 
     Expected<void, InputError> check(const sim::FaultStep& fault) const {
-        const bool is_of_process = std::ranges::count(process_verbs, fault.verb) > 0;
-        if (!is_of_process && std::ranges::count(link_verbs, fault.verb) == 0)
-            return refuse(fault.place, "the fault " + fault.verb);
-        if (is_of_process && is_load(fault.first))
-            return refuse(fault.place, fault.verb + " of a load", "it stands for your application");
-        for (const std::string& node : {fault.first, fault.second}) {
+        const std::string name(fault.kind->name);
+        if (fault.kind->real == sim::RealFault::none)
+            return refuse(fault.place, "the fault " + name);
+        if (fault.nodes.size() == 1 && is_load(fault.nodes.front()))
+            return refuse(fault.place, name + " of a load", "it stands for your application");
+        for (const std::string& node : fault.nodes) {
             if (!is_known_role(node)) return refuse(fault.place, "the role " + node);
         }
         return {};
@@ -116,7 +110,7 @@ private:
         std::vector<sim::TimedFault> faults = simulated.timed_faults;
         for (const sim::Chaos& line : simulated.chaos) {
             for (const sim::ChaosKind& kind : line.kinds)
-                TRY(check(sim::FaultStep{.verb = kind.verb}));
+                TRY(check(sim::FaultStep{.kind = kind.fault}));
         }
         if (!simulated.chaos.empty()) {
             faults.clear();
@@ -134,6 +128,14 @@ private:
 };
 
 }  // namespace
+
+std::string live_fault_words() {
+    std::vector<std::string_view> words;
+    for (const sim::FaultKind& kind : sim::fault_kinds()) {
+        if (kind.real != sim::RealFault::none && kind.keyword.empty()) words.push_back(kind.name);
+    }
+    return fmt::format("{} or {}", fmt::join(words.begin(), words.end() - 1, ", "), words.back());
+}
 
 Expected<LiveScenario, InputError> live_scenario(sim::Scenario scenario, const std::string& where) {
     return LiveReader(std::move(scenario), where).read();

@@ -22,4 +22,7 @@ Expected<LiveScenario, InputError> live_scenario(sim::Scenario scenario, const s
 // Sets the numbers of nodes.
 void add_nodes(const sim::Scenario& scenario, PlanWish& wish);
 
+// Returns the faults that real processes can have: "crash, bounce, … or reset".
+std::string live_fault_words();
+
 }  // namespace glasslog::cli

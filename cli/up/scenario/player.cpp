@@ -11,7 +11,6 @@ namespace glasslog::cli {
 namespace {
 
 constexpr Duration refresh_interval = Duration::milliseconds(100);
-constexpr Duration bounce_time = Duration::milliseconds(50);
 constexpr std::int32_t creation_retries_max = 100;
 
 client::ClusterConfig admin_config(const ClusterPlan& plan) {
@@ -25,6 +24,18 @@ client::ClusterConfig admin_config(const ClusterPlan& plan) {
 
 bool has(const std::vector<NodeId>& nodes, NodeId node) {
     return std::ranges::count(nodes, node) > 0;
+}
+
+using sim::RealFault;
+
+// Returns nothing for a fault of a link.
+std::optional<ProcessAct> process_act_of(RealFault fault) {
+    if (fault == RealFault::kill) return ProcessAct::kill;
+    if (fault == RealFault::stop) return ProcessAct::stop;
+    if (fault == RealFault::start) return ProcessAct::start;
+    if (fault == RealFault::pause) return ProcessAct::pause;
+    if (fault == RealFault::resume) return ProcessAct::resume;
+    return std::nullopt;
 }
 
 }  // namespace
@@ -104,7 +115,7 @@ void ScenarioPlayer::refresh(const NodePlan& broker) {
 bool ScenarioPlayer::is_down(NodeId node) const {
     return std::ranges::any_of(faults_, [node](const auto& one) {
         const Fault& fault = one.second;
-        return fault.second.empty() && fault.step.verb != "pause" && has(fault.first, node);
+        return fault.second.empty() && !fault.is_pause() && has(fault.first, node);
     });
 }
 
@@ -184,35 +195,29 @@ void ScenarioPlayer::play(const sim::Step& step) {
 }
 
 void ScenarioPlayer::inject(const sim::FaultStep& step) {
-    static const std::map<std::string, ProcessAct> acts{{"crash", ProcessAct::kill},
-                                                        {"bounce", ProcessAct::kill},
-                                                        {"stop", ProcessAct::stop},
-                                                        {"restart", ProcessAct::start},
-                                                        {"pause", ProcessAct::pause},
-                                                        {"resume", ProcessAct::resume}};
-    const auto act = acts.find(step.verb);
-    Fault fault{step, nodes_of(step.first), act == acts.end() ? nodes_of(step.second) : Nodes()};
-    if (fault.first.empty() || (act == acts.end() && fault.second.empty()))
+    const RealFault real = step.kind->real;
+    const std::optional<ProcessAct> act = process_act_of(real);
+    Fault fault{step, nodes_of(step.nodes.front()), act ? Nodes() : nodes_of(step.nodes.back())};
+    if (fault.first.empty() || (!act && fault.second.empty()))
         return report("skipped", "skipped, because no node has this role: " + sim::print(step));
     report("fault", text_of(fault));
-    if (step.verb == "reset") {
+    if (real == RealFault::reset) {
         return proxy_.reset([&](NodeId a, NodeId b) {
             return a != b && has(fault.first, a) && has(fault.second, b);
         });
     }
-    for (const NodeId node : act == acts.end() ? Nodes() : fault.first)
-        hooks_.act(node, act->second);
-    if (step.verb == "restart" || step.verb == "resume") {
+    for (const NodeId node : act ? fault.first : Nodes())
+        hooks_.act(node, *act);
+    if (real == RealFault::start || real == RealFault::resume) {
         std::erase_if(faults_, [&](const auto& one) {
-            const bool is_pause = one.second.step.verb == "pause";
             return one.second.second.empty() && one.second.first == fault.first &&
-                   is_pause == (step.verb == "resume");
+                   one.second.is_pause() == (real == RealFault::resume);
         });
         return;
     }
     const std::uint64_t id = ++fault_count_;
-    if (step.lasting || step.verb == "bounce") {
-        const Instant end = runtime_.clock.now() + step.lasting.value_or(bounce_time);
+    if (step.lasting || step.kind->lasts > Duration()) {
+        const Instant end = runtime_.clock.now() + step.lasting.value_or(step.kind->lasts);
         fault.ending = runtime_.executor.at(end, [this, id] { heal(id); });
     }
     faults_.emplace(id, std::move(fault));
@@ -224,7 +229,7 @@ void ScenarioPlayer::heal(std::uint64_t id) {
     const Fault& fault = healed.mapped();
     report("healed", "end of " + text_of(fault));
     for (const NodeId node : fault.second.empty() ? fault.first : Nodes())
-        hooks_.act(node, fault.step.verb == "pause" ? ProcessAct::resume : ProcessAct::start);
+        hooks_.act(node, fault.is_pause() ? ProcessAct::resume : ProcessAct::start);
     update_links();
 }
 
@@ -250,10 +255,11 @@ LinkState ScenarioPlayer::state_of(NodeId from, NodeId to) const {
     for (const auto& [id, fault] : faults_) {
         const bool is_forth = has(fault.first, from) && has(fault.second, to);
         const bool is_back = has(fault.first, to) && has(fault.second, from);
-        if (from == to || !(is_forth || (is_back && fault.step.verb != "cut-one-way"))) continue;
-        const bool is_slow = fault.step.verb == "slow-link";
-        state.is_cut |= !is_slow;
-        if (is_slow) state.delay = state.delay + fault.step.time;
+        const sim::FaultKind& kind = *fault.step.kind;
+        if (from == to || !(is_forth || (is_back && kind.nodes == sim::FaultNodes::link))) continue;
+        state.is_cut |= kind.real == RealFault::cut;
+        if (kind.real == RealFault::delay)
+            state.delay = state.delay + std::get<Duration>(fault.step.values.front());
     }
     return state;
 }
@@ -280,8 +286,8 @@ std::string ScenarioPlayer::text_of(const Fault& fault) const {
         return given == "others" ? given : fmt::format("{}", fmt::join(all, ","));
     };
     sim::FaultStep step = fault.step;
-    step.first = names(step.first, fault.first);
-    step.second = names(step.second, fault.second);
+    for (std::size_t at = 0; at < step.nodes.size(); ++at)
+        step.nodes[at] = names(step.nodes[at], at == 0 ? fault.first : fault.second);
     step.label.clear();
     step.lasting.reset();
     return sim::print(step);

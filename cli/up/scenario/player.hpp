@@ -48,6 +48,8 @@ private:
         Nodes first;
         Nodes second;
         runtime::Timer ending;
+
+        bool is_pause() const { return step.kind->real == sim::RealFault::pause; }
     };
 
     // Asks one broker for metadata.

@@ -45,8 +45,8 @@ std::span<const Rule> security_rules();
 std::span<const Rule> transaction_rules();
 std::span<const Rule> zookeeper_rules();
 
-// Notes the begin or the end of an attack, if this step of a scenario is one.
-void note_attack(const Step& step, std::string_view text);
+// Notes the beginning or the end of an attack, if this fault is one.
+void note_attack(const Step& step, const kinds::FaultInjected& fault);
 
 // Adds the event to the history of ZooKeeper, if it is that of a server or of a client.
 void note_for_zookeeper(const Step& step);

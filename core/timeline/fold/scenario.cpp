@@ -24,14 +24,12 @@ void fault_injected(const Step& step, const kinds::FaultInjected& k) {
     scenario.fault = k.text;
     scenario.fault_event = step.event.id;
     scenario.fault_at = step.event.time;
-    note_attack(step, k.text);
-    const bool is_healed = k.text.starts_with("heal ");
-    const std::string fault = k.text.substr(is_healed ? 5 : 0);
-    if (!fault.substr(0, fault.find(' ')).ends_with("-store")) return;
+    note_attack(step, k);
+    if (k.sort != FaultSort::store) return;
     std::vector<std::string>& lasting = scenario.store_faults;
-    if (!is_healed && lasting.size() < store_faults_max) lasting.push_back(fault);
-    const auto same = std::ranges::find(lasting, fault);
-    if (is_healed && same != lasting.end()) lasting.erase(same);
+    if (!k.is_end() && lasting.size() < store_faults_max) lasting.push_back(k.text);
+    const auto same = std::ranges::find(lasting, k.ended);
+    if (k.is_end() && same != lasting.end()) lasting.erase(same);
 }
 
 void invariant_violated(const Step& step, const kinds::InvariantViolated& k) {
@@ -48,6 +46,8 @@ void verdict(const Step& step, const kinds::Verdict& k) {
     ScenarioPicture& scenario = step.snapshot.scenario.edit();
     scenario.is_held = k.is_held;
     scenario.verdict = k.text;
+    scenario.reason = Phrase::unpack(k.summary.empty() ? k.text : k.summary);
+    scenario.is_damage = k.is_damage;
 }
 
 }  // namespace

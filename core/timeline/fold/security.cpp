@@ -50,27 +50,23 @@ void tls_failed(const Step& step, const kinds::TlsFailed& k) {
 
 }  // namespace
 
-// "eavesdrop p1 | b1" is the note "eavesdrop | b1" of p1, until "heal eavesdrop p1 | b1".
-void note_attack(const Step& step, std::string_view text) {
-    const auto next_word = [&text] {
-        const std::string word(text.substr(0, text.find(' ')));
-        text.remove_prefix(std::min(text.size(), word.size() + 1));
-        return word;
-    };
-    std::string verb = next_word();
-    const bool is_over = verb == "heal" || verb == "renew-certificate";
-    if (is_over) verb = verb == "heal" ? next_word() : "expire-certificate";
-    if (verb != "eavesdrop" && verb != "meddle" && verb != "expire-certificate") return;
-    const std::string name = next_word();
+void note_attack(const Step& step, const kinds::FaultInjected& fault) {
+    using enum FaultSort;
+    const bool is_renewal = fault.sort == certificate_renewed;
+    const FaultSort sort = is_renewal ? certificate_expired : fault.sort.value().value_or(other);
+    if (sort != eavesdropper && sort != meddler && sort != certificate_expired) return;
+    const std::vector<std::string> targets = fault.targets.items();
+    if (targets.empty()) return;
     const auto& nodes = *step.snapshot.nodes;
-    const auto node =
-        std::ranges::find_if(nodes, [&](const auto& entry) { return entry.second->name == name; });
+    const auto node = std::ranges::find_if(nodes, [&](const auto& entry) {
+        return entry.second->name == targets.front();
+    });
     if (node == nodes.end()) return;
     const NodeId id = node->first;
-    auto& notes = step.snapshot.nodes.edit()[id].edit().security;
-    const std::string sort = text.empty() ? verb : verb + " " + std::string(text);
-    notes[sort] = {"", step.event.time, step.event.id};
-    if (is_over) notes.erase(sort);
+    std::vector<AttackPicture>& attacks = step.snapshot.nodes.edit()[id].edit().attacks;
+    const AttackPicture attack{sort, targets.size() > 1 ? targets[1] : ""};
+    std::erase(attacks, attack);
+    if (!fault.is_end() && !is_renewal) attacks.push_back(attack);
 }
 
 std::span<const Rule> security_rules() {

@@ -90,7 +90,11 @@ Subject subject_in(const std::string& text, const Snapshot& last) {
 Subject subject_of(std::span<const Event> events, const Snapshot& last) {
     AnyKind kind = decode(events.back());
     Subject subject;
-    if (const auto* text = kind.field<std::string>("text")) subject = subject_in(*text, last);
+    if (const auto* fault = kind.as<kinds::FaultInjected>()) {
+        subject = subject_in(fault->targets.text(), last);
+    } else if (const auto* text = kind.field<std::string>("text")) {
+        subject = subject_in(*text, last);
+    }
     if (const auto* group = kind.field<std::string>("group")) subject.groups.insert(*group);
     if (const auto partition = partition_of(events.back())) subject.partitions.insert(*partition);
     subject.nodes.insert(events.back().node);
@@ -113,7 +117,7 @@ public:
         incident_ = {event.time, event.id, {}, Incident::Sort::change};
         node_ = event.node;
         const AnyKind kind = decode(event);
-        if (const auto* fault = kind.as<kinds::FaultInjected>()) see_fault(fault->text);
+        if (const auto* fault = kind.as<kinds::FaultInjected>()) see_fault(*fault);
         if (const auto* session = kind.as<kinds::SessionChanged>()) see_session(*session);
         if (!subject_.has(node_)) return incident_;
         see_node(kind);
@@ -130,7 +134,7 @@ private:
         incident_.sort = sort;
     }
 
-    void see_fault(const std::string& text);
+    void see_fault(const kinds::FaultInjected& fault);
     void see_node(const AnyKind& kind);
     void see_disk(const kinds::DiskCrashed& file);
     void see_session(const kinds::SessionChanged& change);
@@ -151,19 +155,19 @@ private:
     std::map<PartitionName, NodeList> isrs_;
 };
 
-void Chronicle::see_fault(const std::string& text) {
-    const std::string verb = text.substr(0, text.find(' '));
+void Chronicle::see_fault(const kinds::FaultInjected& fault) {
     // These have events of their own on the node.
-    if (verb == "crash" || verb == "kill" || verb == "power-loss" || verb == "restart") return;
-    const std::set<std::string> words = words_in(text);
+    if (fault.sort.is_one_of(FaultSort::crash, FaultSort::start)) return;
+    const std::vector<std::string> targets = fault.targets.items();
     const auto is_named = [&](NodeId node) {
-        return words.contains(names_.node_name(node)) || words.contains(fmt::format("{}", node));
+        return std::ranges::count(targets, names_.node_name(node)) > 0 ||
+               std::ranges::count(targets, fmt::format("{}", node)) > 0;
     };
     if (!subject_.is_cluster() && std::ranges::none_of(subject_.nodes, is_named)) return;
-    if (text.starts_with("heal ")) {
-        incident_.sentence = fmt::format("The fault '{}' ended", text.substr(verb.size() + 1));
+    if (fault.is_end()) {
+        incident_.sentence = fmt::format("The fault '{}' ended", fault.ended);
     } else {
-        incident_.sentence = fmt::format("The fault '{}' was injected", text);
+        incident_.sentence = fmt::format("The fault '{}' was injected", fault.text);
         incident_.sort = Incident::Sort::fault;
     }
 }

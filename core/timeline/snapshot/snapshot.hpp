@@ -4,6 +4,7 @@
 // not change, so a new snapshot copies only what its event changes.
 
 #include "core/base/ids.hpp"
+#include "core/base/text/phrase.hpp"
 #include "core/base/time.hpp"
 #include "core/timeline/snapshot/copy_on_write.hpp"
 #include "core/timeline/snapshot/group_picture.hpp"
@@ -60,6 +61,15 @@ struct SecurityNote {
     friend bool operator==(const SecurityNote&, const SecurityNote&) = default;
 };
 
+// An eavesdropper or a meddler on the links of a node, or its expired certificate.
+struct AttackPicture {
+    FaultSort sort = FaultSort::other;
+    std::string
+        peer;  // the name of the other end of the link, or "others"; empty for a certificate
+
+    friend bool operator==(const AttackPicture&, const AttackPicture&) = default;
+};
+
 struct NodePicture {
     NodeId id = no_node;
     std::string name;
@@ -79,8 +89,8 @@ struct NodePicture {
 
     // By sort: "login" with the principal; "rejected"; "denied" with operation and resource;
     // "expired" with a subject; "broken"; "forged" with the new value; each `what` of Overheard.
-    // While they last, also the attacks: "expire-certificate", "eavesdrop | b1", "meddle | others".
     std::map<std::string, SecurityNote> security;
+    std::vector<AttackPicture> attacks;  // those that last now
 
     friend bool operator==(const NodePicture&, const NodePicture&) = default;
 };
@@ -186,6 +196,8 @@ struct ScenarioPicture {
     std::int32_t expectations_failed = 0;
     std::optional<bool> is_held;  // the verdict
     std::string verdict;
+    Phrase reason;           // why the run has failed
+    bool is_damage = false;  // the reason is that records were lost or duplicated
 
     friend bool operator==(const ScenarioPicture&, const ScenarioPicture&) = default;
 };

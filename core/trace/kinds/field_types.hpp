@@ -116,6 +116,7 @@ private:
 using NodeList = CommaList<NodeId>;            // "1,3,2"
 using OffsetList = CommaList<OffsetSpan>;      // "0-3,7"
 using PartitionList = CommaList<std::string>;  // "orders-0,orders-1"
+using NameList = CommaList<std::string>;       // "b1,others"
 
 }  // namespace glasslog::trace
 

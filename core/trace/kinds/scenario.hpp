@@ -5,6 +5,41 @@
 #include "core/protocol/codec/walk.hpp"
 #include "core/trace/kinds/kind.hpp"
 
+namespace glasslog::trace {
+
+// The faults that readers of a trace treat specially.
+enum class FaultSort : std::uint8_t {
+    other,
+    crash,       // the node reports a NodeCrashed, too
+    start,       // the node reports a NodeStarted, too
+    pause,       // the node reports a NodePaused, too
+    adjustment,  // an operator's step that does no harm by itself, such as a new setting
+    disk_replaced,
+    disk_restored,  // from a backup
+    store,          // any fault of the object store
+    eavesdropper,
+    meddler,
+    certificate_expired,
+    certificate_renewed,
+};
+
+constexpr auto spellings(FaultSort) {
+    return std::array{"other",
+                      "crash",
+                      "start",
+                      "pause",
+                      "adjustment",
+                      "disk replaced",
+                      "disk restored",
+                      "store",
+                      "eavesdropper",
+                      "meddler",
+                      "certificate expired",
+                      "certificate renewed"};
+}
+
+}  // namespace glasslog::trace
+
 namespace glasslog::trace::kinds {
 
 struct Said {
@@ -26,14 +61,28 @@ struct Said {
 struct FaultInjected {
     static constexpr KindFacts kind{141, "fault_injected", Level::state};
     static constexpr auto about =
-        "A fault has begun or ended. `text` is the fault as a line of the scenario language, "
-        "such as `crash b1`.";
+        "A fault has begun or ended, or an operator has changed the cluster. `text` is for people, "
+        "such as `cut b1 | p1`. `name` is that of the fault, and `targets` are the names of what "
+        "it strikes, or the numbers of the nodes of a real cluster. At the end of a fault, `ended` "
+        "has the `text` with which it began.";
 
     std::string text;
+    std::string name = {};
+    NameList targets = {};
+    Word<FaultSort> sort = {};
+    std::string ended = {};
+
+    bool is_end() const { return !ended.empty(); }
 
     Sentence sentence() const { return tr_later("fault: {text}"); }
 
-    static void walk(auto& self, auto& w) { w.field("text", self.text); }
+    static void walk(auto& self, auto& w) {
+        w.field("text", self.text);
+        w.field("name", self.name, protocol::tagged(0));
+        w.field("targets", self.targets, protocol::tagged(1));
+        w.field("sort", self.sort, protocol::tagged(2));
+        w.field("ended", self.ended, protocol::tagged(3));
+    }
 };
 
 // What a violation or a failed check is about, as far as it is known. Empty fields do not apply.
@@ -82,10 +131,20 @@ struct InvariantViolated {
 
 struct Expectation {
     static constexpr KindFacts kind{143, "expectation", Level::state};
-    static constexpr auto about = "An `expect` of the scenario was evaluated.";
+    static constexpr auto about =
+        "An `expect` of the scenario was evaluated. If its condition is false, `comparison` is the "
+        "first false part, `found` and `wanted` are the values of its two sides, and `summary` "
+        "says what that means.";
 
-    std::string text;
+    std::string text;  // as the scenario writes it: "acked(p1) > 0 and lost(p1) == 0"
     bool is_met = false;
+
+    // These are set only if a condition is false.
+    std::string comparison = {};
+    std::string summary = {};  // a packed Phrase
+    Affected affected = {};
+    std::string found = {};   // a number, or "unknown"
+    std::string wanted = {};  // empty if the right side is a set
 
     Sentence sentence() const {
         return is_met ? tr_later("expectation met: {text}")
@@ -95,6 +154,11 @@ struct Expectation {
     static void walk(auto& self, auto& w) {
         w.field("text", self.text);
         w.field("is_met", self.is_met);
+        w.field("comparison", self.comparison, protocol::tagged(0));
+        w.field("summary", self.summary, protocol::tagged(1));
+        Affected::walk(self.affected, w);
+        w.field("found", self.found, protocol::tagged(7));
+        w.field("wanted", self.wanted, protocol::tagged(8));
     }
 };
 
@@ -109,6 +173,7 @@ struct Verdict {
     std::string property = {};  // empty if the reason is not a violation
     std::string summary = {};   // a packed Phrase; may be empty
     Affected affected = {};
+    bool is_damage = false;  // a false condition shows that records were lost or duplicated
 
     Sentence sentence() const { return tr_later("verdict: {text}"); }
 
@@ -118,6 +183,7 @@ struct Verdict {
         w.field("property", self.property, protocol::tagged(0));
         w.field("summary", self.summary, protocol::tagged(1));
         Affected::walk(self.affected, w);
+        w.field("is_damage", self.is_damage, protocol::tagged(7));
     }
 };
 

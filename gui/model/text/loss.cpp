@@ -69,7 +69,7 @@ public:
     Bilingual explain() const;
 
 private:
-    void see_fault(const std::string& text);
+    void see_fault(const kinds::FaultInjected& fault);
     void see_log(NodeId node, const trace::AnyKind& kind);
     void see_leader(NodeId node, LeaderEpoch epoch);
     void see_log_end(NodeId node, Offset end, Removal reason);
@@ -87,7 +87,7 @@ private:
 };
 
 void RecordHistory::see(const trace::Event& event) {
-    if (const auto fault = trace::decode<kinds::FaultInjected>(event)) see_fault(fault->text);
+    if (const auto fault = trace::decode<kinds::FaultInjected>(event)) see_fault(*fault);
     const auto crash = trace::decode<kinds::NodeCrashed>(event);
     if (crash && crash->how == trace::CrashSort::power) threaten(event.node, Removal::power_loss);
     const auto failure = trace::decode<kinds::DiskFailed>(event);
@@ -98,12 +98,11 @@ void RecordHistory::see(const trace::Event& event) {
 }
 
 // Both faults also cut the power, which is not the cause of the loss.
-void RecordHistory::see_fault(const std::string& text) {
+void RecordHistory::see_fault(const kinds::FaultInjected& fault) {
     for (BatchCopy& copy : copies_) {
-        if (copy.removal) continue;
-        const std::string name = names_.node_name(copy.node);
-        if (text == "wipe " + name) copy.removal = Removal::replaced_disk;
-        if (text == "restore " + name) copy.threat = Removal::restored_disk;
+        if (copy.removal || fault.targets.text() != names_.node_name(copy.node)) continue;
+        if (fault.sort == trace::FaultSort::disk_replaced) copy.removal = Removal::replaced_disk;
+        if (fault.sort == trace::FaultSort::disk_restored) copy.threat = Removal::restored_disk;
     }
 }
 

@@ -24,16 +24,15 @@ constexpr SecuritySort security_sorts[]{
     {"name", tr_later("name leaked"), {}},
     {"login", tr_later("logged in"), {}}};
 
-// sort: "eavesdrop | b1". A meddler matters more than an eavesdropper on the same link.
+// A meddler matters more than an eavesdropper on the same link.
 void mark_links(const trace::Snapshot& snapshot,
                 NodeId id,
-                const std::string& sort,
+                const trace::AttackPicture& attack,
                 std::map<std::pair<NodeId, NodeId>, std::string>& links) {
-    const std::string peer = sort.substr(sort.rfind(' ') + 1);
     for (const auto& [other_id, other] : *snapshot.nodes) {
-        if (other->name != peer && peer != "others") continue;
+        if (other->name != attack.peer && attack.peer != "others") continue;
         std::string& attacker = links[std::minmax(id, other_id)];
-        if (sort.starts_with("meddle")) attacker = tr_later("meddler");
+        if (attack.sort == trace::FaultSort::meddler) attacker = tr_later("meddler");
         if (attacker.empty()) attacker = tr_later("eavesdropper");
     }
 }
@@ -50,15 +49,17 @@ std::string security_title(const std::string& sort, Translator tr) {
 std::map<std::pair<NodeId, NodeId>, std::string> attackers_of(const trace::Snapshot& snapshot) {
     std::map<std::pair<NodeId, NodeId>, std::string> links;
     for (const auto& [id, node] : *snapshot.nodes) {
-        for (const auto& [sort, note] : node->security) {
-            if (sort.find(" | ") != std::string::npos) mark_links(snapshot, id, sort, links);
+        for (const trace::AttackPicture& attack : node->attacks) {
+            if (!attack.peer.empty()) mark_links(snapshot, id, attack, links);
         }
     }
     return links;
 }
 
 bool has_expired_certificate(const trace::NodePicture& node) {
-    return node.security.contains("expire-certificate");
+    return std::ranges::count(node.attacks,
+                              trace::FaultSort::certificate_expired,
+                              &trace::AttackPicture::sort) > 0;
 }
 
 std::optional<SecurityWarning> security_warning(const trace::Snapshot& snapshot,

@@ -61,7 +61,7 @@ private:
             case trace::FieldSort::boolean:
             case trace::FieldSort::offset:
             case trace::FieldSort::offset_list:
-            case trace::FieldSort::partition_list:
+            case trace::FieldSort::name_list:
                 break;
         }
         return field.value;

@@ -1,41 +1,13 @@
 #include "sim/checkers/zookeeper/sessions_kept.hpp"
 
-#include "core/base/overloaded.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 namespace glasslog::sim {
 namespace {
 
 constexpr Duration look_interval = Duration::milliseconds(100);
-
-// The same node twice if the fault has one. no_node: all others.
-std::array<NodeId, 2> nodes_of(const Fault& fault) {
-    using Pair = std::array<NodeId, 2>;
-    return std::visit(overloaded{[](const CutOneWay& f) {
-                                     return Pair{f.from, f.to};
-                                 },
-                                 [](const WrongHost& f) {
-                                     return Pair{f.from, f.from};
-                                 },
-                                 [](const HalfOpen& f) {
-                                     return Pair{f.silent, f.other};
-                                 },
-                                 [](const StoreFault&) {
-                                     return Pair{no_node, no_node};
-                                 },
-                                 [](const auto& f) {
-                                     if constexpr (requires { f.node; }) {
-                                         return Pair{f.node, f.node};
-                                     } else {
-                                         return Pair{f.a, f.b};
-                                     }
-                                 }},
-                      fault);
-}
 
 }  // namespace
 
@@ -61,7 +33,10 @@ void SessionsKept::look() {
 bool SessionsKept::disturbs(const Fault& fault, NodeId client) const {
     if (std::holds_alternative<Crash>(fault) || std::holds_alternative<Restart>(fault))
         return false;
-    return std::ranges::all_of(nodes_of(fault), [&](NodeId node) {
+    std::vector<NodeId> nodes = nodes_of(fault);
+    // The node that gets the misdirected connections does not suffer.
+    if (std::holds_alternative<WrongHost>(fault)) nodes.pop_back();
+    return std::ranges::all_of(nodes, [&](NodeId node) {
         return node == client || node == no_node || servers_.contains(node);
     });
 }

@@ -137,10 +137,9 @@ std::optional<std::string> TreeChecks::stale_copy() const {
             session == nullptr ? nullptr : std::get_if<WatchWork>(&session->work);
         const NodeId node = *world_.find_node(load.client);
         if (watch == nullptr || !world_.is_running(node)) continue;
-        const bool is_count =
-            watch->is_of_children && history_.of_znode("exists", session->path) == 1;
+        const bool is_count = watch->is_of_children && history_.exists(session->path);
         const std::int64_t stored =
-            history_.of_znode(is_count ? "children" : "data", session->path);
+            is_count ? history_.child_count(session->path) : history_.znode(session->path).number;
         const std::int64_t copy = history_.client(node).copy;
         if (copy != stored)
             return fmt::format("{} has the value {}, but {} has {}",

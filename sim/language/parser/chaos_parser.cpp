@@ -18,6 +18,15 @@ using Read = Expected<T, InputError>;
 
 constexpr std::int64_t rate_max = 1'000'000;  // in a thousand seconds
 
+// Returns the names of the faults that a chaos line may choose.
+std::vector<std::string> chaos_words() {
+    std::vector<std::string> words;
+    for (const FaultKind& kind : fault_kinds()) {
+        if (kind.in_chaos != nullptr) words.emplace_back(kind.name);
+    }
+    return words;
+}
+
 // "..2s" or "50ms..2s".
 Read<void> take_lasting(TokenReader& line, ChaosKind& kind) {
     const std::string expected = "the maximum duration, such as ..2s, or a range such as 50ms..2s";
@@ -36,7 +45,7 @@ Read<void> take_lasting(TokenReader& line, ChaosKind& kind) {
 
 Read<ChaosKind> take_kind(TokenReader& line) {
     ChaosKind kind;
-    kind.verb = TRY(line.take_one_of(chaos_words()));
+    kind.fault = find_fault_kind(TRY(line.take_one_of(chaos_words())));
     const std::string rate = "a rate such as 0.2/s, at most 1000/s";
     const std::string& text = line.peek().text;
     const bool is_rate = text.ends_with("/s");
@@ -95,7 +104,7 @@ Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
     TRY(line.take_one_of({"chance"}));
     chaos.percent = TRY(take_percent(line));
     ChaosKind& kind = chaos.kinds.emplace_back();
-    kind.verb = TRY(line.take_one_of(chaos_words()));
+    kind.fault = find_fault_kind(TRY(line.take_one_of(chaos_words())));
     if (chaos.event != "vote-granted" || !line.skip("voter")) TRY(line.take_one_of({"node"}));
     if (line.skip("for")) TRY(take_lasting(line, kind));
     if (line.skip("from")) TRY(take_period(line, chaos));
@@ -110,8 +119,8 @@ Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
         return Unexpected{line.error("a kind of random fault", chaos_words())};
     FaultStep step = std::get<FaultStep>(TRY(take_step(line, vocabulary_of(scenario))));
     const auto is_many = [](const std::string& node) { return node.starts_with("followers("); };
-    if ((step.first == "others" && !step.is_of_store()) || is_many(step.first) ||
-        is_many(step.second)) {
+    const bool begins_with_others = !step.nodes.empty() && step.nodes.front() == "others";
+    if (begins_with_others || std::ranges::any_of(step.nodes, is_many)) {
         return Unexpected{line.error_at(place,
                                         "a random fault of several nodes",
                                         "one node first, and one node or others second",
@@ -131,19 +140,6 @@ std::string print_lasting(const ChaosKind& kind) {
 
 }  // namespace
 
-const std::vector<std::string>& chaos_words() {
-    static const std::vector<std::string> words{
-        "crash",          "power-loss",        "pause",         "cut",         "cut-one-way",
-        "clog",           "slow-disk",         "stall-disk",    "stop",        "busy",
-        "slow-link",      "throttle",          "reset",         "half-open",   "refuse-connects",
-        "hang-connects",  "wrong-host",        "full-disk",     "fail-sync",   "fail-read",
-        "no-descriptors", "dead-disk",         "clock-skew",    "clock-drift", "clock-jump",
-        "upgrade",        "stall-connections", "eavesdrop",     "meddle",      "expire-certificate",
-        "change-acl",     "dead-directory",    "move-replicas", "slow-store",  "flaky-store",
-        "dead-store",     "stale-store"};
-    return words;
-}
-
 Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
     const TextPlace place = line.place();
     const std::string form = TRY(line.take_one_of({"from", "on", "at"}));
@@ -154,7 +150,7 @@ Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
     Chaos chaos;
     TRY(form == "on" ? take_on_event(line, chaos) : take_random_times(line, chaos));
     for (const ChaosKind& kind : chaos.kinds)
-        TRY(require_security(line, kind.verb, scenario.security));
+        TRY(require_security(line, *kind.fault, scenario.security));
     if (line.skip("at-most")) chaos.at_most = TRY(line.take_count(1, 100));
     if (chaos.targets == "controllers" && scenario.is_zookeeper_mode) chaos.targets = "ensemble";
     const bool is_of_loads = chaos.targets == "clients" || chaos.targets == "members";
@@ -181,7 +177,7 @@ std::string print(const Chaos& chaos) {
         return fmt::format("chaos    on event {} chance {}% {} node for {} {}{}",
                            chaos.event,
                            chaos.percent,
-                           chaos.kinds.front().verb,
+                           chaos.kinds.front().fault->name,
                            print_lasting(chaos.kinds.front()),
                            period,
                            targets);
@@ -189,7 +185,7 @@ std::string print(const Chaos& chaos) {
     std::vector<std::string> kinds;
     for (const ChaosKind& kind : chaos.kinds) {
         kinds.push_back(fmt::format("{} {}/s {}",
-                                    kind.verb,
+                                    kind.fault->name,
                                     thousandths_text(kind.per_thousand_seconds),
                                     print_lasting(kind)));
     }

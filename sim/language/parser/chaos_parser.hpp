@@ -6,9 +6,6 @@
 
 namespace glasslog::sim {
 
-// The kinds of faults that a chaos line may name.
-const std::vector<std::string>& chaos_words();
-
 // Parses the rest of a line after the word "chaos", and adds it to the scenario.
 Expected<void, InputError> take_chaos(TokenReader& line, Scenario& scenario);
 

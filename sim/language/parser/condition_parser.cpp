@@ -1,4 +1,5 @@
-// Parses and prints the conditions of a scenario; declared in step_parser.hpp and scenario.hpp.
+// Parses and prints the conditions of a scenario; declared in step_parser.hpp, scenario.hpp and
+// condition_function.hpp.
 
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
@@ -14,64 +15,49 @@
 namespace glasslog::sim {
 namespace {
 
-// The argument of the function must be of the right kind: a producer, a consumer, a partition, …
+struct SubjectNames {
+    Subject subject;
+    const char* text;
+    std::vector<std::string> Vocabulary::*names;  // null if any path is allowed
+};
+
+constexpr SubjectNames subject_names[]{
+    {Subject::partition, "a partition", &Vocabulary::partitions},
+    {Subject::producer, "a producer", &Vocabulary::producers},
+    {Subject::consumer, "a consumer", &Vocabulary::consumers},
+    {Subject::writer, "a load with transactions", &Vocabulary::writers},
+    {Subject::member, "a consumer in a group", &Vocabulary::members},
+    {Subject::group, "a group", &Vocabulary::groups},
+    {Subject::queue, "a share group", &Vocabulary::queues},
+    {Subject::creator, "a load that creates topics", &Vocabulary::creators},
+    {Subject::changer, "a load that changes the voters", &Vocabulary::changers},
+    {Subject::mover, "a load that reassigns replicas", &Vocabulary::movers},
+    {Subject::pipeline, "a load that pipelines requests", &Vocabulary::pipelines},
+    {Subject::resumer, "a source or a job", &Vocabulary::resumers},
+    {Subject::registry, "a registry", &Vocabulary::registries},
+    {Subject::server, "a broker or controller", &Vocabulary::servers},
+    {Subject::zookeeper_client, "a client of ZooKeeper", &Vocabulary::nodes},
+    {Subject::znode, "a znode", nullptr},
+    {Subject::opener, "a node that opens connections", &Vocabulary::nodes},
+    {Subject::node, "a node", &Vocabulary::nodes},
+};
+
+const SubjectNames& names_of_subject(Subject subject) {
+    return *std::ranges::find(subject_names, subject, &SubjectNames::subject);
+}
+
 Expected<std::string, InputError> take_subject(TokenReader& line,
                                                const Vocabulary& words,
-                                               const ConditionFunction& function) {
-    if (function.subject == Subject::znode) return take_znode_path(line);
-
-    struct Choice {
-        const char* kind;
-        const std::vector<std::string>* names;
-    };
-
-    const auto choose = [&]() -> Choice {
-        switch (function.subject) {
-            case Subject::producer:
-                return {"a producer", &words.producers};
-            case Subject::consumer:
-                return {"a consumer", &words.consumers};
-            case Subject::member:
-                return {"a consumer in a group", &words.members};
-            case Subject::writer:
-                return {"a load with transactions", &words.writers};
-            case Subject::group:
-                return {"a group", &words.groups};
-            case Subject::queue:
-                return {"a share group", &words.queues};
-            case Subject::partition:
-                return {"a partition", &words.partitions};
-            case Subject::creator:
-                return {"a load that creates topics", &words.creators};
-            case Subject::changer:
-                return {"a load that changes the voters", &words.changers};
-            case Subject::mover:
-                return {"a load that reassigns replicas", &words.movers};
-            case Subject::pipeline:
-                return {"a load that pipelines requests", &words.pipelines};
-            case Subject::resumer:
-                return {"a source or a job", &words.resumers};
-            case Subject::registry:
-                return {"a registry", &words.registries};
-            case Subject::server:
-                return {"a broker or controller", &words.servers};
-            case Subject::node:
-            case Subject::zookeeper_client:
-            case Subject::znode:
-            case Subject::opener:
-                break;
-        }
-        return {"a node", &words.nodes};
-    };
-    const Choice choice = choose();
-    const bool is_node = choice.names == &words.nodes || choice.names == &words.servers;
-    if (is_node && line.peek().text == "{") {
-        line.skip("{");
+                                               Subject subject) {
+    const SubjectNames& choice = names_of_subject(subject);
+    if (choice.names == nullptr) return take_znode_path(line);
+    const bool is_node = choice.names == &Vocabulary::nodes || choice.names == &Vocabulary::servers;
+    if (is_node && line.skip("{")) {
         const std::string let = TRY(line.take_name("a name defined by a let above", words.lets));
         TRY(line.take_sign("}"));
         return "{" + let + "}";
     }
-    return line.take_name(choice.kind, *choice.names);
+    return line.take_name(choice.text, words.*choice.names);
 }
 
 constexpr std::array<std::pair<std::string_view, Relation>, 8> relations{
@@ -95,11 +81,14 @@ Expected<Relation, InputError> take_relation(TokenReader& line) {
     return Unexpected{line.error("==, !=, <, <=, >, >=, in or not in")};
 }
 
-bool takes_set(const Comparison& comparison, const TokenReader& line) {
+bool takes_set(const Comparison& comparison, const TokenReader& line, const Vocabulary& words) {
     const Relation relation = comparison.relation;
     if (relation == Relation::in || relation == Relation::not_in) return true;
     const auto* const call = std::get_if<::glasslog::sim::Call>(&comparison.left);
-    return call != nullptr && call->function == "isr" && line.peek().text == "{" &&
+    if (call == nullptr) return false;
+    const auto function =
+        std::ranges::find(words.functions, call->function, &ConditionFunction::name);
+    return function->yields == Yields::isr && line.peek().text == "{" &&
            (relation == Relation::equal || relation == Relation::unequal);
 }
 
@@ -123,6 +112,19 @@ std::string print_right(const Comparison& comparison) {
 
 }  // namespace
 
+const char* subject_text(Subject subject) {
+    return names_of_subject(subject).text;
+}
+
+Expected<std::string, InputError> take_argument(TokenReader& line,
+                                                const Vocabulary& words,
+                                                Subject subject) {
+    TRY(line.take_sign("("));
+    std::string argument = TRY(take_subject(line, words, subject));
+    TRY(line.take_sign(")"));
+    return argument;
+}
+
 Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words) {
     const TextPlace place = line.place();
     if (line.peek().kind == TokenKind::word) {
@@ -131,10 +133,9 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
             return Term(Number{*number});
         }
     }
-    std::vector<std::string> names;
-    for (const ConditionFunction& function : condition_functions())
-        names.emplace_back(function.name);
-    std::vector<std::string> all = names;
+    std::vector<std::string> all;
+    for (const ConditionFunction& function : words.functions)
+        all.emplace_back(function.name);
     all.emplace_back("none");
     all.insert(all.end(), words.lets.begin(), words.lets.end());
     all.insert(all.end(), words.nodes.begin(), words.nodes.end());
@@ -147,13 +148,9 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
     const std::string word = TRY(line.take_one_of(all));
     const bool is_node = std::ranges::find(words.nodes, word) != words.nodes.end();
     if (is_node && !is_call) return Term(Name{word, place});  // "follower" is also a function
-    const auto function =
-        std::ranges::find_if(condition_functions(),
-                             [&](const ConditionFunction& f) { return f.name == word; });
-    if (function == condition_functions().end()) return Term(Name{word, place});
-    TRY(line.take_sign("("));
-    const std::string argument = TRY(take_subject(line, words, *function));
-    TRY(line.take_sign(")"));
+    const auto function = std::ranges::find(words.functions, word, &ConditionFunction::name);
+    if (function == words.functions.end()) return Term(Name{word, place});
+    const std::string argument = TRY(take_argument(line, words, function->subject));
     return Term(::glasslog::sim::Call{word, argument, place});
 }
 
@@ -163,7 +160,7 @@ Expected<Condition, InputError> take_condition(TokenReader& line, const Vocabula
         Comparison comparison;
         comparison.left = TRY(take_term(line, words));
         comparison.relation = TRY(take_relation(line));
-        if (takes_set(comparison, line)) {
+        if (takes_set(comparison, line, words)) {
             comparison.set = TRY(take_set(line, words));
         } else {
             comparison.right = TRY(take_term(line, words));

@@ -140,7 +140,10 @@ Expected<std::string, InputError> take_mistake(TokenReader& line) {
 
 class Parser {
 public:
-    explicit Parser(std::string where) : where_(std::move(where)) {}
+    Parser(std::string where, std::span<const ConditionFunction> functions)
+        : where_(std::move(where)) {
+        scenario_.functions = functions;
+    }
 
     Read<Scenario> parse(std::vector<TokenReader> lines, std::int32_t line_count) {
         for (TokenReader line : lines) {
@@ -524,9 +527,11 @@ private:
 
 }  // namespace
 
-Expected<Scenario, InputError> parse_scenario(std::string_view text, const std::string& where) {
+Expected<Scenario, InputError> parse_scenario(std::string_view text,
+                                              const std::string& where,
+                                              std::span<const ConditionFunction> functions) {
     return parse_with_changes(text, where, [&](std::vector<TokenReader> lines, std::int32_t count) {
-        return Parser(where).parse(std::move(lines), count);
+        return Parser(where, functions).parse(std::move(lines), count);
     });
 }
 

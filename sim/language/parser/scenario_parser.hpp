@@ -7,14 +7,18 @@
 #include "core/base/expected.hpp"
 #include "sim/language/scenario.hpp"
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace glasslog::sim {
 
-// where: the name of the file, for error messages ("x.scenario:3:7").
-Expected<Scenario, InputError> parse_scenario(std::string_view text, const std::string& where);
+// `where` is the name of the file, for error messages ("x.scenario:3:7"). Conditions can call
+// `functions`, which must outlive the scenario. sim/checkers/parse.hpp supplies them.
+Expected<Scenario, InputError> parse_scenario(std::string_view text,
+                                              const std::string& where,
+                                              std::span<const ConditionFunction> functions);
 
 // The commands of `glasslog sim serve`.
 struct RunUntil {

@@ -108,6 +108,13 @@ Expected<void, InputError> take_login(TokenReader& line, Scenario& into) {
     return {};
 }
 
+InputError missing_security(const TokenReader& line, std::string_view word, const char* missing) {
+    return line.error_at(line.place(),
+                         fmt::format("{} does not fit the security of this cluster", word),
+                         fmt::format("a line such as security {} above", missing),
+                         {});
+}
+
 }  // namespace
 
 bool is_security_line(std::string_view word) {
@@ -115,27 +122,28 @@ bool is_security_line(std::string_view word) {
            word == "acl";
 }
 
-bool is_security_fault(std::string_view verb) {
-    return verb == "eavesdrop" || verb == "meddle" || verb == "change-acl" ||
-           verb.ends_with("-certificate");
-}
-
 Expected<void, InputError> require_security(const TokenReader& line,
                                             const std::string& word,
                                             const SecuritySpec& spec) {
     const char* missing = nullptr;
-    if (is_security_fault(word) && !spec.is_given) missing = "none";
     const bool is_of_users = word == "user" || word == "login" || word == "plaintext";
     if (is_of_users && !spec.has_tls && !spec.has_sasl) missing = "sasl";
     if (word == "password" && !spec.has_sasl) missing = "sasl";
-    if (word.ends_with("-certificate") && !spec.has_tls) missing = "tls";
     if ((word.ends_with("acl") || word.starts_with("acls-")) && !spec.has_acls)
         missing = "sasl acls";
     if (missing == nullptr) return {};
-    return Unexpected{line.error_at(line.place(),
-                                    word + " does not fit the security of this cluster",
-                                    fmt::format("a line such as security {} above", missing),
-                                    {})};
+    return Unexpected{missing_security(line, word, missing)};
+}
+
+Expected<void, InputError> require_security(const TokenReader& line,
+                                            const FaultKind& fault,
+                                            const SecuritySpec& spec) {
+    const char* missing = nullptr;
+    if (fault.security == SecurityNeed::any_line && !spec.is_given) missing = "none";
+    if (fault.security == SecurityNeed::tls && !spec.has_tls) missing = "tls";
+    if (fault.security == SecurityNeed::acls && !spec.has_acls) missing = "sasl acls";
+    if (missing == nullptr) return {};
+    return Unexpected{missing_security(line, fault.name, missing)};
 }
 
 Expected<Acl, InputError> take_acl(TokenReader& line, const SecuritySpec& spec) {

@@ -13,9 +13,6 @@ namespace glasslog::sim {
 // True for the first words of the lines `security`, `user`, `login`, `plaintext` and `acl`.
 bool is_security_line(std::string_view word);
 
-// True for the faults that ScenarioSecurity carries out.
-bool is_security_fault(std::string_view verb);
-
 // After the first word.
 Expected<void, InputError> take_security_line(TokenReader& line,
                                               const std::string& word,
@@ -27,6 +24,9 @@ Expected<protocol::Acl, InputError> take_acl(TokenReader& line, const SecuritySp
 // Returns an error if this line, step or fault needs a word that the `security` line lacks.
 Expected<void, InputError> require_security(const TokenReader& line,
                                             const std::string& word,
+                                            const SecuritySpec& spec);
+Expected<void, InputError> require_security(const TokenReader& line,
+                                            const FaultKind& fault,
                                             const SecuritySpec& spec);
 
 // Whole lines; empty without a `security` line. Omits loads that the shrinker has removed.

@@ -7,6 +7,7 @@
 #include "sim/language/parser/token_reader.hpp"
 #include "sim/language/scenario.hpp"
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,7 @@ struct Vocabulary {
     std::vector<std::string> partitions;  // "orders-0"
     std::vector<std::string> lets;
     std::vector<std::string> labels;
+    std::span<const ConditionFunction> functions;
     SecuritySpec security;
     bool has_brokers = true;
     bool has_commands = false;  // labels and lets are known only while the scenario runs
@@ -48,39 +50,18 @@ Expected<Term, InputError> take_term(TokenReader& line, const Vocabulary& words)
 Expected<Condition, InputError> take_condition(TokenReader& line, const Vocabulary& words);
 Expected<CrashModel, InputError> take_crash_model(TokenReader& line);
 
+// Takes the parentheses after the name of a function, and returns the argument between them.
+Expected<std::string, InputError> take_argument(TokenReader& line,
+                                                const Vocabulary& words,
+                                                Subject subject);
+
 // "b1", "{L}" or "leader(orders-0)".
 Expected<std::string, InputError> take_node(TokenReader& line, const Vocabulary& words);
 
+// Accepts what take_node() does, but of the plain names only those of servers.
+Expected<std::string, InputError> take_server(TokenReader& line, const Vocabulary& words);
+
 // A release of Kafka, such as "3.9".
 Expected<std::string, InputError> take_release(TokenReader& line);
-
-// Functions of conditions, and what their argument is.
-enum class Subject : std::uint8_t {
-    node,
-    server,
-    producer,
-    consumer,
-    member,
-    writer,
-    group,
-    queue,  // a share group
-    creator,
-    changer,
-    mover,
-    pipeline,
-    resumer,
-    registry,
-    zookeeper_client,
-    znode,
-    opener,  // of connections
-    partition
-};
-
-struct ConditionFunction {
-    std::string_view name;
-    Subject subject = Subject::node;
-};
-
-const std::vector<ConditionFunction>& condition_functions();
 
 }  // namespace glasslog::sim

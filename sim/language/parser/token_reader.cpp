@@ -39,7 +39,7 @@ constexpr std::array units{Unit{"ns", 1},
 // Other spellings of some words. Only the usual ones are printed.
 std::string_view usual_spelling(std::string_view word) {
     if (word == "hw") return "high-watermark";
-    if (word == "fsync-stall") return "stall-disk";
+    if (const FaultKind* const fault = find_fault_kind(word)) return fault->name;
     return word == "isolation=read_committed" ? "read-committed" : word;
 }
 

@@ -2,6 +2,7 @@
 
 #include "core/trace/kinds.hpp"
 #include "sim/world/disk/sim_disk.hpp"
+#include "sim/world/fault_kind.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -72,7 +73,7 @@ void DiskDrive::inject(ActiveFault& fault) {
         const auto inode = image_.find(rot->path);
         if (!inode || !image_.rot(*inode, rot->position, rot->bit)) std::erase(faults_, &fault);
     }
-    engine_.emit(node_, trace::kinds::DiskState{kind_of(fault.fault)});
+    engine_.emit(node_, trace::kinds::DiskState{std::string(kind_of(fault.fault).name)});
 }
 
 void DiskDrive::heal(ActiveFault& fault) {

@@ -58,7 +58,7 @@ public:
             [&drive = drive_, handle = handle_, position, max, done = std::move(done)]() mutable {
                 const std::string& path = drive.states_.at(handle.inode).path;
                 ActiveFault* const failing = drive.find_failing_read(path);
-                if (failing != nullptr) ++failing->bites;
+                if (failing != nullptr) ++failing->effects;
                 if (failing != nullptr || drive.find_dead(path) != nullptr) {
                     drive.finish<Bytes>(handle, done, drive.failed(IoCode::failed, path, "read"));
                 } else {
@@ -174,7 +174,7 @@ public:
                                      (mode == runtime::OpenMode::create_or_append &&
                                       !drive_.image_.find(path).has_value());
                 if (ActiveFault* const none = drive_.find_fault<NoDescriptors>()) {
-                    ++none->bites;
+                    ++none->effects;
                     return Unexpected{IoError{IoCode::full, path, 24, "too many open files"}};
                 }
                 if (creates && !drive_.has_room()) return drive_.failed(IoCode::full, path, "open");
@@ -344,7 +344,7 @@ Duration DiskDrive::service_time(const Latency& latency, std::uint64_t key) {
         const auto* slow = std::get_if<SlowDisk>(&fault->fault);
         if (slow == nullptr) continue;
         const Duration slowed = std::min(time * slow->factor, slowest);
-        fault->bites += slowed == time ? 0 : 1;
+        fault->effects += slowed == time ? 0 : 1;
         time = slowed;
     }
     return time;
@@ -361,7 +361,7 @@ void DiskDrive::plan(Instant when, Lane& lane, Owner owner, F effect) {
     engine_.plan(when, lane, Owner{}, [this, owner, effect = std::move(effect)]() mutable {
         if (!engine_.is_alive(owner)) return;
         ActiveFault* const stall = find_fault<StallDisk>();
-        if (stall != nullptr) ++stall->bites;
+        if (stall != nullptr) ++stall->effects;
         if (stall != nullptr || !held_.empty()) {
             hold(owner, std::move(effect));
         } else {
@@ -455,7 +455,7 @@ ActiveFault* DiskDrive::find_fault() {
 Unexpected<IoError> DiskDrive::failed(IoCode code, const std::string& path, const char* operation) {
     constexpr int input_output_error = 5;
     ActiveFault* const dead = code == IoCode::failed ? find_dead(path) : nullptr;
-    if (dead != nullptr) ++dead->bites;
+    if (dead != nullptr) ++dead->effects;
     const int number = dead == nullptr ? 0 : input_output_error;
     engine_.emit(node_, trace::kinds::DiskFailed{path, operation, name(code)});
     return Unexpected{IoError{code, path, number, fmt::format("{} (injected fault)", name(code))}};
@@ -497,7 +497,7 @@ Expected<void, IoError> DiskDrive::write(FileState& state, const Pending& pendin
     const std::uint64_t room = room_for(bytes);
     if (room < bytes) {
         image_.append_part(inode, pending.payload, room);
-        if (ActiveFault* const full = find_fault<FullDisk>()) ++full->bites;
+        if (ActiveFault* const full = find_fault<FullDisk>()) ++full->effects;
         return failed(IoCode::full, state.path, "append");
     }
     image_.append(inode, pending.payload, clock_.wall());
@@ -507,16 +507,15 @@ Expected<void, IoError> DiskDrive::write(FileState& state, const Pending& pendin
 // A new file or directory needs a block.
 bool DiskDrive::has_room() {
     const bool has = room_for(1) > 0;
-    if (ActiveFault* const full = has ? nullptr : find_fault<FullDisk>()) ++full->bites;
+    if (ActiveFault* const full = has ? nullptr : find_fault<FullDisk>()) ++full->effects;
     return has;
 }
 
 ActiveFault* DiskDrive::find_dead(const std::string& path) {
     for (ActiveFault* fault : faults_) {
-        const auto* dead = std::get_if<DeadDisk>(&fault->fault);
-        if (dead == nullptr) continue;
-        if (dead->directory.empty() || path.substr(0, path.find('/')) == dead->directory)
-            return fault;
+        if (std::holds_alternative<DeadDisk>(fault->fault)) return fault;
+        const auto* dead = std::get_if<DeadDirectory>(&fault->fault);
+        if (dead != nullptr && path.substr(0, path.find('/')) == dead->directory) return fault;
     }
     return nullptr;
 }
@@ -543,7 +542,7 @@ Bytes DiskDrive::read(const Handle& handle, std::uint64_t position, std::size_t 
     for (ActiveFault* fault : faults_) {
         const auto* rot = std::get_if<BitRot>(&fault->fault);
         if (rot == nullptr || rot->path != path) continue;
-        if (rot->position >= position && rot->position - position < bytes.size()) ++fault->bites;
+        if (rot->position >= position && rot->position - position < bytes.size()) ++fault->effects;
     }
     return bytes;
 }
@@ -559,8 +558,8 @@ Expected<void, IoError> DiskDrive::sync(const Handle& handle, std::uint64_t upto
     }
     for (ActiveFault* fault : faults_) {
         const auto* fail = std::get_if<FailSync>(&fault->fault);
-        if (fail == nullptr || fault->bites > 0 || !state.path.starts_with(fail->path)) continue;
-        ++fault->bites;
+        if (fail == nullptr || fault->effects > 0 || !state.path.starts_with(fail->path)) continue;
+        ++fault->effects;
         state.poisoned_incarnation = handle.owner.incarnation;
         image_.fail_sync(handle.inode, upto);
         return failed(IoCode::failed, state.path, "sync");

@@ -288,7 +288,7 @@ void SimNetwork::arrive_connect(std::uint64_t id) {
         return;
     }
     ActiveFault* const refusal = find_refusal(attempt->to);
-    if (refusal != nullptr) ++refusal->bites;
+    if (refusal != nullptr) ++refusal->effects;
     ListenerState* const listener =
         refusal == nullptr ? choose_listener(attempt->to, attempt->endpoint.port) : nullptr;
     if (listener == nullptr) {

@@ -90,7 +90,7 @@ std::optional<NodeId> SimNetwork::find_host(std::string_view host, NodeId asking
 // --- packets ------------------------------------------------------------------------------------
 
 // Calls all filters and faults: a loss overrides a hold, a hold overrides the sum of the delays. A
-// fault that is overridden does not bite.
+// fault that is overridden has no effect.
 SimNetwork::Fate SimNetwork::fate_of(const Packet& packet) {
     const Machine& to = machines_[static_cast<std::size_t>(packet.to.value()) - 1];
     if (!to.is_on) return {.is_lost = true, .reason = "no power"};
@@ -117,10 +117,11 @@ SimNetwork::Fate SimNetwork::fate_of(const Packet& packet) {
         const auto* const deliver = std::get_if<Deliver>(&verdict);
         const bool is_hold = deliver != nullptr && deliver->delay == Duration::max();
         const bool is_delay = deliver != nullptr && !is_hold && deliver->delay > Duration{};
-        const bool bites = std::holds_alternative<Drop>(verdict) || (is_hold && fate.is_held) ||
-                           (is_delay && !fate.is_held && !fate.is_lost);
-        fault->bites += bites ? 1 : 0;
-        if (bites && std::holds_alternative<StallConnections>(fault->fault))
+        const bool has_effect = std::holds_alternative<Drop>(verdict) ||
+                                (is_hold && fate.is_held) ||
+                                (is_delay && !fate.is_held && !fate.is_lost);
+        fault->effects += has_effect ? 1 : 0;
+        if (has_effect && std::holds_alternative<StallConnections>(fault->fault))
             fate.is_in_transit = true;
     }
     return fate;
@@ -167,7 +168,7 @@ Instant SimNetwork::departure(NodeId from, NodeId to, std::size_t bytes) {
         packet.to = to;
         if (!is_between(packet, throttle->a, throttle->b)) continue;
         rate = throttle->bytes_per_second;
-        ++fault->bites;
+        ++fault->effects;
     }
     CHECK(rate > 0);
     Link& link = links_[{from, to}];
@@ -207,7 +208,7 @@ ActiveFault* SimNetwork::find_refusal(NodeId node) {
 NodeId SimNetwork::misdirected(NodeId node) {
     ActiveFault* const wrong = find_fault<WrongHost>(node);
     if (wrong == nullptr) return node;
-    ++wrong->bites;
+    ++wrong->effects;
     return std::get<WrongHost>(wrong->fault).to;
 }
 
@@ -288,7 +289,7 @@ void SimNetwork::reset_all(NodeId a, NodeId b, ActiveFault& fault) {
         if (!is_between(packet, a, b)) continue;
         if (joint->sides[0].state != SideState::open && joint->sides[1].state != SideState::open)
             continue;
-        ++fault.bites;
+        ++fault.effects;
         fail(*joint, 0, IoCode::reset, "reset");
         fail(*joint, 1, IoCode::reset, "reset");
     }
@@ -301,7 +302,7 @@ void SimNetwork::forget_all(NodeId silent, NodeId other, ActiveFault& fault) {
             if (!matches(silent, joint->sides[side].owner.node)) continue;
             if (!matches(other, joint->sides[1 - side].owner.node)) continue;
             if (joint->sides[side].state != SideState::open) continue;
-            ++fault.bites;
+            ++fault.effects;
             fail(*joint, side, IoCode::reset, "reset");
             joint->sides[side].state = SideState::mute;
         }

@@ -6,8 +6,8 @@
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 #include "tests/core/metadata/registration.hpp"
 
 #include <gmock/gmock.h>

@@ -11,8 +11,8 @@
 #include "core/protocol/messages/transactions/init_producer_id.hpp"
 #include "core/protocol/messages/transactions/list_transactions.hpp"
 #include "core/trace/kinds/transaction.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 #include "tests/core/broker/broker_lab.hpp"
 
 namespace glasslog::broker::test {

@@ -3,7 +3,7 @@
 #include "sim/checkers/group_checks.hpp"
 
 #include "core/trace/kinds/group.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>
@@ -176,7 +176,7 @@ std::set<std::string> share_states_after(const std::string& fault) {
     };
     const RunReport report = run_scenario(scenario.value(), 1, std::move(options));
     for (const FaultReport& one : report.faults)
-        EXPECT_GT(one.bites, 0) << fault;
+        EXPECT_GT(one.effects, 0) << fault;
     return states;
 }
 

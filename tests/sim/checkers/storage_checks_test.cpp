@@ -1,7 +1,7 @@
 // Each property about storage and idempotence is violated by a small scenario, and holds after one
 // correction. The exhibits of docs/explanation/trust.md are such scenarios.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gtest/gtest.h>

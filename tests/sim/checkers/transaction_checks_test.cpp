@@ -1,6 +1,6 @@
 // The exhibits of transactions, and the properties that no exhibit violates.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/properties/transactions.hpp"
 #include "sim/run/run.hpp"
 

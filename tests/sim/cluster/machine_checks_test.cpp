@@ -5,7 +5,7 @@
 #include "core/coordinator/share/machine/share_partition.hpp"
 #include "core/metadata/controller/invariants.hpp"
 #include "core/raft/machine/raft.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>

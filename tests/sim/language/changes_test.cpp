@@ -1,6 +1,6 @@
 // The lines `change`, `offer` and `task`: their meaning, how they are printed, and their errors.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>

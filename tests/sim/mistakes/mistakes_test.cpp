@@ -2,7 +2,7 @@
 
 #include "sim/mistakes/mistakes.hpp"
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Runs of small clusters with controllers: steps and conditions of the scenario language, and the
 // properties about quorums.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>

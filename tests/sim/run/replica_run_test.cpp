@@ -1,7 +1,7 @@
 // Runs of clusters with replicated topics: exhibits, liveness under cuts, upgrades, and failures
 // that need the drivers of several brokers.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/reader.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/sent_message.hpp"
 #include "sim/run/serve.hpp"
 

@@ -1,6 +1,6 @@
 // The words for security, and what the lessons do not show.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>

@@ -3,7 +3,7 @@
 #include "sim/run/serve.hpp"
 
 #include "core/trace/file/reader.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -63,7 +63,7 @@ TEST(ServeTest, RunsTheStepOfALine) {
     ASSERT_TRUE(serve.report().has_value());
     EXPECT_EQ(serve.report()->code, RunCode::holds) << report_text(*serve.report());
     ASSERT_EQ(serve.report()->faults.size(), 2U);
-    EXPECT_EQ(serve.report()->faults[0].bites, 1U);
+    EXPECT_EQ(serve.report()->faults[0].effects, 1U);
     EXPECT_EQ(kinds_in(sink).back(), "verdict");
 }
 

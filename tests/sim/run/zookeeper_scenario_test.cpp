@@ -1,7 +1,7 @@
 // Scenarios with an ensemble: the exhibits, the words of the language, and ZooKeeper mode.
 
 #include "core/base/check.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gtest/gtest.h>

@@ -2,7 +2,7 @@
 
 // Small scenarios for the tests of exploration.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>

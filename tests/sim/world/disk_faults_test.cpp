@@ -51,8 +51,8 @@ protected:
         return said_;
     }
 
-    std::uint64_t bites(FaultId id) {
-        return world_.faults().at(static_cast<std::size_t>(id.value()) - 1).bites;
+    std::uint64_t effects(FaultId id) {
+        return world_.faults().at(static_cast<std::size_t>(id.value()) - 1).effects;
     }
 
     // Uses the disk as the running process does.
@@ -75,7 +75,7 @@ TEST_F(DiskFaultTest, ASlowDiskTakesLonger) {
     const FaultId slow = world_.inject(SlowDisk{node_, 50});
 
     EXPECT_LT(run(Duration::seconds(1)).size(), healthy / 3);
-    EXPECT_GT(bites(slow), 5U);
+    EXPECT_GT(effects(slow), 5U);
 
     world_.heal(slow);
     run(Duration::seconds(1));
@@ -86,7 +86,7 @@ TEST_F(DiskFaultTest, AStalledDiskContinuesWhenItHeals) {
     const FaultId stall = world_.inject(StallDisk{node_});
     run(Duration::milliseconds(100));
     EXPECT_EQ(run(Duration::seconds(5)), "");
-    EXPECT_GT(bites(stall), 0U);
+    EXPECT_GT(effects(stall), 0U);
 
     world_.heal(stall);
 
@@ -99,14 +99,14 @@ TEST_F(DiskFaultTest, AFullDiskWritesAPartAndReturnsAnError) {
 
     EXPECT_THAT(run(Duration::seconds(1)), HasSubstr("append:full"));
     EXPECT_EQ(world_.disk(node_).contents("log")->size(), before + 13);
-    EXPECT_GT(bites(full), 0U);
+    EXPECT_GT(effects(full), 0U);
 }
 
 TEST_F(DiskFaultTest, AFailedSyncPoisonsTheFileUntilARestart) {
     const FaultId fail = world_.inject(FailSync{node_, "lo"});
 
     EXPECT_THAT(run(Duration::seconds(1)), HasSubstr("sync:failed append:poisoned sync:poisoned"));
-    EXPECT_EQ(bites(fail), 1U);
+    EXPECT_EQ(effects(fail), 1U);
 
     world_.inject(Crash{node_});
     world_.inject(Restart{node_});
@@ -159,8 +159,8 @@ TEST_F(DiskFaultTest, AFileThatCannotBeReadAndAProcessWithoutDescriptorsFailAlon
     EXPECT_THAT(found, StartsWith("full: ")) << "as on Linux: only one partition goes offline";
     EXPECT_THAT(found, HasSubstr("too many open files"));
     EXPECT_THAT(run(Duration::seconds(1)), StartsWith("ok ok ")) << "the open file still works";
-    EXPECT_EQ(bites(read), 0U);
-    EXPECT_EQ(bites(open), 1U);
+    EXPECT_EQ(effects(read), 0U);
+    EXPECT_EQ(effects(open), 1U);
 }
 
 // Two workers: a third sync waits.
@@ -192,7 +192,7 @@ TEST_F(DiskFaultTest, ADeadDiskFailsEverything) {
     run(Duration::milliseconds(10));
 
     EXPECT_THAT(run(Duration::seconds(1)), StartsWith("append:failed sync:failed "));
-    EXPECT_GT(bites(dead), 10U);
+    EXPECT_GT(effects(dead), 10U);
 }
 
 TEST_F(DiskFaultTest, ARottenBitStaysFlipped) {
@@ -209,7 +209,7 @@ TEST_F(DiskFaultTest, ARottenBitStaysFlipped) {
     world_.run_for(Duration::milliseconds(50));
 
     EXPECT_EQ(got, "0122456789");
-    EXPECT_EQ(bites(rot), 1U);
+    EXPECT_EQ(effects(rot), 1U);
 }
 
 TEST_F(DiskFaultTest, APowerLossLosesUnsyncedData) {
@@ -223,11 +223,11 @@ TEST_F(DiskFaultTest, APowerLossLosesUnsyncedData) {
     EXPECT_EQ(world_.disk(node_).contents("log")->size(), written - 10);
 }
 
-TEST_F(DiskFaultTest, ASlowDiskOfFactorOneDoesNotBite) {
+TEST_F(DiskFaultTest, ASlowDiskOfFactorOneCountsNone) {
     const FaultId slow = world_.inject(SlowDisk{node_, 1});
     run(Duration::seconds(1));
 
-    EXPECT_EQ(bites(slow), 0U);
+    EXPECT_EQ(effects(slow), 0U);
 }
 
 TEST_F(DiskFaultTest, APowerLossAfterACrashLosesThePageCache) {
@@ -238,8 +238,8 @@ TEST_F(DiskFaultTest, APowerLossAfterACrashLosesThePageCache) {
     const FaultId first = world_.inject(PowerLoss{node_, {}});
     const FaultId second = world_.inject(PowerLoss{node_, {}});
 
-    EXPECT_EQ(bites(first), 1U);
-    EXPECT_EQ(bites(second), 0U) << "no unsynced data is left";
+    EXPECT_EQ(effects(first), 1U);
+    EXPECT_EQ(effects(second), 0U) << "no unsynced data is left";
 }
 
 }  // namespace

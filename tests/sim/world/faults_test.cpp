@@ -25,8 +25,8 @@ protected:
         world_.run_for(Duration::seconds(1));
     }
 
-    std::uint64_t bites(FaultId id) {
-        return world_.faults().at(static_cast<std::size_t>(id.value()) - 1).bites;
+    std::uint64_t effects(FaultId id) {
+        return world_.faults().at(static_cast<std::size_t>(id.value()) - 1).effects;
     }
 
     // The time of the world at which a timer `after` from now fires.
@@ -53,7 +53,7 @@ TEST_F(ClockFaultTest, SkewMovesOnlyTheWallClock) {
 
     EXPECT_EQ(clock_->now(), now);
     EXPECT_EQ(clock_->wall() - wall, Duration::seconds(-30));
-    EXPECT_EQ(bites(skew), 1U);
+    EXPECT_EQ(effects(skew), 1U);
     world_.heal(skew);
     EXPECT_EQ(clock_->wall(), wall);
 }
@@ -67,7 +67,7 @@ TEST_F(ClockFaultTest, DriftChangesTheRateOfBothClocksAndOfTimers) {
               Duration::seconds(1));
     EXPECT_EQ(clock_->now() - now, Duration::seconds(11));
     EXPECT_EQ(clock_->wall() - wall, Duration::seconds(11));
-    EXPECT_GT(bites(drift), 0U);
+    EXPECT_GT(effects(drift), 0U);
 }
 
 TEST_F(ClockFaultTest, AChangeOfTheRateAffectsRunningTimers) {
@@ -97,35 +97,35 @@ TEST_F(ClockFaultTest, AJumpFiresTheTimersThatAreDueThen) {
     EXPECT_EQ(fired, world_.now());
     EXPECT_EQ(clock_->now() - now, Duration::seconds(5) + Duration::microseconds(1));
     EXPECT_EQ(clock_->wall() - wall, Duration::seconds(-1));
-    EXPECT_GT(bites(jump), 0U);
+    EXPECT_GT(effects(jump), 0U);
 }
 
 TEST_F(ClockFaultTest, AJumpBitesOnlyOnTheClockThatJumped) {
     const FaultId wall = world_.inject(ClockJump{node_, Duration(), Duration::seconds(1)});
     ignore(clock_->now(), "a reading");
-    EXPECT_EQ(bites(wall), 0U);
+    EXPECT_EQ(effects(wall), 0U);
     ignore(clock_->wall(), "a reading");
-    EXPECT_EQ(bites(wall), 1U);
+    EXPECT_EQ(effects(wall), 1U);
 
     const FaultId monotonic = world_.inject(ClockJump{node_, Duration::seconds(1), Duration()});
     ignore(clock_->wall(), "a reading");
-    EXPECT_EQ(bites(monotonic), 0U);
+    EXPECT_EQ(effects(monotonic), 0U);
     ignore(clock_->now(), "a reading");
-    EXPECT_EQ(bites(monotonic), 1U);
+    EXPECT_EQ(effects(monotonic), 1U);
 
     world_.inject(Crash{node_});
     world_.inject(Restart{node_});
     world_.run_for(Duration::milliseconds(1));
     ignore(clock_->now(), "a reading");
-    EXPECT_EQ(bites(monotonic), 1U) << "the monotonic clock has restarted";
+    EXPECT_EQ(effects(monotonic), 1U) << "the monotonic clock has restarted";
 }
 
-TEST_F(ClockFaultTest, ADriftThatChangesNothingDoesNotBite) {
+TEST_F(ClockFaultTest, ADriftThatChangesNothingCountsNone) {
     const FaultId drift = world_.inject(ClockDrift{node_, 0});
     ignore(clock_->now(), "a reading");
     ignore(clock_->wall(), "a reading");
 
-    EXPECT_EQ(bites(drift), 0U);
+    EXPECT_EQ(effects(drift), 0U);
 }
 
 TEST_F(ClockFaultTest, HealingADriftRestoresTheOneBeforeIt) {
@@ -188,7 +188,7 @@ TEST(FaultTest, ABusyReactorHandlesNothingWhileTheOthersGoOn) {
     world.heal(busy);
     world.run_for(Duration::milliseconds(100));
     EXPECT_GT(ticks[is_first ? 0 : 1], before[is_first ? 0 : 1] + 5);
-    EXPECT_GT(world.faults().front().bites, 0U);
+    EXPECT_GT(world.faults().front().effects, 0U);
 }
 
 TEST(FaultTest, TimersFireLateOnABusyMachine) {
@@ -204,7 +204,7 @@ TEST(FaultTest, TimersFireLateOnABusyMachine) {
     EXPECT_GT(ticks[0], 900);
 }
 
-TEST(FaultTest, APauseOfAnIdleProcessDoesNotBite) {
+TEST(FaultTest, APauseOfAnIdleProcessCountsNone) {
     World world(exact_world(1));
     const NodeId a = add_script(world, "a", [](Script&) {});
     world.run_to_end();
@@ -213,7 +213,7 @@ TEST(FaultTest, APauseOfAnIdleProcessDoesNotBite) {
     world.run_for(Duration::seconds(1));
     world.heal(pause);
 
-    EXPECT_EQ(world.faults().at(0).bites, 0U);
+    EXPECT_EQ(world.faults().at(0).effects, 0U);
 }
 
 TEST(FaultTest, PrintsAsTheScenarioLanguageWritesIt) {
@@ -221,10 +221,10 @@ TEST(FaultTest, PrintsAsTheScenarioLanguageWritesIt) {
     const NodeId b(1);
     const NodeId p(2);
 
-    EXPECT_EQ(text(Cut{b, p}, names), "cut b1 | p1");
-    EXPECT_EQ(text(Cut{b, no_node}, names), "cut b1 | others");
-    EXPECT_EQ(text(PowerLoss{b, {}}, names), "power-loss b1 lose-unsynced");
-    EXPECT_EQ(text(SlowDisk{b, 10}, names), "slow-disk b1 x10");
+    EXPECT_EQ(fault_event(Cut{b, p}, names).text, "cut b1 | p1");
+    EXPECT_EQ(fault_event(Cut{b, no_node}, names).text, "cut b1 | others");
+    EXPECT_EQ(fault_event(PowerLoss{b, {}}, names).text, "power-loss b1 lose-unsynced");
+    EXPECT_EQ(fault_event(SlowDisk{b, 10}, names).text, "slow-disk b1 x10");
 }
 
 TEST(FaultTest, OnlyLastingFaultsHeal) {
@@ -232,7 +232,7 @@ TEST(FaultTest, OnlyLastingFaultsHeal) {
     std::vector<std::string> healed;
     world.observe([&](const trace::Event& event) {
         const auto fault = trace::decode<trace::kinds::FaultInjected>(event);
-        if (fault && fault->text.starts_with("heal")) healed.push_back(fault->text);
+        if (fault && fault->is_end()) healed.push_back(fault->text);
     });
     const NodeId a = add_script(world, "a", [](Script&) {});
     const NodeId b = add_script(world, "b", [](Script&) {});
@@ -251,7 +251,7 @@ TEST(FaultTest, OnlyLastingFaultsHeal) {
     EXPECT_EQ(healed, std::vector<std::string>{"heal cut a | b"});
 }
 
-TEST(FaultTest, AFaultWithoutEffectDoesNotBite) {
+TEST(FaultTest, AFaultWithoutEffectCountsNone) {
     World world(exact_world(1));
     const NodeId a = add_script(world, "a", [](Script&) {});
     world.run_to_end();
@@ -263,7 +263,7 @@ TEST(FaultTest, AFaultWithoutEffectDoesNotBite) {
     world.inject(PowerLoss{a, {}});
 
     for (const FaultReport& report : world.faults())
-        EXPECT_EQ(report.bites, 0U) << kind_of(report.fault);
+        EXPECT_EQ(report.effects, 0U) << kind_of(report.fault).name;
 }
 
 }  // namespace

@@ -62,8 +62,8 @@ protected:
 
     void run(Duration duration) { world_.run_for(duration); }
 
-    std::uint64_t bites(FaultId id) {
-        return world_.faults().at(static_cast<std::size_t>(id.value()) - 1).bites;
+    std::uint64_t effects(FaultId id) {
+        return world_.faults().at(static_cast<std::size_t>(id.value()) - 1).effects;
     }
 
     World world_{exact_world(5)};
@@ -77,7 +77,7 @@ TEST_F(NetworkFaultTest, ACutStopsMessagesUntilItHeals) {
     const FaultId cut = world_.inject(Cut{a_, b_});
     run(Duration::milliseconds(500));
     EXPECT_EQ(received_, "0,1,2,");
-    EXPECT_GE(bites(cut), 5U);
+    EXPECT_GE(effects(cut), 5U);
 
     world_.heal(cut);
     run(Duration::milliseconds(1000));
@@ -111,9 +111,9 @@ TEST_F(NetworkFaultTest, ACutOverridesOtherFaultsOfTheLink) {
     run(Duration::milliseconds(500));
 
     EXPECT_EQ(received_, "0,1,2,");
-    EXPECT_GT(bites(cut), 0U);
-    EXPECT_EQ(bites(clog), 0U) << "a lost packet is not held";
-    EXPECT_EQ(bites(slow), 0U);
+    EXPECT_GT(effects(cut), 0U);
+    EXPECT_EQ(effects(clog), 0U) << "a lost packet is not held";
+    EXPECT_EQ(effects(slow), 0U);
 
     world_.heal(clog);
     run(Duration::milliseconds(500));
@@ -121,7 +121,7 @@ TEST_F(NetworkFaultTest, ACutOverridesOtherFaultsOfTheLink) {
     world_.heal(cut);
     run(Duration::seconds(2));
     EXPECT_THAT(received_, StartsWith("0,1,2,3,4,5,6,7,8,"));
-    EXPECT_GT(bites(slow), 0U);
+    EXPECT_GT(effects(slow), 0U);
 }
 
 TEST_F(NetworkFaultTest, SlowLinksAddUp) {
@@ -134,8 +134,8 @@ TEST_F(NetworkFaultTest, SlowLinksAddUp) {
     run(Duration::milliseconds(80));
 
     EXPECT_THAT(received_, StartsWith("0,1,2,3,"));
-    EXPECT_GT(bites(second), 0U);
-    EXPECT_EQ(bites(none), 0U);
+    EXPECT_GT(effects(second), 0U);
+    EXPECT_EQ(effects(none), 0U);
 }
 
 TEST_F(NetworkFaultTest, EmitsTheMostSevereStateOfALink) {
@@ -185,7 +185,7 @@ TEST_F(NetworkFaultTest, AOneWayCutStopsOneDirection) {
     const FaultId back = world_.inject(CutOneWay{b_, a_});
     run(Duration::milliseconds(200));
     EXPECT_THAT(received_, HasSubstr("3,4,"));
-    EXPECT_EQ(bites(back), 0U) << "nothing was sent in that direction";
+    EXPECT_EQ(effects(back), 0U) << "nothing was sent in that direction";
 
     world_.inject(CutOneWay{a_, b_});
     const std::string before = received_;
@@ -198,7 +198,7 @@ TEST_F(NetworkFaultTest, AClogDeliversEverythingWhenItEnds) {
     const FaultId clog = world_.inject(Clog{a_, b_});
     run(Duration::milliseconds(500));
     EXPECT_EQ(received_, "0,1,2,");
-    EXPECT_GE(bites(clog), 4U);
+    EXPECT_GE(effects(clog), 4U);
 
     world_.heal(clog);
     run(Duration::milliseconds(50));
@@ -226,7 +226,7 @@ TEST_F(NetworkFaultTest, ASlowLinkDelaysEveryMessage) {
     EXPECT_EQ(received_, "0,1,2,");
     run(Duration::milliseconds(400));
     EXPECT_THAT(received_, StartsWith("0,1,2,3,4,5"));
-    EXPECT_GT(bites(slow), 3U);
+    EXPECT_GT(effects(slow), 3U);
 }
 
 TEST_F(NetworkFaultTest, AThrottledLinkLimitsTheBytesPerSecond) {
@@ -235,7 +235,7 @@ TEST_F(NetworkFaultTest, AThrottledLinkLimitsTheBytesPerSecond) {
     run(Duration::milliseconds(2200));
 
     EXPECT_EQ(received_, "0,1,2,3,4,5,6,");
-    EXPECT_GT(bites(throttle), 0U);
+    EXPECT_GT(effects(throttle), 0U);
 }
 
 TEST_F(NetworkFaultTest, AResetEndsConnectionsAtBothEnds) {
@@ -244,7 +244,7 @@ TEST_F(NetworkFaultTest, AResetEndsConnectionsAtBothEnds) {
     run(Duration::milliseconds(300));
 
     EXPECT_EQ(received_, "0,1,2,[reset]");
-    EXPECT_EQ(bites(reset), 1U);
+    EXPECT_EQ(effects(reset), 1U);
 }
 
 TEST_F(NetworkFaultTest, AHalfOpenConnectionLosesWhatIsSent) {
@@ -253,7 +253,7 @@ TEST_F(NetworkFaultTest, AHalfOpenConnectionLosesWhatIsSent) {
     run(Duration::seconds(900));
 
     EXPECT_EQ(received_, "0,1,2,[reset]");
-    EXPECT_EQ(bites(half), 1U);
+    EXPECT_EQ(effects(half), 1U);
     EXPECT_EQ(learned_, "") << "the sender continues";
     run(Duration::seconds(60));
     EXPECT_EQ(learned_, "[timed_out]");
@@ -290,7 +290,7 @@ TEST_F(NetworkFaultTest, AnOldAddressLeadsToAnotherNode) {
     run(Duration::milliseconds(250));
 
     EXPECT_EQ(other, "0,1,2,");
-    EXPECT_EQ(bites(wrong), 1U);
+    EXPECT_EQ(effects(wrong), 1U);
 }
 
 TEST_F(NetworkFaultTest, AMachineWithoutPowerSendsNoReset) {
@@ -310,7 +310,7 @@ TEST_F(NetworkFaultTest, APausedProcessReceivesEverythingLater) {
     run(Duration::milliseconds(1));
 
     EXPECT_THAT(received_, StartsWith("0,1,2,3,4,5,6,7"));
-    EXPECT_GT(bites(pause), 0U);
+    EXPECT_GT(effects(pause), 0U);
 }
 
 // Counts the reads of one connection.
@@ -368,14 +368,14 @@ TEST_F(NetworkFaultTest, ConnectsAreRefused) {
     const FaultId refuse = world_.inject(RefuseConnects{b_});
 
     EXPECT_EQ(connect_under(world_, Duration::seconds(1)), "refused");
-    EXPECT_EQ(bites(refuse), 1U);
+    EXPECT_EQ(effects(refuse), 1U);
 }
 
 TEST_F(NetworkFaultTest, ConnectsHangUntilTheyTimeOut) {
     const FaultId hang = world_.inject(HangConnects{b_});
 
     EXPECT_EQ(connect_under(world_, Duration::seconds(59)), "nothing");
-    EXPECT_GT(bites(hang), 2U);
+    EXPECT_GT(effects(hang), 2U);
 }
 
 TEST_F(NetworkFaultTest, AFilterHoldsOneKindOfMessage) {

@@ -66,7 +66,7 @@ TEST_F(SimStoreTest, ReturnsRangesOfAnUploadedFile) {
 }
 
 TEST_F(SimStoreTest, ADeadStoreFailsUntilItIsHealed) {
-    const FaultId fault = world_.inject(StoreFault{StoreFault::Kind::dead});
+    const FaultId fault = world_.inject(DeadStore{});
 
     EXPECT_NE(put("t/a"), "ok");
     world_.heal(fault);
@@ -74,14 +74,14 @@ TEST_F(SimStoreTest, ADeadStoreFailsUntilItIsHealed) {
 }
 
 TEST_F(SimStoreTest, ASlowStoreDelaysEachCall) {
-    world_.inject(StoreFault{StoreFault::Kind::slow, Duration::seconds(2)});
+    world_.inject(SlowStore{Duration::seconds(2)});
 
     EXPECT_EQ(put("t/a"), "ok");
     EXPECT_GT(world_.now(), Instant() + Duration::seconds(2));
 }
 
 TEST_F(SimStoreTest, AStaleStoreShowsChangesLate) {
-    world_.inject(StoreFault{StoreFault::Kind::stale, Duration::seconds(1)});
+    world_.inject(StaleStore{Duration::seconds(1)});
 
     put("t/a");
     EXPECT_EQ(get("t/a"), "not_found");
@@ -93,7 +93,7 @@ TEST_F(SimStoreTest, AStaleStoreShowsChangesLate) {
 }
 
 TEST_F(SimStoreTest, SomeFailedPutsTakeEffectLater) {
-    world_.inject(StoreFault{StoreFault::Kind::flaky, {}, 1});
+    world_.inject(FlakyStore{1});
 
     for (int i = 0; i < 30; ++i)
         EXPECT_EQ(put("t/" + std::to_string(i)), "failed");
@@ -105,7 +105,7 @@ TEST_F(SimStoreTest, SomeFailedPutsTakeEffectLater) {
 }
 
 TEST_F(SimStoreTest, AnUploadAtACrashArrivesOrNotAndHasNoCallback) {
-    world_.inject(StoreFault{StoreFault::Kind::slow, Duration::seconds(1)});
+    world_.inject(SlowStore{Duration::seconds(1)});
     begin_put("t/sent", Bytes());
     world_.run_for(Duration::milliseconds(500));
     begin_put("t/unsent", Bytes());

@@ -72,7 +72,9 @@ void hold_fetches(sim::Testbed& testbed) {
     world.at(Instant() + *time, [&world, &holder, name = words[0]] {
         // The story of a failure begins with such events.
         world.emit(glasslog::no_node,
-                   glasslog::trace::kinds::FaultInjected{"hold-fetches " + name});
+                   glasslog::trace::kinds::FaultInjected{.text = "hold-fetches " + name,
+                                                         .name = "hold-fetches",
+                                                         .targets = std::vector{name}});
         world.add_filter(holder);
     });
     testbed.at_end([&world, &holder] { world.remove_filter(holder); });

@@ -32,7 +32,9 @@ public:
         return names;
     }
 
-    sim::FaultId break_second() { return lab().world().inject(sim::DeadDisk{NodeId(1), "data2"}); }
+    sim::FaultId break_second() {
+        return lab().world().inject(sim::DeadDirectory{NodeId(1), "data2"});
+    }
 
     // Reads the whole log, and returns the offset after its last record.
     std::int64_t read_all(const PartitionId& partition, std::int64_t from = 0) {

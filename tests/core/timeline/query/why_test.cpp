@@ -83,7 +83,8 @@ TEST(WhyTest, PrintsOneLineForEachCause) {
         "caused by:    1.000000  b1     node_started           name=b1 role=broker "
         "reactors=2  #22 <- #20\n"
         "caused by:    0.600000  b1     node_crashed           how=power  #20 <- #19\n"
-        "caused by:    0.600000  world  fault_injected         text=\"power-loss b1\"  #19\n");
+        "caused by:    0.600000  world  fault_injected         text=\"power-loss b1\" "
+        "name=power-loss targets=b1 sort=crash  #19\n");
 }
 
 TEST(DiffTest, NamesTheFirstDifferingEvent) {

@@ -1,6 +1,6 @@
 // The words of lessons and branches: how they are printed, and their errors.
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

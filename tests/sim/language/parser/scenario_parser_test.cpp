@@ -1,8 +1,7 @@
 // The scenario language: what it reads, and what it says when it cannot.
 
-#include "sim/language/parser/scenario_parser.hpp"
-
 #include "core/base/text/nearest_word.hpp"
+#include "sim/checkers/parse.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

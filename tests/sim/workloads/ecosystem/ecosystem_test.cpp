@@ -2,8 +2,8 @@
 // the lessons do not have.
 
 #include "core/trace/event.hpp"
+#include "sim/checkers/parse.hpp"
 #include "sim/history/schemas.hpp"
-#include "sim/language/parser/scenario_parser.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>

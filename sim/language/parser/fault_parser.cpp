@@ -1,0 +1,170 @@
+#include "sim/language/parser/fault_parser.hpp"
+
+#include "core/base/check.hpp"
+#include "core/base/text/parse.hpp"
+#include "sim/language/parser/security_parser.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace glasslog::sim {
+namespace {
+
+template <typename T>
+using Read = Expected<T, InputError>;
+
+// --- nodes
+
+// Takes `|` or `->`, and returns the kind that has this sign and begins with the same word.
+Read<const FaultKind*> take_link_sign(TokenReader& line, const FaultKind& named) {
+    std::string expected;
+    for (const FaultKind& kind : fault_kinds()) {
+        if (kind.first_word() != named.first_word()) continue;
+        const bool is_link = kind.nodes == FaultNodes::link;
+        if (line.skip(is_link ? "|" : "->")) return &kind;
+        const char* const only_sign = is_link ? "'|'" : "'->'";
+        expected = expected.empty() ? only_sign : "| (both ways) or -> (one way)";
+    }
+    return Unexpected{line.error(expected)};
+}
+
+Read<void> take_two_nodes(TokenReader& line, const Vocabulary& words, FaultStep& step) {
+    Vocabulary choices = words;
+    if (step.kind->others == OthersAllowed::either) choices.nodes.emplace_back("others");
+    step.nodes.push_back(TRY(take_node(line, choices)));
+    step.kind = TRY(take_link_sign(line, *step.kind));
+    if (step.kind->others == OthersAllowed::second) choices.nodes.emplace_back("others");
+    // A connection of a node to itself never fails.
+    std::erase(choices.nodes, step.nodes.front());
+    step.nodes.push_back(TRY(take_node(line, choices)));
+    return {};
+}
+
+Read<void> take_fault_nodes(TokenReader& line, const Vocabulary& words, FaultStep& step) {
+    if (step.kind->has_two_nodes()) return take_two_nodes(line, words, step);
+    if (step.kind->nodes == FaultNodes::one) step.nodes.push_back(TRY(take_node(line, words)));
+    if (step.kind->nodes == FaultNodes::server) step.nodes.push_back(TRY(take_server(line, words)));
+    return {};
+}
+
+// --- parameters
+
+// Takes "1000", "x10", "100ppm" or "1000/s".
+Read<std::int64_t> take_fault_number(TokenReader& line, const FaultParameter& form) {
+    const std::size_t affix_size = form.prefix.size() + form.suffix.size();
+    if (affix_size == 0) return line.take_count(form.low, form.high);
+    const std::string expected = fmt::format("a number from {0}{2}{1} to {0}{3}{1}",
+                                             form.prefix,
+                                             form.suffix,
+                                             form.low,
+                                             form.high);
+    const std::string_view text = line.peek().text;
+    std::optional<std::int64_t> value;
+    if (text.starts_with(form.prefix) && text.ends_with(form.suffix) && text.size() > affix_size)
+        value =
+            parse_number<std::int64_t>(text.substr(form.prefix.size(), text.size() - affix_size));
+    if (!value || *value < form.low || *value > form.high) return Unexpected{line.error(expected)};
+    TRY(line.take_word(expected));
+    return *value;
+}
+
+// Takes a path on the disk of a simulated node, whose log.dirs are "data", "data2", ….
+Read<std::string> take_path(TokenReader& line) {
+    const std::string expected = "a path in the data directory, such as data/orders-0/";
+    const std::string& text = line.peek().text;
+    const std::string first = text.substr(0, text.find('/'));
+    const bool is_further = first.size() == 5 && first.back() >= '2' && first.back() <= '9';
+    if (first.substr(0, is_further ? 4 : first.size()) != "data")
+        return Unexpected{line.error(expected)};
+    return line.take_word(expected);
+}
+
+Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& parameter) {
+    using enum FaultParameter::Type;
+    switch (parameter.type) {
+        case number:
+            return FaultArgument(TRY(take_fault_number(line, parameter)));
+        case time:
+            return FaultArgument(TRY(line.take_duration()));
+        case signed_time:
+            return FaultArgument(TRY(line.take_signed_duration()));
+        case path:
+            return FaultArgument(TRY(take_path(line)));
+        case directory: {
+            const std::string whole = TRY(take_path(line));
+            return FaultArgument(whole.substr(0, whole.find('/')));
+        }
+        case release:
+            return FaultArgument(TRY(take_release(line)));
+        case crash_model:
+            return FaultArgument(TRY(take_crash_model(line)));
+        case absent:
+            break;
+    }
+    return FaultArgument();
+}
+
+bool is_left_out(const TokenReader& line, const FaultParameter& parameter) {
+    if (!parameter.is_optional) return false;
+    const std::string& next = line.peek().text;
+    if (!parameter.keyword.empty()) return next != parameter.keyword;
+    return line.is_at_end() || next == "for" || next == "as";
+}
+
+Read<std::vector<FaultArgument>> take_fault_values(TokenReader& line, const FaultKind& kind) {
+    std::vector<FaultArgument> values;
+    for (const FaultParameter& parameter : kind.parameters) {
+        if (parameter.type == FaultParameter::Type::absent) break;
+        values.emplace_back();
+        if (is_left_out(line, parameter)) continue;
+        if (!parameter.keyword.empty()) TRY(line.take_one_of({std::string(parameter.keyword)}));
+        values.back() = TRY(take_fault_value(line, parameter));
+    }
+    return values;
+}
+
+}  // namespace
+
+std::vector<std::string> fault_words() {
+    std::vector<std::string> words;
+    for (const FaultKind& kind : fault_kinds()) {
+        if (kind.keyword.empty()) words.emplace_back(kind.name);
+    }
+    return words;
+}
+
+Read<FaultStep> take_fault(TokenReader& line, const Vocabulary& words, const std::string& word) {
+    FaultStep step{.kind = find_fault_kind(word), .place = line.place()};
+    TRY(require_security(line, *step.kind, words.security));
+    TRY(take_fault_nodes(line, words, step));
+    step.values = TRY(take_fault_values(line, *step.kind));
+    while (!line.is_at_end()) {
+        if (!step.lasting && line.skip("for")) {
+            step.lasting = TRY(line.take_duration());
+        } else if (step.label.empty() && line.skip("as")) {
+            step.label = TRY(line.take_word("a name for this fault"));
+        } else {
+            return Unexpected{line.error("for TIME, as NAME, or the end of the line")};
+        }
+    }
+    return step;
+}
+
+std::vector<FaultArgument> values_in_chaos(const FaultKind& kind) {
+    TokenReader line = *TokenReader::split(kind.in_chaos, "in_chaos", 1);
+    auto values = take_fault_values(line, kind);
+    CHECK(values.has_value(), "{}: {}", kind.name, values.error().text());
+    return std::move(*values);
+}
+
+std::string print_fault(const FaultStep& step) {
+    std::string out(step.kind->first_word());
+    out += arguments_text(*step.kind, step.nodes, step.values, duration_text);
+    if (step.lasting) out += " for " + duration_text(*step.lasting);
+    if (!step.label.empty()) out += " as " + step.label;
+    return out;
+}
+
+}  // namespace glasslog::sim

@@ -1,0 +1,184 @@
+#pragma once
+
+// The catalogue of faults. One row of fault_table.cpp says all about a fault: how a scenario writes
+// it, what it needs, what carries it out and how it ends. The parser, the printer, the step runner,
+// chaos, `glasslog up --scenario` and docs/reference/faults.md derive from these rows.
+
+#include "core/trace/kinds/scenario.hpp"
+#include "sim/world/fault.hpp"
+
+#include <array>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace glasslog::sim {
+
+using trace::FaultSort;
+
+// One argument of a fault. std::monostate stands for an optional argument that was left out.
+using FaultArgument =
+    std::variant<std::monostate, NodeId, std::int64_t, Duration, std::string, CrashModel>;
+
+// What a fault strikes. The world hands a fault of the network, a disk, a clock or the store to
+// that device.
+enum class FaultPart : std::uint8_t { process, network, disk, server, clock, store, security };
+
+// The nodes that follow the name of a fault.
+enum class FaultNodes : std::uint8_t {
+    none,       // dead-store
+    one,        // crash p1
+    server,     // wipe b1: a broker, a controller or a ZooKeeper server
+    link,       // cut b1 | p1
+    direction,  // half-open b1 -> p1
+};
+
+// Which of two nodes may be `others`, that is, all other nodes.
+enum class OthersAllowed : std::uint8_t { never, second, either };
+
+// One argument after the nodes, such as "by 5ms" or "x10".
+struct FaultParameter {
+    enum class Type : std::uint8_t {
+        absent,  // an unused entry of FaultKind::parameters
+        number,
+        time,
+        signed_time,
+        path,       // a string that begins with a log directory
+        directory,  // a string that is a log directory
+        release,    // a string such as "4.0"
+        crash_model,
+    };
+
+    std::string_view keyword = {};  // precedes the value, and may be empty
+    Type type = Type::absent;
+    bool is_optional = false;
+
+    // A number is written between `prefix` and `suffix`, and lies in [low, high].
+    std::string_view prefix = {};
+    std::string_view suffix = {};
+    std::int64_t low = 0;
+    std::int64_t high = INT64_MAX;
+};
+
+// The state in which the first node must be. Otherwise `glasslog sim serve` skips the command.
+enum class NodeNeed : std::uint8_t {
+    nothing,
+    running,
+    running_not_stopping,
+    running_not_paused,
+    paused,
+    down,
+    running_or_unsynced,
+};
+
+// What the `security` line of the scenario must turn on.
+enum class SecurityNeed : std::uint8_t { nothing, any_line, tls, acls };
+
+// Converts the arguments of a fault to its struct in fault.hpp, and recognizes that struct.
+struct WorldFault {
+    Fault (*make)(std::span<const FaultArgument> arguments) = nullptr;
+    bool (*is)(const Fault& fault) = nullptr;
+};
+
+// What carries out a fault. StepRunner::carry_out() has a case for each.
+enum class FaultOperation : std::uint8_t {
+    inject_into_world,
+    stop,
+    resume,
+    upgrade,
+    clone,
+    wipe,
+    backup,
+    restore,
+    move_replicas,
+    attack,  // ScenarioSecurity chooses the attack by FaultKind::sort
+    change_acl,
+};
+
+// What happens after `for TIME`, or at `heal NAME`.
+enum class FaultEnding : std::uint8_t {
+    nothing,  // the fault is over at once, or permanent
+    healing,
+    restart,  // the process starts again, unless it is running
+};
+
+// The worst that a fault does to a broker. Chaos stays within what replication can survive.
+enum class FaultHarm : std::uint8_t {
+    none,
+    unclean_end,
+    offline_partitions,  // they stay offline until the broker restarts, which may be unclean
+    data_loss,
+};
+
+// What `glasslog up --scenario` does to real processes and connections.
+enum class RealFault : std::uint8_t { none, kill, stop, start, pause, resume, cut, delay, reset };
+
+// One row of the catalogue.
+struct FaultKind {
+    std::string_view name;
+    std::string_view alias = {};    // another spelling, which is accepted but never printed
+    std::string_view keyword = {};  // begins the step instead of `name`, if two kinds share a word
+    FaultPart part = FaultPart::process;
+    std::string_view about = {};  // whole sentences in Markdown
+    FaultNodes nodes = FaultNodes::one;
+    OthersAllowed others = OthersAllowed::second;
+    std::array<FaultParameter, 3> parameters = {};
+    std::string_view example = {};  // a whole step, as it is printed
+    NodeNeed needs = NodeNeed::nothing;
+    SecurityNeed security = SecurityNeed::nothing;
+    WorldFault world = {};
+    FaultOperation operation = FaultOperation::inject_into_world;
+    FaultEnding ends_by = FaultEnding::healing;
+    Duration lasts = {};  // applies to a step without `for`; zero means until it is healed
+    FaultHarm harm = FaultHarm::none;
+    const char* in_chaos = nullptr;  // the parameters that chaos uses; null if it cannot choose it
+    RealFault real = RealFault::none;
+    FaultSort sort = FaultSort::other;  // for readers of the trace
+
+    std::string_view first_word() const { return keyword.empty() ? name : keyword; }
+
+    bool has_two_nodes() const {
+        return nodes == FaultNodes::link || nodes == FaultNodes::direction;
+    }
+
+    // The world counts the effects of its own faults only.
+    bool is_in_world() const { return operation == FaultOperation::inject_into_world; }
+};
+
+// Returns all rows, in the order of the reference page.
+std::span<const FaultKind> fault_kinds();
+
+// Returns the row with this name or alias, or null.
+const FaultKind* find_fault_kind(std::string_view name);
+
+// Returns the first row that makes this struct, or that has this operation.
+const FaultKind& kind_of(const Fault& fault);
+const FaultKind& kind_of(FaultOperation operation);
+
+// Returns true if the fault lasts until it is healed.
+bool heals(const Fault& fault);
+
+// Returns the nodes that the fault names, at most two. no_node stands for all others.
+std::vector<NodeId> nodes_of(const Fault& fault);
+
+// Returns what follows the first word of a fault, with a leading space: " b1 | p1 by 5ms". `values`
+// belong to the parameters of the kind, and `time_text` writes a duration.
+std::string arguments_text(const FaultKind& kind,
+                           std::span<const std::string> nodes,
+                           std::span<const FaultArgument> values,
+                           std::string (*time_text)(Duration));
+
+// Returns the trace event for the beginning of a fault. `arguments` are its nodes and then the
+// values of its parameters, and names[i] is the name of node i + 1.
+trace::kinds::FaultInjected fault_event(const FaultKind& kind,
+                                        std::span<const FaultArgument> arguments,
+                                        const std::vector<std::string>& names);
+trace::kinds::FaultInjected fault_event(const Fault& fault, const std::vector<std::string>& names);
+
+// Returns the trace event for the end of the fault that began with this one.
+trace::kinds::FaultInjected healing_event(trace::kinds::FaultInjected beginning);
+
+}  // namespace glasslog::sim

@@ -1,0 +1,47 @@
+#include "core/trace/upgrade.hpp"
+
+#include "core/base/text/phrase.hpp"
+#include "core/trace/kinds.hpp"
+
+#include <gtest/gtest.h>
+
+namespace glasslog::trace {
+namespace {
+
+// An event without tagged fields has the bytes that older versions wrote.
+template <typename Kind>
+Kind read_back(const Kind& old) {
+    return *decode<Kind>(encode(old));
+}
+
+TEST(UpgradeTest, AnOldFaultGetsItsFields) {
+    const auto end = read_back(kinds::FaultInjected{"heal eavesdrop p1 | others"});
+
+    EXPECT_EQ(end.name, "eavesdrop");
+    EXPECT_EQ(end.targets.text(), "p1,others");
+    EXPECT_EQ(end.sort, FaultSort::eavesdropper);
+    EXPECT_EQ(end.ended, "eavesdrop p1 | others");
+}
+
+TEST(UpgradeTest, TheTextOfACurrentFaultIsNotRead) {
+    const auto fault = read_back(kinds::FaultInjected{.text = "heal crash b1", .name = "other"});
+
+    EXPECT_FALSE(fault.is_end());
+    EXPECT_TRUE(fault.sort.empty());
+}
+
+TEST(UpgradeTest, AnOldVerdictAboutAConditionGetsASummary) {
+    const auto loss = read_back(kinds::Verdict{
+        false,
+        "line 9: expected lost(p1) == 0, but the left side was 7 and the right side 0"});
+    const auto late = read_back(kinds::Verdict{
+        false,
+        "the condition was not met within 1.000s: acked(p1) > 0 (p1 did not continue)"});
+
+    EXPECT_EQ(Phrase::unpack(loss.summary).text(), "records that count as written are missing: 7");
+    EXPECT_TRUE(loss.is_damage);
+    EXPECT_EQ(late.summary, "p1 did not continue");
+}
+
+}  // namespace
+}  // namespace glasslog::trace
