@@ -1,0 +1,65 @@
+#include "sim/specification/catalogue.hpp"
+
+#include "sim/language/parser/scenario_parser.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+
+namespace glasslog::sim {
+namespace {
+
+std::vector<const Property*> all_properties() {
+    std::vector<const Property*> all;
+    for (const PropertySubject* const subject : property_subjects())
+        all.insert(all.end(), subject->properties.begin(), subject->properties.end());
+    return all;
+}
+
+TEST(PropertyCatalogueTest, EachPropertyHasItsOwnNameAndItsSentences) {
+    const std::vector<const Property*> all = all_properties();
+    std::set<std::string_view> names;
+    for (const Property* const one : all) {
+        SCOPED_TRACE(one->name);
+        const bool has_parts = std::ranges::count(all, one, &Property::part_of) > 0;
+        EXPECT_TRUE(names.insert(one->name).second);
+        EXPECT_TRUE(std::string_view(one->statement).ends_with('.'));
+        EXPECT_EQ(std::string_view(one->violated).empty(), has_parts);
+    }
+}
+
+TEST(PropertyCatalogueTest, FindsTheNamesOfOlderScripts) {
+    EXPECT_EQ(find_property("r4", Simulation::raft), &property::leader_completeness);
+    EXPECT_EQ(find_property("leader_completeness", Simulation::raft), &property::leader_completeness);
+    EXPECT_EQ(find_property("K1", Simulation::partitions), &property::acked_records_kept);
+    EXPECT_EQ(find_property("acked_record_not_lost", Simulation::partitions), &property::acked_records_kept);
+    EXPECT_EQ(find_property("K1", Simulation::raft), nullptr);
+    EXPECT_EQ(find_property("", Simulation::raft), nullptr);
+}
+
+TEST(PropertyCatalogueTest, AScenarioCanNameExactlyThePropertiesThatItChecks) {
+    for (const Property* const one : all_properties()) {
+        // The first has a line of its own, and the second needs a `security` line.
+        if (one == &property::history || one == &property::acls_respected) continue;
+        const std::string line = (is_anomaly(one->name) ? "always no " : "always ") + std::string(one->name);
+
+        const auto scenario = parse_scenario("cluster brokers 1\n" + line + "\nend at 1s", "a");
+
+        EXPECT_EQ(scenario.has_value(), one->is_checked_in(Simulation::scenario)) << line;
+    }
+}
+
+TEST(PropertySetTest, HasAllPropertiesUntilOneIsWatched) {
+    PropertySet set;
+    EXPECT_TRUE(set.contains(property::progress));
+
+    set.watch(property::vote_once);
+    set.watch(property::vote_once);
+
+    EXPECT_FALSE(set.contains(property::progress));
+    EXPECT_EQ(set, PropertySet{&property::vote_once});
+}
+
+}  // namespace
+}  // namespace glasslog::sim
