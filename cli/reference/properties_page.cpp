@@ -57,10 +57,14 @@ std::vector<std::string> property_row(const sim::Property& property) {
 std::string properties_page() {
     std::string page = properties_introduction;
     for (const sim::PropertySubject* const subject : sim::property_subjects()) {
-        std::vector<std::vector<std::string>> rows{{"name", "what must hold", "where", "part of", "aliases"}};
+        std::vector<std::vector<std::string>> rows{
+            {"name", "what must hold", "where", "part of", "aliases"}};
         for (const sim::Property* const property : subject->properties)
             rows.push_back(property_row(*property));
-        page += fmt::format("## {}\n\n{}\n\n{}", subject->title, subject->introduction, markdown::table(rows));
+        page += fmt::format("## {}\n\n{}\n\n{}",
+                            subject->title,
+                            subject->introduction,
+                            markdown::table(rows));
     }
     return page;
 }

@@ -57,6 +57,47 @@ void upgrade(kinds::FaultInjected& fault) {
     fault.sort = sort_of_old_fault(fault.name);
 }
 
+// Finds a partition such as "orders-0", an "offset 4", and the argument in "lost(p1)".
+kinds::Affected affected_in_old_text(std::string_view text) {
+    kinds::Affected affected;
+    std::string_view previous;
+    for (std::string_view word : split_list(text, ' ')) {
+        const std::size_t open = word.find('(');
+        if (open != word.npos) word.remove_prefix(open + 1);
+        word = word.substr(0, word.find_first_of("),;:"));
+        const std::size_t dash = word.rfind('-');
+        const bool is_partition =
+            dash != word.npos && dash > 0 && parse_number<std::int32_t>(word.substr(dash + 1));
+        if (is_partition && affected.partition.empty()) affected.partition = word;
+        if (!is_partition && open != word.npos && affected.client.empty()) affected.client = word;
+        if (std::exchange(previous, word) == "offset" && affected.offset == no_offset)
+            affected.offset = Offset(parse_number<std::int64_t>(word).value_or(-1));
+    }
+    return affected;
+}
+
+// A loss reads "2 of 9 acked records of p1 are lost; the first: record 3, acked at orders-0 offset
+// 3".
+void upgrade(kinds::InvariantViolated& violation) {
+    if (!violation.property.empty()) return;
+    violation.property = violation.name;
+    violation.summary = Phrase{"%1: %2", {violation.name, violation.text}}.packed();
+    violation.affected = affected_in_old_text(violation.text);
+    const std::vector<std::string_view> words = split_list(violation.text, ' ');
+    if (violation.name != "acked-records-kept" || words.size() != 18 || words[8] != "lost;") return;
+    const std::int64_t count = parse_number<std::int64_t>(words[0]).value_or(0);
+    violation.affected.client = words[6];
+    violation.affected.lost_count = count;
+    violation.summary =
+        plural("%1 acknowledged record was lost", "%1 acknowledged records were lost", count)
+            .packed();
+}
+
+void upgrade(kinds::Expectation& expectation) {
+    if (expectation.comparison.empty())
+        expectation.affected = affected_in_old_text(expectation.text);
+}
+
 // Reads "expected lost(p1) == 0, but the left side was 7 and the right side 0".
 void upgrade_false_comparison(kinds::Verdict& verdict, std::string_view text) {
     const std::vector<std::string_view> words = split_list(text, ' ');
@@ -67,6 +108,7 @@ void upgrade_false_comparison(kinds::Verdict& verdict, std::string_view text) {
                             comparison,
                             words[9],
                             words[14]);
+    verdict.affected = affected_in_old_text(comparison);
     const bool is_loss = comparison.starts_with("lost(");
     verdict.is_damage =
         comparison.ends_with(" == 0") && (is_loss || comparison.starts_with("duplicated("));
@@ -100,7 +142,10 @@ void upgrade_one_of(std::uint16_t number, void* fields) {
 }  // namespace
 
 void upgrade_old_event(std::uint16_t number, void* fields) {
-    upgrade_one_of<kinds::FaultInjected, kinds::Verdict>(number, fields);
+    upgrade_one_of<kinds::FaultInjected,
+                   kinds::InvariantViolated,
+                   kinds::Expectation,
+                   kinds::Verdict>(number, fields);
 }
 
 }  // namespace glasslog::trace

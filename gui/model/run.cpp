@@ -5,7 +5,6 @@
 #include "core/trace/kinds/zookeeper.hpp"
 #include "gui/model/text/loss.hpp"
 #include "gui/model/text/sentences.hpp"
-#include "gui/model/text/verdict.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 
 #include <algorithm>
@@ -229,11 +228,9 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
         },
         [&](const kinds::InvariantViolated& k) {
             if (!violation_) violation_ = event.id;
-            if (k.name == "acked-records-kept" && k.text.find("are lost") != k.text.npos)
-                loss_ = event.id;
-            mark(MarkKind::fault,
-                 {violation_text(k.name, k.text, Language::english),
-                  violation_text(k.name, k.text, Language::portuguese)});
+            if (k.affected.lost_count > 0) loss_ = event.id;
+            const Phrase summary = Phrase::unpack(k.summary);
+            mark(MarkKind::fault, {summary.text(), Translator(Language::portuguese)(summary)});
         });
 }
 

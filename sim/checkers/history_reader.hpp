@@ -1,6 +1,6 @@
 #pragma once
 
-// HistoryReader: reads the history of a real cluster from text, so that the invariants of the
+// HistoryReader: reads the history of a real cluster from text, so that the properties of the
 // simulator can check it (tests/system, `glasslog sim history`). One entry per line, names without
 // blanks, and the value is the rest of the line:
 //

@@ -3,20 +3,14 @@
 #include <fmt/format.h>
 
 namespace glasslog::sim {
-namespace {
-
-std::string packed_summary(const std::optional<Phrase>& summary) {
-    return summary ? summary->packed() : std::string();
-}
-
-}  // namespace
 
 std::string Violation::text() const {
     return name == property ? evidence.text : property + ": " + evidence.text;
 }
 
 trace::kinds::InvariantViolated Violation::event() const {
-    return {name, text(), property, packed_summary(evidence.summary), evidence.affected};
+    const Phrase summary = evidence.summary.value_or(Phrase{"%1: %2", {name, text()}});
+    return {name, text(), property, summary.packed(), evidence.affected};
 }
 
 std::string Problem::text_with_line() const {
@@ -26,7 +20,7 @@ std::string Problem::text_with_line() const {
 // The line is left out: the trace has the printed scenario, whose lines have other numbers, and
 // must replay from it.
 trace::kinds::Verdict Problem::verdict() const {
-    return {false, text, property, packed_summary(summary), affected, is_damage};
+    return {false, text, property, summary ? summary->packed() : "", affected, is_damage};
 }
 
 }  // namespace glasslog::sim

@@ -17,8 +17,8 @@ Evidence loss_of(const ProducerAudit& audit, std::int64_t acked_count) {
                             loss.affected.client,
                             loss.text);
     loss.affected.lost_count = audit.lost;
-    loss.summary = audit.lost == 1 ? phrase("1 acknowledged record was lost")
-                                   : phrase("%1 acknowledged records were lost", audit.lost);
+    loss.summary =
+        plural("%1 acknowledged record was lost", "%1 acknowledged records were lost", audit.lost);
     return loss;
 }
 

@@ -1,11 +1,13 @@
 #include "sim/search/story.hpp"
 
 #include "core/protocol/api.hpp"
+#include "core/timeline/query/event_index.hpp"
 #include "core/timeline/query/explanation.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/zookeeper/wire/types.hpp"
 #include "sim/search/happens_before.hpp"
+#include "sim/specification/catalogue.hpp"
 #include "sim/world/fault_kind.hpp"
 
 #include <fmt/format.h>
@@ -69,14 +71,21 @@ void keep_last(std::vector<Incident>& incidents, Sort sort, std::size_t count) {
                   [&](const Incident& one) { return one.sort == sort && left-- > count; });
 }
 
+bool concerns_aborts(const trace::AnyKind& symptom) {
+    const auto* const violation = symptom.as<trace::kinds::InvariantViolated>();
+    if (violation == nullptr) return false;
+    const Property* const found = find_property(violation->property, Simulation::scenario);
+    return found == &property::no_aborted_read || found == &property::all_or_nothing ||
+           found == &property::g1a;
+}
+
 // What applications have done with the records of the symptom: who has processed its offset, and
 // which transactions were aborted while others read.
 std::vector<Incident> client_incidents(const trace::Timeline& timeline, const Incident& symptom) {
     namespace kinds = trace::kinds;
-    const auto mentions = [&](const std::string& words) {
-        return symptom.sentence.find(words) != std::string::npos;
-    };
-    const bool is_of_aborts = mentions("aborted");
+    const trace::AnyKind kind = trace::decode(event_of(timeline, symptom.id));
+    const kinds::Affected affected = trace::affected_by(kind);
+    const bool is_of_aborts = concerns_aborts(kind);
     const trace::Snapshot names = timeline.after(timeline.find(symptom.id).value());
     std::vector<Incident> found;
     std::set<std::string> seen;
@@ -86,10 +95,8 @@ std::vector<Incident> client_incidents(const trace::Timeline& timeline, const In
             found.push_back({event.time, event.id, names.node_name(event.node) + " " + what, sort});
         };
         const auto processed = trace::decode<kinds::RecordProcessed>(event);
-        if (processed && mentions(fmt::format("{}-{} offset {} ",
-                                              processed->topic,
-                                              processed->partition,
-                                              processed->offset)))
+        if (processed && processed->offset == affected.offset &&
+            trace::partition_of(event)->text() == affected.partition)
             add(fmt::format("processed offset {}", processed->offset), Sort::acknowledgement);
         const auto marker =
             is_of_aborts ? trace::decode<kinds::MarkerAppended>(event) : std::nullopt;
@@ -102,7 +109,7 @@ std::vector<Incident> client_incidents(const trace::Timeline& timeline, const In
             if (seen.insert(what).second) add(what, Sort::change);
         }
         const auto read = is_of_aborts ? trace::decode<kinds::RecordConsumed>(event) : std::nullopt;
-        if (read && mentions(names.node_name(event.node)))
+        if (read && names.node_name(event.node) == affected.client)
             add(fmt::format("received {}-{} up to offset {}",
                             read->topic,
                             read->partition,

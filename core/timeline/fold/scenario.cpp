@@ -34,7 +34,8 @@ void fault_injected(const Step& step, const kinds::FaultInjected& k) {
 
 void invariant_violated(const Step& step, const kinds::InvariantViolated& k) {
     if (step.snapshot.scenario->violations.size() >= violations_max) return;
-    step.snapshot.scenario.edit().violations.push_back(k.name + ": " + k.text);
+    step.snapshot.scenario.edit().violations.push_back(
+        {Phrase::unpack(k.summary), k.affected.lost_count > 0});
 }
 
 void expectation(const Step& step, const kinds::Expectation& k) {

@@ -21,6 +21,14 @@ std::optional<PartitionName> partition_of(const Event& event) {
     return PartitionName{*topic, *partition};
 }
 
+kinds::Affected affected_by(const AnyKind& kind) {
+    if (const auto* const violation = kind.as<kinds::InvariantViolated>())
+        return violation->affected;
+    if (const auto* const expectation = kind.as<kinds::Expectation>()) return expectation->affected;
+    const auto* const verdict = kind.as<kinds::Verdict>();
+    return verdict == nullptr ? kinds::Affected{} : verdict->affected;
+}
+
 void EventIndex::update(const Timeline& timeline) {
     for (; seen_ < timeline.events().size(); ++seen_) {
         const Event& event = timeline.events()[seen_];

@@ -3,6 +3,7 @@
 // Finds events by node, partition, kind and cause.
 
 #include "core/timeline/snapshot/timeline.hpp"
+#include "core/trace/kinds.hpp"
 
 #include <map>
 #include <string>
@@ -36,5 +37,8 @@ private:
 
 // The partition that an event is about, if any.
 std::optional<PartitionName> partition_of(const Event& event);
+
+// What a violation, an expectation or a verdict is about; empty for other events.
+kinds::Affected affected_by(const AnyKind& kind);
 
 }  // namespace glasslog::trace

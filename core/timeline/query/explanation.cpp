@@ -10,7 +10,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <set>
@@ -47,41 +46,18 @@ struct Subject {
     }
 };
 
-std::set<std::string> words_in(std::string_view text) {
-    std::set<std::string> words;
-    while (!text.empty()) {
-        const std::size_t end = std::min(text.find_first_of(" ,;:()/"), text.size());
-        words.emplace(text.substr(0, end));
-        text.remove_prefix(std::min(end + 1, text.size()));
-    }
-    return words;
-}
-
-std::optional<Offset> offset_in(std::string_view text) {
-    constexpr std::string_view label = "offset ";
-    const std::size_t at = text.find(label);
-    if (at == std::string_view::npos) return std::nullopt;
-    std::int64_t number = 0;
-    const auto read =
-        std::from_chars(text.data() + at + label.size(), text.data() + text.size(), number);
-    if (read.ec != std::errc{}) return std::nullopt;
-    return Offset(number);
-}
-
-// Checks name partitions, groups and clients only in their text: "lost(p1) > 0".
-Subject subject_in(const std::string& text, const Snapshot& last) {
-    const std::set<std::string> words = words_in(text);
+// names: of partitions, groups and clients. A client stands for the partitions that it uses.
+Subject subject_named(const std::set<std::string>& names, const Snapshot& last) {
     Subject subject;
-    subject.offset = offset_in(text);
     for (const auto& [key, log] : *last.replicas) {
-        if (words.contains(key.name.text())) subject.partitions.insert(key.name);
+        if (names.contains(key.name.text())) subject.partitions.insert(key.name);
     }
     for (const auto& [id, group] : *last.groups) {
-        if (words.contains(id)) subject.groups.insert(id);
+        if (names.contains(id)) subject.groups.insert(id);
     }
     if (!subject.is_cluster()) return subject;
     for (const auto& [key, used] : *last.clients) {
-        if (words.contains(last.node_name(key.node))) subject.partitions.insert(key.name);
+        if (names.contains(last.node_name(key.node))) subject.partitions.insert(key.name);
     }
     return subject;
 }
@@ -89,13 +65,16 @@ Subject subject_in(const std::string& text, const Snapshot& last) {
 // Of the last event.
 Subject subject_of(std::span<const Event> events, const Snapshot& last) {
     AnyKind kind = decode(events.back());
-    Subject subject;
+    const kinds::Affected affected = affected_by(kind);
+    std::set<std::string> names{affected.partition, affected.group, affected.client};
     if (const auto* fault = kind.as<kinds::FaultInjected>()) {
-        subject = subject_in(fault->targets.text(), last);
-    } else if (const auto* text = kind.field<std::string>("text")) {
-        subject = subject_in(*text, last);
+        for (const std::string& target : fault->targets.items())
+            names.insert(target);
     }
-    if (const auto* group = kind.field<std::string>("group")) subject.groups.insert(*group);
+    Subject subject = subject_named(names, last);
+    if (affected.offset != no_offset) subject.offset = affected.offset;
+    const auto* const group = kind.field<std::string>("group");
+    if (group != nullptr && !group->empty()) subject.groups.insert(*group);
     if (const auto partition = partition_of(events.back())) subject.partitions.insert(*partition);
     subject.nodes.insert(events.back().node);
     if (kind.is<kinds::RecoveryCut>()) return subject;  // depends only on the node's own disk
@@ -196,9 +175,9 @@ void Chronicle::see_node(const AnyKind& kind) {
 
 void Chronicle::see_disk(const kinds::DiskCrashed& file) {
     if (!file.path.ends_with(".log") || file.kept_bytes >= file.written_bytes) return;
-    const std::set<std::string> words = words_in(file.path);
+
     for (const PartitionName& partition : subject_.partitions) {
-        if (!words.contains(partition.text())) continue;
+        if (("/" + file.path).find("/" + partition.text() + "/") == std::string::npos) continue;
         note(fmt::format("had not synced {} bytes of {}; its disk kept {} of them",
                          file.written_bytes,
                          partition.text(),
@@ -348,7 +327,7 @@ Incident as_recorded(const Event& event, const Snapshot& names) {
                                        fields_text(event.kind.value(), event.payload));
     decode(event).match(
         [&](const kinds::InvariantViolated& k) {
-            sentence = fmt::format("The invariant {} was violated: {}", k.name, k.text);
+            sentence = fmt::format("The property {} was violated: {}", k.name, k.text);
         },
         [&](const kinds::Expectation& k) {
             sentence =

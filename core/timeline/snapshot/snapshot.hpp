@@ -181,6 +181,14 @@ struct ClientPicture {
     friend bool operator==(const ClientPicture&, const ClientPicture&) = default;
 };
 
+// A property that does not hold.
+struct ViolationPicture {
+    Phrase summary;
+    bool is_loss = false;  // acknowledged records were lost
+
+    friend bool operator==(const ViolationPicture&, const ViolationPicture&) = default;
+};
+
 // The newest narration and fault, the result so far, and every violation (at most 100).
 struct ScenarioPicture {
     std::string en;
@@ -191,7 +199,7 @@ struct ScenarioPicture {
     EventId fault_event;
     Instant fault_at;
     std::vector<std::string> store_faults;  // that last now: "slow-store by 500ms"
-    std::vector<std::string> violations;    // "name: text"
+    std::vector<ViolationPicture> violations;
     std::int32_t expectations_met = 0;
     std::int32_t expectations_failed = 0;
     std::optional<bool> is_held;  // the verdict

@@ -95,7 +95,7 @@ struct Affected {
 
     static void walk(auto& self, auto& w) {
         w.field("partition", self.partition, protocol::tagged(2));
-        w.field("offset", self.offset, protocol::tagged(3));
+        w.field("offset", self.offset, protocol::tagged(3, no_offset.value()));
         w.field("group", self.group, protocol::tagged(4));
         w.field("client", self.client, protocol::tagged(5));
         w.field("lost_count", self.lost_count, protocol::tagged(6));
@@ -104,7 +104,6 @@ struct Affected {
     friend bool operator==(const Affected&, const Affected&) = default;
 };
 
-// Older traces have only `name` and `text`, so read it with violation_in().
 struct InvariantViolated {
     static constexpr KindFacts kind{142, "invariant_violated", Level::state};
     static constexpr auto about =
@@ -115,7 +114,7 @@ struct InvariantViolated {
     std::string name;           // as the scenario names it: "replication-sound"
     std::string text;           // all details, in English
     std::string property = {};  // the one that does not hold: "replicas-equal"
-    std::string summary = {};   // a packed Phrase; may be empty
+    std::string summary = {};   // a packed Phrase
     Affected affected = {};
 
     Sentence sentence() const { return tr_later("✕ {name}: {text}"); }

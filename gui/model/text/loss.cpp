@@ -1,6 +1,5 @@
 #include "gui/model/text/loss.hpp"
 
-#include "core/base/text/parse.hpp"
 #include "core/timeline/query/event_index.hpp"
 #include "gui/model/objects.hpp"
 
@@ -18,17 +17,6 @@ struct LostRecord {
     trace::PartitionName partition;
     Offset offset;
 };
-
-// From "… records of p1 are lost; the first: record 3, acked at orders-0 offset 3".
-std::optional<LostRecord> lost_record_in(const std::string& violation) {
-    const std::vector<std::string> words = split(violation, ' ');
-    constexpr std::size_t word_count = 18;
-    if (words.size() != word_count) return std::nullopt;
-    const auto partition = partition_in("log:" + words[15]);
-    const auto offset = parse_number<std::int64_t>(words[17]);
-    if (!partition || !offset) return std::nullopt;
-    return LostRecord{words[6], *partition, Offset(*offset)};
-}
 
 enum class Removal : std::uint8_t {
     unknown,
@@ -255,9 +243,10 @@ Bilingual explain_loss(const Run& run) {
     const auto position = run.loss() ? run.timeline().find(*run.loss()) : std::nullopt;
     if (!position) return {};
     const auto violation = trace::decode<kinds::InvariantViolated>(run.events()[*position]);
-    const std::optional<LostRecord> record = lost_record_in(violation->text);
-    if (!record) return {};
-    RecordHistory history(*record, run.all());
+    const kinds::Affected& lost = violation->affected;
+    const auto partition = partition_in("log:" + lost.partition);
+    if (!partition) return {};
+    RecordHistory history({lost.client, *partition, lost.offset}, run.all());
     for (const trace::Event& event : run.events() | std::views::take(*position))
         history.see(event);
     return history.explain();

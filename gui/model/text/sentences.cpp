@@ -7,7 +7,6 @@
 #include "core/zookeeper/wire/types.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/partitions.hpp"
-#include "gui/model/text/verdict.hpp"
 #include "gui/model/transactions.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/model/zookeeper/znode_texts.hpp"
@@ -171,7 +170,7 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
     if (kind.empty())
         return trace::kind_name(number) + " " + trace::fields_text(number, event.payload);
     if (const auto* const violated = kind.as<kinds::InvariantViolated>())
-        return "✕ " + violation_text(violated->name, violated->text, tr);
+        return "✕ " + tr(Phrase::unpack(violated->summary));
     const std::string pattern = is_zookeeper_server(names, event.node)
                                     ? pattern_at_zookeeper(kind, tr)
                                     : translated_pattern(kind.sentence(), tr);

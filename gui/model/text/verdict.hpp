@@ -6,10 +6,6 @@
 
 namespace glasslog::gui {
 
-// "26 acknowledged records were lost" for a violation of acked-records-kept, and a sentence for
-// the other violations that occur in lessons; else "name: text".
-std::string violation_text(const std::string& name, const std::string& text, Translator tr);
-
 // Empty while there is neither a verdict nor a violation. "as expected: 26 acknowledged records
 // were lost" if the scenario expects the violation.
 std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr = {});

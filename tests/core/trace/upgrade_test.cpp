@@ -30,6 +30,26 @@ TEST(UpgradeTest, TheTextOfACurrentFaultIsNotRead) {
     EXPECT_TRUE(fault.sort.empty());
 }
 
+TEST(UpgradeTest, AnOldLossGetsItsRecordAndASummary) {
+    const auto loss = read_back(kinds::InvariantViolated{
+        "acked-records-kept",
+        "2 of 9 acked records of p1 are lost; the first: record 3, acked at orders-0 offset 5"});
+
+    EXPECT_EQ(loss.affected, (kinds::Affected{"orders-0", Offset(5), "", "p1", 2}));
+    EXPECT_EQ(Phrase::unpack(loss.summary).text(), "2 acknowledged records were lost");
+}
+
+TEST(UpgradeTest, ACurrentViolationKeepsItsFactsWhateverItsText) {
+    for (const Offset offset : {no_offset, Offset(0)}) {
+        const kinds::Affected facts{"orders-1", offset};
+
+        const auto read =
+            read_back(kinds::InvariantViolated{"a", "other-2 offset 7", "a", "b", facts});
+
+        EXPECT_EQ(read.affected, facts);
+    }
+}
+
 TEST(UpgradeTest, AnOldVerdictAboutAConditionGetsASummary) {
     const auto loss = read_back(kinds::Verdict{
         false,

@@ -97,8 +97,7 @@ TEST(MetricsTest, CountsTheRecordsOfAllClients) {
 
 TEST(VerdictTest, AnExpectedLossIsNamed) {
     trace::ScenarioPicture scenario;
-    scenario.violations = {
-        "acked-records-kept: 25 of 90 acked records of p1 are lost; the first: 7"};
+    scenario.violations = {{phrase("%1 acknowledged records were lost", 25), true}};
     EXPECT_EQ(verdict_text(scenario), "✕ failed: 25 acknowledged records were lost");
 
     scenario.is_held = true;

@@ -261,7 +261,7 @@ TEST_F(WindowTest, ABranchThatLosesRecordsIsShownBesideOneThatDoesNot) {
 
     press("C");
 
-    EXPECT_THAT(words("comparison"), ::testing::StartsWith("original\n✓ no promise was broken"));
+    EXPECT_THAT(words("comparison"), ::testing::StartsWith("original\n✓ no property was violated"));
     EXPECT_THAT(words("comparison"), HasSubstr("acknowledged records were lost"));
     EXPECT_THAT(words("comparison"), HasSubstr("First difference: 3.001 s  fault: clog"));
     EXPECT_THAT(words("timeline"), HasSubstr("acknowledged records were lost"));

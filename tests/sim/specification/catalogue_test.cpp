@@ -1,6 +1,6 @@
 #include "sim/specification/catalogue.hpp"
 
-#include "sim/language/parser/scenario_parser.hpp"
+#include "sim/checkers/parse.hpp"
 
 #include <gtest/gtest.h>
 
@@ -31,9 +31,11 @@ TEST(PropertyCatalogueTest, EachPropertyHasItsOwnNameAndItsSentences) {
 
 TEST(PropertyCatalogueTest, FindsTheNamesOfOlderScripts) {
     EXPECT_EQ(find_property("r4", Simulation::raft), &property::leader_completeness);
-    EXPECT_EQ(find_property("leader_completeness", Simulation::raft), &property::leader_completeness);
+    EXPECT_EQ(find_property("leader_completeness", Simulation::raft),
+              &property::leader_completeness);
     EXPECT_EQ(find_property("K1", Simulation::partitions), &property::acked_records_kept);
-    EXPECT_EQ(find_property("acked_record_not_lost", Simulation::partitions), &property::acked_records_kept);
+    EXPECT_EQ(find_property("acked_record_not_lost", Simulation::partitions),
+              &property::acked_records_kept);
     EXPECT_EQ(find_property("K1", Simulation::raft), nullptr);
     EXPECT_EQ(find_property("", Simulation::raft), nullptr);
 }
@@ -42,7 +44,8 @@ TEST(PropertyCatalogueTest, AScenarioCanNameExactlyThePropertiesThatItChecks) {
     for (const Property* const one : all_properties()) {
         // The first has a line of its own, and the second needs a `security` line.
         if (one == &property::history || one == &property::acls_respected) continue;
-        const std::string line = (is_anomaly(one->name) ? "always no " : "always ") + std::string(one->name);
+        const std::string line =
+            (is_anomaly(one->name) ? "always no " : "always ") + std::string(one->name);
 
         const auto scenario = parse_scenario("cluster brokers 1\n" + line + "\nend at 1s", "a");
 

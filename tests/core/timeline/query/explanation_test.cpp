@@ -35,12 +35,15 @@ TEST(ExplanationTest, OmitsFaultsOfOtherNodesAndThoseAfterTheLoss) {
     s.add(4, second, kinds::LeaderChanged{"orders", p, second, LeaderEpoch(1)});
     s.add(5, broker, kinds::LogTruncated{"orders", p, Offset(0)});
     s.add(6, second, kinds::NodeCrashed{"process"});
-    const EventId found = s.add(7, no_node, kinds::InvariantViolated{"kept", "orders-0 offset 4"});
+    const EventId found =
+        s.add(7,
+              no_node,
+              kinds::InvariantViolated{"kept", "gone", "kept", "gone", {"orders-0", Offset(4)}});
 
     EXPECT_EQ(
         explanation_text(timeline_of(s.events()), found),
         "event:\n"
-        "   0.007 s  The invariant kept was violated: orders-0 offset 4 (#11).\n"
+        "   0.007 s  The property kept was violated: gone (#11).\n"
         "probably caused by:\n"
         "   0.001 s  The fault 'cut b1 | others' was injected (#4).\n"
         "   0.004 s  b2 became the leader of orders-0, with the records below offset 0 (#8).\n"
