@@ -38,8 +38,7 @@ std::string group_advice(protocol::WireError code) {
 
 std::string transaction_advice(const client::ClientError& error) {
     using protocol::WireError;
-    if (error.code == WireError::coordinator_not_available &&
-        error.detail.starts_with("transaction"))
+    if (error.code == WireError::coordinator_not_available && error.is_of_transaction)
         return "start the missing brokers; see: glasslog topic describe __transaction_state";
     static const std::map<WireError, std::string_view> hints{
         {WireError::transactional_id_not_found, "see all ids with: glasslog txn list"},
@@ -57,20 +56,17 @@ std::string transaction_advice(const client::ClientError& error) {
 
 std::string connection_advice(const client::ClientError& error, const ClientFlags& flags) {
     const auto config = cluster_config(flags);
-    if (config && !config->dialing.tls && error.detail.find("TLS") != std::string::npos)
+    if (config && !config->dialing.tls && error.symptom == rpc::Symptom::tls)
         return "use --command-config FILE, with security.protocol=SSL or SASL_SSL; see "
                "docs/how-to/secure.md";
-    if (error.detail.find("TLS") != std::string::npos)
+    if (error.symptom == rpc::Symptom::tls)
         return "compare the settings of --command-config with those of the listener; see "
                "docs/how-to/secure.md";
-    const auto has_failed = [&error](const runtime::Endpoint& endpoint) {
-        return error.detail.find(endpoint.text()) != std::string::npos;
-    };
     const bool is_secure = config && config->dialing.tls && config->dialing.credentials;
-    if (!is_secure && error.detail.ends_with("closed the connection"))
+    if (!is_secure && error.symptom == rpc::Symptom::closed_by_peer)
         return "the broker may have stopped; or its listener needs TLS or SASL: see "
                "docs/how-to/secure.md";
-    if (!config || std::ranges::none_of(config->bootstrap, has_failed))
+    if (!config || std::ranges::count(config->bootstrap, error.peer) == 0)
         return "restart that node if it is down, or correct its advertised.listeners";
     if (config->bootstrap.size() > 1)
         return "restart the brokers that are down, or correct the addresses in --bootstrap-server";
@@ -116,6 +112,7 @@ std::string advice(const std::string& command,
         return "the controllers have no leader: is a majority of them running? see: glasslog "
                "quorum describe";
     }
+    // Kafka's protocol has no code for this case, only the wording that its brokers use too.
     if (error.code == WireError::group_id_not_found &&
         error.detail.find("is not a share group") != std::string::npos)
         return "a group of another kind has this name; choose another name, or delete it with: "

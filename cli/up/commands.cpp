@@ -138,7 +138,7 @@ bool has_taken_effect(UpCommand command, const ProcessRecord& process) {
 // "exited with 1; last log line: …", "was killed by signal 9".
 std::string how_it_ended(const NodeRecord& node) {
     if (node.ending.empty()) return "has ended";
-    return (node.ending.starts_with("killed") ? "was " : "") + node.ending;
+    return (node.was_killed ? "was " : "") + node.ending;
 }
 
 ExitCode send_signal(const UpOrder& order, const NodeRecord& node) {

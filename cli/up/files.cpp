@@ -260,6 +260,7 @@ std::string record_text(const UpRecord& record) {
         one["starts"] = node.starts;
         one["state"] = node.state;
         one["ending"] = node.ending;
+        if (node.was_killed) one["was_killed"] = true;
         json["nodes"].push_back(std::move(one));
     }
     return to_text(json) + "\n";
@@ -281,7 +282,8 @@ std::optional<UpRecord> parse_record(std::string_view text) {
                                 .process = *process,
                                 .starts = one["starts"].get<std::int32_t>(),
                                 .state = one["state"].get<std::string>(),
-                                .ending = one["ending"].get<std::string>()});
+                                .ending = one["ending"].get<std::string>(),
+                                .was_killed = one.contains("was_killed")});
     }
     return record;
 }

@@ -63,6 +63,7 @@ struct NodeRecord {
     std::int32_t starts = 0;  // number of starts by this `glasslog up`
     std::string state;        // a name of NodeState
     std::string ending;
+    bool was_killed = false;  // a signal has ended its last process
 
     friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

@@ -103,7 +103,8 @@ NodeRecord UpMembers::record(std::size_t node) const {
             .process = {.pid = pid, .start = member.has_process ? member.start : 0},
             .starts = member.starts,
             .state = {},
-            .ending = member.ending};
+            .ending = member.ending,
+            .was_killed = member.exit.signal != 0};
 }
 
 }  // namespace glasslog::cli

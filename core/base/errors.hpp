@@ -32,6 +32,7 @@ struct IoError {
     std::string subject;
     int errno_value = 0;
     std::string detail;
+    bool is_of_tls = false;  // TLS has failed, and not the connection below it
 
     std::string text() const;
 };

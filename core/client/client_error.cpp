@@ -50,7 +50,9 @@ ClientError from_rpc(const rpc::RpcError& error) {
         case RpcFailure::lost:
             return {.cause = Cause::unreachable,
                     .code = protocol::WireError::network_exception,
-                    .detail = error.detail};
+                    .detail = error.detail,
+                    .symptom = error.symptom,
+                    .peer = error.peer};
         case RpcFailure::timed_out:
             return {.cause = Cause::timed_out,
                     .code = protocol::WireError::request_timed_out,

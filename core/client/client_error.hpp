@@ -27,6 +27,11 @@ struct ClientError {
     protocol::WireError code = protocol::WireError::none;
     std::string detail;
 
+    // These let a program give advice without reading `detail`.
+    rpc::Symptom symptom = rpc::Symptom::none;  // set with Cause::unreachable
+    runtime::Endpoint peer = {};                // set with Cause::unreachable
+    bool is_of_transaction = false;             // it concerns a transaction's coordinator
+
     // "NOT_LEADER_OR_FOLLOWER: orders-0: …"
     std::string text() const;
 };

@@ -34,10 +34,19 @@ enum class RpcFailure : std::uint8_t {
 
 const char* name(RpcFailure failure);
 
+// What is known about why a connection has ended, so that a program can advise its user.
+enum class Symptom : std::uint8_t {
+    none,
+    tls,             // TLS has failed, or the listener needs it
+    closed_by_peer,  // the peer has closed the connection without a reason
+};
+
 struct RpcError {
     RpcFailure failure = RpcFailure::lost;
     std::string detail;
     bool is_unsent = false;  // timed_out before the request was sent
+    Symptom symptom = Symptom::none;
+    runtime::Endpoint peer = {};  // set if a connection has failed
 
     std::string text() const;
 };

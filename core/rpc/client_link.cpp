@@ -23,6 +23,12 @@ bool is_version_refused(const Bytes& body) {
                static_cast<std::int16_t>(protocol::WireError::unsupported_version);
 }
 
+RpcError connection_error(RpcFailure failure, const IoError& error) {
+    return {.failure = failure,
+            .detail = error.text(),
+            .symptom = error.is_of_tls ? Symptom::tls : Symptom::none};
+}
+
 }  // namespace
 
 void Client::Link::enqueue(Call call) {
@@ -101,7 +107,7 @@ void Client::Link::connect() {
 
 void Client::Link::connected(Expected<std::unique_ptr<runtime::Connection>, IoError> connection) {
     if (!connection) {
-        return lose(RpcError{RpcFailure::unreachable, connection.error().text()});
+        return lose(connection_error(RpcFailure::unreachable, connection.error()));
     }
     connection_ = std::move(connection).value();
     frames_ = new_frames();
@@ -276,7 +282,7 @@ void Client::Link::write(const protocol::RequestHeader& header, Payload body, In
                        tag_of(header, Direction::request),
                        connection_gate_.wrap([this](const Expected<void, IoError>& result) {
                            if (!result) {
-                               lose(RpcError{RpcFailure::lost, result.error().text()});
+                               lose(connection_error(RpcFailure::lost, result.error()));
                            }
                        }));
 }
@@ -285,7 +291,7 @@ void Client::Link::write(const protocol::RequestHeader& header, Payload body, In
 void Client::Link::write_one_way(const protocol::RequestHeader& header, Payload body, Call call) {
     unwritten_.push_back(InFlight{header, call.deadline, std::move(call.finish)});
     auto written = [this](const Expected<void, IoError>& result) {
-        if (!result) return lose(RpcError{RpcFailure::lost, result.error().text()});
+        if (!result) return lose(connection_error(RpcFailure::lost, result.error()));
         InFlight sent = std::move(unwritten_.front());
         unwritten_.pop_front();
         sent.finish(Reply{Bytes{}, sent.header.request_api_version, AnswerKind::none});
@@ -304,10 +310,11 @@ void Client::Link::read_on() {
 }
 
 void Client::Link::received(Expected<Bytes, IoError> chunk) {
-    if (!chunk) return lose(RpcError{RpcFailure::lost, chunk.error().text()});
+    if (!chunk) return lose(connection_error(RpcFailure::lost, chunk.error()));
     if (chunk->empty()) {
-        return lose(
-            RpcError{RpcFailure::lost, fmt::format("{} closed the connection", peer_.text())});
+        return lose(RpcError{.failure = RpcFailure::lost,
+                             .detail = fmt::format("{} closed the connection", peer_.text()),
+                             .symptom = Symptom::closed_by_peer});
     }
     frames_.append(std::move(chunk).value());
     const runtime::Connection* const from = connection_.get();
@@ -317,8 +324,10 @@ void Client::Link::received(Expected<Bytes, IoError> chunk) {
         if (const auto* bad = std::get_if<BadFrameLength>(&next)) {
             constexpr std::int32_t tls_alert = 0x1503;  // its type, and the major version
             if (bad->announced_bytes >> 16 == tls_alert) {
-                return lose(RpcError{RpcFailure::unreachable,
-                                     fmt::format("the listener at {} needs TLS", peer_.text())});
+                return lose(
+                    RpcError{.failure = RpcFailure::unreachable,
+                             .detail = fmt::format("the listener at {} needs TLS", peer_.text()),
+                             .symptom = Symptom::tls});
             }
             return lose(RpcError{
                 RpcFailure::garbage,
@@ -358,7 +367,8 @@ void Client::Link::drop(const RpcError& error) {
 }
 
 // Closes the connection and fails all queued and unanswered requests.
-void Client::Link::lose(const RpcError& error) {
+void Client::Link::lose(RpcError error) {
+    error.peer = peer_;
     connection_gate_.close();
     connection_.reset();
     connect_timer_.cancel();

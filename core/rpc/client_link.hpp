@@ -77,7 +77,7 @@ private:
     void take_answer(const Bytes& frame);
 
     void fail_later(Call call, RpcError error);
-    void lose(const RpcError& error);
+    void lose(RpcError error);
     Duration next_backoff();
     void arm();
     void expire();

@@ -33,11 +33,16 @@ Expected<void, ClientError> CoordinatorLink::check(protocol::WireError code,
         code == protocol::WireError::coordinator_not_available) {
         discard_coordinator();
     }
-    return Unexpected{refused(code, message.value_or(subject()))};
+    return Unexpected{marked(refused(code, message.value_or(subject())))};
 }
 
 std::string CoordinatorLink::subject() const {
     return (type_ == CoordinatorType::group ? "group " : "transactional id ") + key_;
+}
+
+ClientError CoordinatorLink::marked(ClientError error) const {
+    error.is_of_transaction = type_ != CoordinatorType::group;
+    return error;
 }
 
 void CoordinatorLink::cancel_requests() {
@@ -95,7 +100,7 @@ void CoordinatorLink::find_coordinator() {
 void CoordinatorLink::finish_search(const Expected<CoordinatorAddress, ClientError>& found) {
     if (found) coordinator_ = *found;
     for (ClientDone<rpc::Client*>& done : std::exchange(waiting_, {}))
-        found ? connect(std::move(done)) : done(Unexpected{found.error()});
+        found ? connect(std::move(done)) : done(Unexpected{marked(found.error())});
 }
 
 }  // namespace glasslog::client

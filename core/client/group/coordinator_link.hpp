@@ -105,6 +105,7 @@ public:
 private:
     void connect(ClientDone<rpc::Client*> done);
     void find_coordinator();
+    ClientError marked(ClientError error) const;
     void finish_search(const Expected<CoordinatorAddress, ClientError>& found);
     void disconnect();
     void discard_coordinator();

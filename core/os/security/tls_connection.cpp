@@ -40,6 +40,10 @@ std::string failure_of(const SSL* ssl) {
     return fmt::format("{}: {}", reason, X509_verify_cert_error_string(verdict));
 }
 
+IoError tls_error(IoCode code, const runtime::Endpoint& peer, std::string detail) {
+    return {.code = code, .subject = peer.text(), .detail = std::move(detail), .is_of_tls = true};
+}
+
 }  // namespace
 
 Expected<void, std::string> try_handshake(const TlsContext& client,
@@ -85,7 +89,7 @@ TlsConnection::TlsConnection(const runtime::Runtime& runtime,
         SSL_set_verify(ssl_.get(), verify_mode(context.client_auth()), nullptr);
     }
     handshake_timer_ = executor_.at(runtime.clock.now() + context.handshake_timeout(), [this] {
-        fail(IoError{IoCode::timed_out, peer().text(), 0, "TLS handshake timed out"});
+        fail(tls_error(IoCode::timed_out, peer(), "TLS handshake timed out"));
         advance();
     });
     executor_.post(gate_.wrap([this] { advance(); }));
@@ -196,7 +200,7 @@ void TlsConnection::receive() {
         } else if (is_established_) {
             BIO_set_mem_eof_return(input, 0);
         } else {
-            fail(IoError{IoCode::reset, peer().text(), 0, "closed during the TLS handshake"});
+            fail(tls_error(IoCode::reset, peer(), "closed during the TLS handshake"));
         }
         advance();
     });
@@ -221,7 +225,7 @@ void TlsConnection::send_own_output() {
         own_bytes_ -= size;
     });
     if (own_bytes_ > own_bytes_max)
-        fail(IoError{IoCode::full, peer().text(), 0, "the peer does not read TLS alerts"});
+        fail(tls_error(IoCode::full, peer(), "the peer does not read TLS alerts"));
 }
 
 void TlsConnection::shut_down() {
@@ -240,7 +244,7 @@ void TlsConnection::fail_in_tls(std::string_view what) {
     if (SSL_is_server(ssl_.get()) == 1 && BIO_number_written(output) == 0)
         BIO_write(output, internal_error.data(), internal_error.size());
     send_own_output();
-    fail(IoError{IoCode::failed, peer().text(), 0, fmt::format("{}: {}", what, reason)});
+    fail(tls_error(IoCode::failed, peer(), fmt::format("{}: {}", what, reason)));
 }
 
 void TlsConnection::fail(IoError error) {
