@@ -22,18 +22,18 @@ struct LessonsFlags {
 
 std::string lesson_json(const Lesson& lesson) {
     const sim::Scenario& scenario = lesson.scenario;
-    return fmt::format(R"({{"name":{},"path":{},"twin":{},"session":{},"title":{},"title_pt":{},)"
-                       R"("about":{},"about_pt":{},"level":{},"minutes":{}}})",
-                       json_string(lesson.name),
-                       json_string(lesson.path),
-                       json_string(lesson.twin),
-                       scenario.course.session,
-                       json_string(scenario.title),
-                       json_string(scenario.title_pt),
-                       json_string(scenario.about),
-                       json_string(scenario.about_pt),
-                       json_string(scenario.level),
-                       scenario.minutes);
+    return JsonObject()
+        .text("name", lesson.name)
+        .text("path", lesson.path)
+        .text("twin", lesson.twin)
+        .value("session", scenario.course.session)
+        .text("title", scenario.title)
+        .text("title_pt", scenario.title_pt)
+        .text("about", scenario.about)
+        .text("about_pt", scenario.about_pt)
+        .text("level", scenario.level)
+        .value("minutes", scenario.minutes)
+        .done();
 }
 
 std::string lesson_line(const Lesson& lesson, const std::string& language) {

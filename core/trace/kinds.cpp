@@ -197,16 +197,26 @@ void* AnyKind::find_field(std::string_view name, const protocol::Type& type) {
     return is_it ? protocol::at(fields_.get(), field->at) : nullptr;
 }
 
-Bytes encode_fields(const KindType& type, const void* fields) {
+Bytes encode_structure(const protocol::FieldTable& table, const void* fields) {
     protocol::Writer writer(only_version, is_flexible);
-    writer.structure(type.table(), fields);
+    writer.structure(table, fields);
     return writer.finish().flatten();
 }
 
-bool decode_fields(const KindType& type, const Bytes& bytes, void* fields) {
+bool decode_structure(const protocol::FieldTable& table, const Bytes& bytes, void* fields) {
     protocol::Reader reader(bytes, only_version, is_flexible);
-    reader.structure(type.table(), fields);
-    if (!reader.ok() || !has_plausible_offsets(type.table(), fields)) return false;
+    reader.structure(table, fields);
+    return reader.ok();
+}
+
+Bytes encode_fields(const KindType& type, const void* fields) {
+    return encode_structure(type.table(), fields);
+}
+
+bool decode_fields(const KindType& type, const Bytes& bytes, void* fields) {
+    const protocol::FieldTable& table = type.table();
+    if (!decode_structure(table, bytes, fields) || !has_plausible_offsets(table, fields))
+        return false;
     upgrade_old_event(type.facts.number, fields);
     return true;
 }
@@ -252,14 +262,10 @@ std::vector<Field> fields_of(std::uint16_t number, const Bytes& bytes) {
 }
 
 std::string fields_json(std::uint16_t number, const Bytes& bytes) {
-    std::string out;
-    for (const Field& field : fields_of(number, bytes)) {
-        out += fmt::format("{}\"{}\":{}",
-                           out.empty() ? "" : ",",
-                           field.name,
-                           field.is_text ? json_string(field.value) : field.value);
-    }
-    return "{" + out + "}";
+    JsonObject object;
+    for (const Field& field : fields_of(number, bytes))
+        object.json(field.name, field.is_text ? json_string(field.value) : field.value);
+    return object.done();
 }
 
 std::string fields_text(std::uint16_t number, const Bytes& bytes) {

@@ -150,7 +150,11 @@ private:
     AnyFields fields_{nullptr, nullptr};
 };
 
-// In the fixed encoding of kinds: protocol's writer, version 0, flexible.
+// The encoding of all structures in a trace is version 0 of a flexible message. Decoding returns
+// false if the bytes are malformed.
+Bytes encode_structure(const protocol::FieldTable& table, const void* fields);
+bool decode_structure(const protocol::FieldTable& table, const Bytes& bytes, void* fields);
+
 Bytes encode_fields(const KindType& type, const void* fields);
 
 // Skips tagged fields of later builds. Returns false if the bytes are not valid for this kind; some

@@ -139,6 +139,41 @@ void upgrade_one_of(std::uint16_t number, void* fields) {
     ((number == Kinds::kind.number ? upgrade(*static_cast<Kinds*>(fields)) : void()), ...);
 }
 
+std::int64_t old_duration_ns(std::string_view text) {
+    constexpr std::pair<std::string_view, std::int64_t> units[]{{"ns", 1},
+                                                                {"us", 1'000},
+                                                                {"ms", 1'000'000},
+                                                                {"s", 1'000'000'000}};
+    const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
+    const std::int64_t count = parse_number<std::int64_t>(text.substr(0, digits)).value_or(0);
+    for (const auto& [unit, ns] : units) {
+        if (text.substr(digits) == unit && count <= INT64_MAX / ns) return count * ns;
+    }
+    return -1;
+}
+
+// The simulator has printed the scenario with one statement in each line.
+void read_old_statement(std::string_view line, ScenarioHead& head) {
+    const std::vector<std::string_view> words = split_list(line, ' ');
+    if (words.size() < 2) return;
+    const std::string_view rest = trim(line.substr(words[0].size()));
+    const std::string_view quoted = rest.substr(1, rest.size() - 2);
+    if (words[0] == "scenario") head.title = quoted;
+    if (words[0] == "scenario.pt") head.title_pt = quoted;
+    if (words[0] == "about") head.about = quoted;
+    if (words[0] == "about.pt") head.about_pt = quoted;
+    if (words[0] == "task") head.task = quoted;
+    if (words[0] == "task.pt") head.task_pt = quoted;
+    if (words[0] == "offer") head.offers.push_back({std::string(rest)});
+    if (words[0] == "change") head.changes.push_back({std::string(rest)});
+    if (words[0] == "focus") head.focus = rest;
+    if (words[0] == "end") head.end_ns = old_duration_ns(words.back());
+    if (words[0] == "say") head.has_narration = true;
+    if (words[0] == "ask") head.has_question = true;
+    if (words[0] == "branch" && words.size() > 2 && head.first_branch_ns == -1)
+        head.first_branch_ns = old_duration_ns(words[2]);
+}
+
 }  // namespace
 
 void upgrade_old_event(std::uint16_t number, void* fields) {
@@ -146,6 +181,16 @@ void upgrade_old_event(std::uint16_t number, void* fields) {
                    kinds::InvariantViolated,
                    kinds::Expectation,
                    kinds::Verdict>(number, fields);
+}
+
+TraceHeader upgrade_old_header(TraceHeader header) {
+    header.is_attached = header.configuration.starts_with("attached to ");
+    if (header.build != "glasslog sim") return header;
+    ScenarioHead head;
+    for (const std::string_view line : split_list(header.configuration, '\n'))
+        read_old_statement(line, head);
+    header.scenario = std::move(head);
+    return header;
 }
 
 }  // namespace glasslog::trace

@@ -3,6 +3,8 @@
 // Older versions of Glasslog wrote some facts only as part of a sentence. This is the one place
 // that reads such sentences. Everything else sees the fields of the current version.
 
+#include "core/trace/file/writer.hpp"
+
 #include <cstdint>
 
 namespace glasslog::trace {
@@ -11,5 +13,9 @@ namespace glasslog::trace {
 // `fields` points to the decoded struct of the kind with this number. decode_fields() calls it, so
 // the bytes of the event, and the hash of its trace, stay as they were written.
 void upgrade_old_event(std::uint16_t number, void* fields);
+
+// Fills `is_attached` and `scenario` of a header that ends before them. The offers and changes of
+// such a scenario have only their text.
+TraceHeader upgrade_old_header(TraceHeader header);
 
 }  // namespace glasslog::trace

@@ -101,12 +101,13 @@ void Inspector::describe_node(NodeId id) {
         if (state.empty()) out_.event = quorum.event;
     }
     if (has_expired_certificate(node)) add(tr_("certificate"), tr_("has expired"));
-    for (const auto& [sort, note] : node.security) {
+    for (const auto& [sign, note] : node.security) {
         const auto at = run_.timeline().find(note.event);
-        if (!at || security_title(sort, tr_).empty()) continue;
+        if (!at) continue;
         const trace::Event& event = run_.events()[*at];
-        const bool is_of_peer = event.node != id && sort != "record" && sort != "ciphertext";
-        add(security_title(sort, tr_),
+        const bool is_of_peer = event.node != id && sign != trace::SecuritySign::record &&
+                                sign != trace::SecuritySign::ciphertext;
+        add(security_title(sign, tr_),
             is_of_peer ? now_.node_name(event.node) + " " + sentence(event, now_, tr_) : note.text,
             note.event);
     }

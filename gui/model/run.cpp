@@ -25,33 +25,25 @@ bool is_one_of(const trace::Event& event) {
     return ((event.kind.value() == Kinds::kind.number) || ...);
 }
 
-std::string quoted_in(const std::string& line) {
-    const std::size_t begin = line.find('"');
-    return begin == line.npos ? "" : line.substr(begin + 1, line.rfind('"') - begin - 1);
+Instant instant_or_never(std::int64_t ns) {
+    return ns < 0 ? Instant::never() : Instant::from_nanoseconds(ns);
 }
 
-// The simulator prints one statement in each line.
-Head head_of(const std::string& scenario) {
-    Head head;
-    for (const std::string& line : split(scenario, '\n')) {
-        const std::vector<std::string> words = split(line, ' ');
-        if (words.size() < 2) continue;
-        if (words[0] == "scenario") head.title.en = quoted_in(line);
-        if (words[0] == "scenario.pt") head.title.pt = quoted_in(line);
-        if (words[0] == "about") head.about.en = quoted_in(line);
-        if (words[0] == "about.pt") head.about.pt = quoted_in(line);
-        if (words[0] == "task") head.task.en = quoted_in(line);
-        if (words[0] == "task.pt") head.task.pt = quoted_in(line);
-        const std::string rest = join({words.begin() + 1, words.end()}, " ");
-        if (words[0] == "topic" || words[0] == "load") head.setup.push_back(rest);
-        if (words[0] == "offer") head.offers.push_back(rest);
-        if (words[0] == "change") head.change += (head.change.empty() ? "" : ", ") + rest;
-        if (words[0] == "focus") head.focus = words[1];
-        if (words[0] == "end") head.end = parse_time(words.back()).value_or(Instant::never());
-        if (words[0] == "say") head.has_narration = true;
-        if (words[0] == "ask") head.has_question = true;
-        if (words[0] != "branch" || words.size() < 3) continue;
-        head.changed_at = std::min(head.changed_at, parse_time(words[2]).value_or(Instant()));
+Head head_of(const trace::ScenarioHead& scenario) {
+    Head head{.title = {scenario.title, scenario.title_pt},
+              .about = {scenario.about, scenario.about_pt},
+              .task = {scenario.task, scenario.task_pt},
+              .settings = scenario.offers,
+              .focus = scenario.focus,
+              .end = instant_or_never(scenario.end_ns),
+              .changed_at = instant_or_never(scenario.first_branch_ns),
+              .has_narration = scenario.has_narration,
+              .has_question = scenario.has_question};
+    for (const trace::SettingChange& offer : scenario.offers)
+        head.offers.push_back(offer.text);
+    for (const trace::SettingChange& change : scenario.changes) {
+        head.change += (head.change.empty() ? "" : ", ") + change.text;
+        head.settings.push_back(change);
     }
     return head;
 }
@@ -85,7 +77,7 @@ MarkKind mark_kind_of(const kinds::FaultInjected& fault) {
 void Run::set_header(const trace::TraceHeader& header) {
     if (header_) return;
     header_ = header;
-    if (is_simulation()) head_ = head_of(header.configuration);
+    if (header.scenario) head_ = head_of(*header.scenario);
 }
 
 bool Run::append(std::vector<trace::Event> events) {
@@ -196,7 +188,7 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
         [&](const kinds::RecoveryCut&) { mark(MarkKind::fault, tr_both("log truncated")); },
         [&](const kinds::QuorumRoleChanged& k) {
             const bool is_about_logs =
-                head_.focus.empty() ? head_.has_narration : head_.focus != "quorum";
+                head_.focus.empty() ? head_.has_narration : head_.focus != trace::quorum_focus;
             if (k.role != trace::QuorumRole::leader || is_about_logs) return;
             mark(MarkKind::election,
                  tr_both("%1 is leader, epoch %2", names_[event.node], k.epoch));
@@ -215,7 +207,7 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
                 mark(MarkKind::election, tr_both("%1 is controller", names_[event.node]));
         },
         [&](const kinds::NodeCrashed&) {  // in other traces, the fault has a mark
-            if (header_ && header_->configuration.starts_with("attached to "))
+            if (header_ && header_->is_attached)
                 mark(MarkKind::fault, tr_both("%1 crashed", names_[event.node]));
         },
         [&](const kinds::NodeStarted& k) {

@@ -43,19 +43,18 @@ struct Stop {
     Bilingual suggestion;
 };
 
-// What the window reads from the scenario in the header of a trace. focus: a partition
-// ("orders-0"), "quorum", or empty. changed_at: the time of its first `branch` line. task, offers
-// and change are those of an exercise; several changes are joined by commas.
+// The trace::ScenarioHead of a run, in the types of the window. `task`, `offers` and `change` are
+// those of an exercise. Commas join several changes.
 struct Head {
     Bilingual title;
     Bilingual about;
     Bilingual task;
     std::vector<std::string> offers;
-    std::vector<std::string> setup;  // its topics and loads, before the change
+    std::vector<trace::SettingChange> settings;  // describe the offers and changes
     std::string change;
     std::string focus;
     Instant end = Instant::never();
-    Instant changed_at = Instant::never();
+    Instant changed_at = Instant::never();  // by its first `branch` line
     bool has_narration = false;
     bool has_question = false;
 };
@@ -88,7 +87,7 @@ public:
     const Head& head() const { return head_; }
 
     // True if the simulator has written the trace, so that it can run the scenario again.
-    bool is_simulation() const { return header_ && header_->build == "glasslog sim"; }
+    bool is_simulation() const { return header_ && header_->scenario.has_value(); }
 
     const trace::Timeline& timeline() const { return timeline_; }
 

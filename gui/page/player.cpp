@@ -1,8 +1,8 @@
 #include "gui/page/player.hpp"
 
+#include "core/base/text/json.hpp"
 #include "core/base/text/parse.hpp"
 #include "gui/model/inspection.hpp"
-#include "gui/page/json.hpp"
 #include "gui/page/state.hpp"
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 #include "gui/page/state.hpp"
 
+#include "core/base/text/json.hpp"
 #include "core/timeline/query/explanation.hpp"
 #include "gui/model/faults.hpp"
 #include "gui/model/inspection.hpp"
@@ -7,7 +8,6 @@
 #include "gui/model/text/offers.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/text/verdict.hpp"
-#include "gui/page/json.hpp"
 #include "gui/scene/page_layout.hpp"
 
 #include <algorithm>
@@ -78,7 +78,7 @@ std::string verdict_json(const Session& session) {
     const auto cause = run.loss() ? run.loss() : run.violation();
     return JsonObject()
         .text("text", text)
-        .value("is_bad", text.starts_with("✕"))
+        .value("is_bad", session.is_result_bad())
         .text("reason", session.tr(run.loss_reason()))
         .text("id", cause ? gui::event_id("event", *cause) : "")
         .done();
@@ -183,19 +183,16 @@ std::string state_json(Session& session, Activity activity) {
 std::string portuguese_json() {
     const auto all = gui::catalogs();
     const auto catalog = std::ranges::find(all, gui::Language::portuguese, &gui::Catalog::language);
-    std::vector<std::string> members;
+    JsonObject texts;
     for (const gui::Translation& one : catalog->texts) {
         const std::string key =
             one.form == -1 ? one.english : fmt::format("{}:{}", one.form, one.english);
-        members.push_back(json_string(key) + ":" + json_string(one.text));
+        texts.text(key, one.text);
     }
     std::vector<std::string> forms;
     for (std::uint64_t count = 0; count < 200; ++count)
         forms.push_back(std::to_string(catalog->plural_form(count)));
-    return JsonObject()
-        .json("texts", "{" + gui::join(members, ",") + "}")
-        .json("forms", json_array(forms))
-        .done();
+    return JsonObject().json("texts", texts.done()).json("forms", json_array(forms)).done();
 }
 
 }  // namespace glasslog::page

@@ -25,7 +25,7 @@ Scene layout_side(View view, const Side& side, std::optional<std::size_t> differ
     add_line(side.name, {.pixels = sizes::clock, .is_bold = true});
     if (view.all.scenario->is_held) {
         const std::string text = outcome_text(side.run, view.tr);
-        const bool is_bad = text.starts_with("✕");
+        const bool is_bad = has_bad_outcome(side.run);
         const Letters letters{is_bad ? Color::trouble : Color::ink, sizes::title, true};
         add_line(text, letters.fitted(text, line.width));
     }

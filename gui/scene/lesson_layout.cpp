@@ -81,7 +81,7 @@ bool LessonLayout::build() {
     }
     if (view_.is_solved || (view_.head.has_question && !view_.verdict.empty() && !view_.is_changed))
         add(tr(view_.head.about), {.color = Color::quorum, .pixels = smaller_});
-    const Color color = view_.verdict.starts_with("✕") ? Color::trouble : Color::ink;
+    const Color color = view_.is_verdict_bad ? Color::trouble : Color::ink;
     add(view_.verdict, {.color = color, .pixels = smaller_, .is_bold = true});
     if (view_.is_changed || is_exercise) add(tr(view_.reason), plain);
     draw_buttons();

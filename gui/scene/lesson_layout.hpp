@@ -16,6 +16,7 @@ struct LessonView {
     std::vector<std::string> offers;
     Bilingual suggestion;
     std::string verdict;
+    bool is_verdict_bad = false;
     Bilingual reason;  // of the verdict
     bool is_solved = false;
     bool is_playing = false;

@@ -181,7 +181,8 @@ bool shows_pane(const Run& run, Instant time, std::string_view pane) {
     const std::vector<std::string> shown = run.panes_at(time);
     if (!shown.empty()) return std::ranges::count(shown, pane) > 0;
     const std::string& focus = run.head().focus;
-    if (pane == "quorum") return focus.empty() ? !has_replication(all) : focus == "quorum";
+    if (pane == "quorum")
+        return focus.empty() ? !has_replication(all) : focus == trace::quorum_focus;
     if (pane == "logs" && has_zookeeper(all)) return has_topics(all);
     if (pane == "metrics" && has_zookeeper(all))
         return has_topics(all) && !run.head().has_narration;

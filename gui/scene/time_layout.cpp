@@ -135,7 +135,7 @@ double TimeLayout::draw_outcome(const TimeRow& row, double y) {
     const bool is_known =
         row.known >= row.run->story_end() && is_visible(*row.run, row.run->edge());
     if (!row.run->all().scenario->is_held || !is_known) return right;
-    const Color color = outcome.starts_with("✕") ? Color::trouble : Color::ink;
+    const Color color = has_bad_outcome(*row.run) ? Color::trouble : Color::ink;
     const Letters letters = Letters::small(color, true);
     const bool is_narrow = view_.size.width < narrow_width;  // only its sign
     const std::string text = is_narrow ? (color == Color::trouble ? "✕" : "✓")

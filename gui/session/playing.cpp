@@ -90,7 +90,7 @@ std::vector<trace::MessagePicture> Session::moving() const {
         return !is_playing_ && message.is_response && !now_.in_flight->contains(message.key);
     });
     const std::string& focus = run().head().focus;
-    if (focus.empty() || focus == "quorum") return slowed;
+    if (focus.empty() || focus == trace::quorum_focus) return slowed;
     // The messages of the controllers would draw attention away from the partition.
     std::erase_if(slowed, [this](const trace::MessagePicture& message) {
         return has_role(now_, message.from, trace::NodeRole::controller) ||

@@ -290,6 +290,12 @@ std::string Session::result() const {
     return verdict_text(*end.scenario, tr);
 }
 
+bool Session::is_result_bad() const {
+    const std::optional<bool> is_held = run().all().scenario->is_held;
+    if (!is_at_end() || !is_held || is_solved()) return false;
+    return (is_changed() || !*is_held) && has_bad_outcome(run());
+}
+
 Bilingual Session::suggestion() const {
     const Stop* const stop = lesson().stop;
     if (!is_changed()) return stop == nullptr ? Bilingual() : stop->suggestion;

@@ -191,6 +191,9 @@ public:
     // end.
     std::string result() const;
 
+    // True if result() reports a failure.
+    bool is_result_bad() const;
+
     // True at the end of an exercise that holds by its change alone.
     bool is_solved() const;
 

@@ -72,7 +72,7 @@ std::string presented_pane(const Session& session) {
     if (shows_pane(session.run(), session.time(), "failover")) return "failover";
     if (shows_pane(session.run(), session.time(), "zookeeper") && !has_log_highlight(session))
         return "zookeeper";
-    const char* wanted = focus == "quorum" ? "quorum" : focus.empty() ? "map" : "logs";
+    const char* wanted = focus == trace::quorum_focus ? "quorum" : focus.empty() ? "map" : "logs";
     const Stop* const stop = session.lesson().stop;
     for (const std::string& id : stop == nullptr ? std::vector<std::string>() : stop->highlights) {
         const auto node = node_in(id);
@@ -83,7 +83,7 @@ std::string presented_pane(const Session& session) {
         const auto found = session.now().nodes->find(*node);
         const bool is_broker =
             found != session.now().nodes->end() && found->second->role == trace::NodeRole::broker;
-        if (!is_broker && focus != "quorum") wanted = "map";
+        if (!is_broker && focus != trace::quorum_focus) wanted = "map";
     }
     return shows_pane(session.run(), session.time(), wanted) ? wanted : "map";
 }

@@ -405,7 +405,8 @@ void MainWindow::refresh_texts() {
     // A label that can wrap asks for several lines, even if its text is short.
     problem_->setWordWrap(problem_->fontMetrics().horizontalAdvance(problem_->text()) >
                           width() / 2);
-    const bool is_bad = report_.isEmpty() && (!problem.isEmpty() || verdict.startsWith("✕"));
+    const bool has_failed = !verdict.isEmpty() && is_bad_verdict(*known.scenario);
+    const bool is_bad = report_.isEmpty() && (!problem.isEmpty() || has_failed);
     set_color(problem_,
               QPalette::WindowText,
               color_of(is_bad ? Color::trouble : Color::ink, theme()));

@@ -1,6 +1,7 @@
 #include "sim/checkers/storage_checks.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/storage/checkpoints.hpp"
 #include "core/storage/compaction/swap.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "sim/checkers/tiers.hpp"
@@ -260,7 +261,7 @@ void StorageChecks::see_synced(NodeId node, Partition& where, Offset upto) {
 }
 
 void StorageChecks::see_failure(NodeId node, const kinds::DiskFailed& failure) {
-    if (failure.operation != "sync") return;
+    if (!failure.is_sync()) return;
     const std::size_t slash = failure.path.rfind('/');
     const auto file = storage::parse_segment_file_name(failure.path.substr(slash + 1));
     if (!file || file->kind != SegmentFile::log) return;

@@ -60,55 +60,44 @@ std::string report_text(const RunReport& report) {
 }
 
 std::string report_json(const RunReport& report) {
-    std::string out = fmt::format(
-        "{{\"title\":{},\"seed\":{},\"code\":{},\"outcome\":\"{}\","
-        "\"verdict\":{},\"problems\":[",
-        json_string(report.title),
-        report.seed,
-        static_cast<int>(report.code),
-        word(report.code),
-        json_string(report.verdict));
-    for (std::size_t i = 0; i < report.problems.size(); ++i)
-        out += (i > 0 ? "," : "") + json_string(report.problems[i]);
-    out += "],\"violations\":[";
-    for (std::size_t i = 0; i < report.violations.size(); ++i) {
-        const Violation& violation = report.violations[i];
+    const auto violation_json = [](const Violation& violation) {
         // Scripts that were written for older versions read the name under another key.
-        out += fmt::format("{0}{{\"property\":{1},\"promise\":{1},\"text\":{2},\"at_ns\":{3}}}",
-                           i > 0 ? "," : "",
-                           json_string(violation.name),
-                           json_string(violation.text()),
-                           violation.at.nanoseconds());
-    }
-    out += "],\"sometimes\":[";
-    for (std::size_t i = 0; i < report.marks.size(); ++i) {
-        out += fmt::format("{}{{\"mark\":{},\"is_reached\":{}}}",
-                           i > 0 ? "," : "",
-                           json_string(report.marks[i].text),
-                           report.marks[i].is_reached);
-    }
-    out += "],\"faults\":[";
+        return JsonObject()
+            .text("property", violation.name)
+            .text("promise", violation.name)
+            .text("text", violation.text())
+            .value("at_ns", violation.at.nanoseconds())
+            .done();
+    };
+    const auto mark_json = [](const auto& mark) {
+        return JsonObject().text("mark", mark.text).value("is_reached", mark.is_reached).done();
+    };
+    std::vector<std::string> faults;
     for (std::size_t i = 0; i < report.faults.size(); ++i) {
-        const std::string kind =
-            report.are_random[i]
-                ? fmt::format(",\"random\":\"{}\"", kind_of(report.faults[i].fault).name)
-                : "";
-        out += fmt::format("{}{{\"fault\":{},\"at_ns\":{},\"effects\":{}{}}}",
-                           i > 0 ? "," : "",
-                           json_string(report.fault_texts[i]),
-                           report.faults[i].injected_at.nanoseconds(),
-                           report.faults[i].effects,
-                           kind);
+        JsonObject fault;
+        fault.text("fault", report.fault_texts[i])
+            .value("at_ns", report.faults[i].injected_at.nanoseconds())
+            .value("effects", report.faults[i].effects);
+        if (report.are_random[i]) fault.text("random", kind_of(report.faults[i].fault).name);
+        faults.push_back(fault.done());
     }
-    return out + fmt::format(
-                     "],\"simulated_ns\":{},\"events\":{},\"produced\":{},\"acked\":{},"
-                     "\"consumed\":{},\"hash\":\"{:016x}\"}}",
-                     report.simulated.nanoseconds(),
-                     report.event_count,
-                     report.produced,
-                     report.acked,
-                     report.consumed,
-                     report.hash);
+    return JsonObject()
+        .text("title", report.title)
+        .value("seed", report.seed)
+        .value("code", static_cast<int>(report.code))
+        .text("outcome", word(report.code))
+        .text("verdict", report.verdict)
+        .json("problems", json_array(report.problems, json_string))
+        .json("violations", json_array(report.violations, violation_json))
+        .json("sometimes", json_array(report.marks, mark_json))
+        .json("faults", json_array(faults))
+        .value("simulated_ns", report.simulated.nanoseconds())
+        .value("events", report.event_count)
+        .value("produced", report.produced)
+        .value("acked", report.acked)
+        .value("consumed", report.consumed)
+        .text("hash", fmt::format("{:016x}", report.hash))
+        .done();
 }
 
 }  // namespace glasslog::sim

@@ -7,6 +7,7 @@
 #include "sim/checkers/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
 #include "sim/checkers/queue_checks.hpp"
+#include "sim/language/head.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/run/marks.hpp"
 #include "sim/run/step_runner.hpp"
@@ -146,6 +147,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
         header.seed = seed;
         header.build = "glasslog sim";
         header.configuration = print(scenario);
+        header.scenario = head_of(scenario);
         parts.writer.emplace(*parts.options.sink, header);
     }
     for (const TopicSpec& topic : scenario.topics) {

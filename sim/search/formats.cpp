@@ -36,41 +36,57 @@ std::map<NodeId, std::string> names_in(std::span<const trace::Event> events) {
     return names;
 }
 
+// Perfetto reserves the process id 0.
+std::int64_t perfetto_process(NodeId node) {
+    return std::int64_t{node.value()} + 2;
+}
+
+// Adds the track of the event's node, and its time in microseconds.
+JsonObject placed(JsonObject entry, const trace::Event& event) {
+    const std::int64_t ns = event.time.nanoseconds();
+    return entry.value("pid", perfetto_process(event.node))
+        .value("tid", perfetto_process(event.node))
+        .json("ts", fmt::format("{}.{:03}", ns / 1'000, ns % 1'000));
+}
+
 }  // namespace
 
 void write_perfetto(std::span<const trace::Event> events, const LineSink& write) {
-    // Perfetto reserves the process id 0.
-    const auto process_of = [](NodeId node) { return std::int64_t{node.value()} + 2; };
     const char* separator = "[";
-    const auto add = [&](const std::string& entry) {
-        write(std::exchange(separator, ",") + entry);
+    const auto add = [&](const JsonObject& entry) {
+        write(std::exchange(separator, ",") + entry.done());
     };
     for (const auto& [node, name] : names_in(events)) {
-        add(fmt::format(R"({{"ph":"M","name":"process_name","pid":{},"args":{{"name":{}}}}})",
-                        process_of(node),
-                        json_string(name)));
+        add(JsonObject()
+                .text("ph", "M")
+                .text("name", "process_name")
+                .value("pid", perfetto_process(node))
+                .json("args", JsonObject().text("name", name).done()));
     }
-    std::map<MessageId, std::string> sent_at;
+    std::map<MessageId, const trace::Event*> sent_by;
     for (const trace::Event& event : events) {
-        const std::int64_t ns = event.time.nanoseconds();
-        const std::string place = fmt::format(R"("pid":{0},"tid":{0},"ts":{1}.{2:03})",
-                                              process_of(event.node),
-                                              ns / 1'000,
-                                              ns % 1'000);
-        add(fmt::format(
-            R"({{"ph":"X","cat":"net","name":{},{},"dur":0.001,"args":{{"id":{},"fields":{}}}}})",
-            json_string(trace::kind_name(event.kind.value())),
-            place,
-            event.id,
-            trace::fields_json(event.kind.value(), event.payload)));
-        if (const auto sent = message_in<trace::kinds::MessageSent>(event)) sent_at[*sent] = place;
+        const std::uint16_t kind = event.kind.value();
+        const std::string arguments = JsonObject()
+                                          .value("id", event.id)
+                                          .json("fields", trace::fields_json(kind, event.payload))
+                                          .done();
+        add(placed(JsonObject()
+                       .text("ph", "X")
+                       .text("cat", "net")
+                       .text("name", trace::kind_name(kind)),
+                   event)
+                .json("dur", "0.001")
+                .json("args", arguments));
+        if (const auto sent = message_in<trace::kinds::MessageSent>(event)) sent_by[*sent] = &event;
         const auto delivered = message_in<trace::kinds::MessageDelivered>(event);
-        const auto from = delivered ? sent_at.find(*delivered) : sent_at.end();
-        if (from == sent_at.end()) continue;
-        const std::string flow = fmt::format(R"("name":"message","cat":"net","id":{})", event.id);
-        add(fmt::format(R"({{"ph":"s",{},{}}})", flow, from->second));
-        add(fmt::format(R"({{"ph":"f","bp":"e",{},{}}})", flow, place));
-        sent_at.erase(from);
+        const auto from = delivered ? sent_by.find(*delivered) : sent_by.end();
+        if (from == sent_by.end()) continue;
+        const auto flow = [&](JsonObject end) {
+            return end.text("name", "message").text("cat", "net").value("id", event.id);
+        };
+        add(placed(flow(JsonObject().text("ph", "s")), *from->second));
+        add(placed(flow(JsonObject().text("ph", "f").text("bp", "e")), event));
+        sent_by.erase(from);
     }
     write("]");
 }
@@ -92,17 +108,14 @@ void write_shiviz(std::span<const trace::Event> events, const LineSink& write) {
         }
         if (const auto sent = message_in<trace::kinds::MessageSent>(event))
             sent_with[*sent] = clock;
-        std::string entries;
+        JsonObject entries;
         for (const auto& [node, count] : clock)
-            entries += fmt::format("{}{}:{}",
-                                   entries.empty() ? "" : ",",
-                                   json_string(names.at(node)),
-                                   count);
+            entries.value(names.at(node), count);
         std::string fields = trace::fields_text(event.kind.value(), event.payload);
         std::ranges::replace(fields, '\n', ' ');
-        write(fmt::format("{} {{{}}} {} {} {}",
+        write(fmt::format("{} {} {} {} {}",
                           names.at(event.node),
-                          entries,
+                          entries.done(),
                           event.time,
                           trace::kind_name(event.kind.value()),
                           fields));

@@ -45,7 +45,9 @@ std::vector<trace::Event> events_of(const Load& load) {
     for (int i = 1; i <= 7; ++i)
         script.add(0,
                    NodeId(i),
-                   kinds::NodeStarted{fmt::format("n{}", i), i > 4 ? "controller" : "broker", 1});
+                   kinds::NodeStarted{fmt::format("n{}", i),
+                                      i > 4 ? trace::NodeRole::controller : trace::NodeRole::broker,
+                                      1});
     for (int i = 0; i < client_count; ++i)
         script.add(0, NodeId(100 + i), kinds::NodeStarted{fmt::format("p{}", i), "producer", 1});
     std::vector<std::int64_t> ends(partition_count);

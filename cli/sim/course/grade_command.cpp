@@ -128,13 +128,13 @@ std::string grades_csv(const Grades& grades) {
 std::string grades_json(const Grades& grades) {
     std::vector<std::string> rows;
     for (const auto& [file, grade] : grades) {
-        rows.push_back(
-            fmt::format(R"({{"file":{},"exercise":{},"change":{},"result":"{}","reason":{}}})",
-                        json_string(file),
-                        json_string(grade.exercise),
-                        json_string(grade.change),
-                        result_word(grade.result),
-                        json_string(grade.reason)));
+        rows.push_back(JsonObject()
+                           .text("file", file)
+                           .text("exercise", grade.exercise)
+                           .text("change", grade.change)
+                           .text("result", result_word(grade.result))
+                           .text("reason", grade.reason)
+                           .done());
     }
     return fmt::format("[{}]\n", fmt::join(rows, ",\n "));
 }

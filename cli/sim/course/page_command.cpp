@@ -85,20 +85,19 @@ const char* kind_of(const sim::Scenario& scenario) {
 
 std::string entry_json(const Entry& entry) {
     const sim::Scenario& scenario = entry.lesson.scenario;
-    return fmt::format(R"({{"name":{},"kind":"{}","is_installed":{},"session":{},"title":{},)"
-                       R"("title_pt":{},"about":{},"about_pt":{},"level":{},"minutes":{},)"
-                       R"("text":{}}})",
-                       json_string(entry.name),
-                       kind_of(scenario),
-                       entry.is_installed,
-                       scenario.course.session,
-                       json_string(scenario.title),
-                       json_string(scenario.title_pt),
-                       json_string(scenario.about),
-                       json_string(scenario.about_pt),
-                       json_string(scenario.level),
-                       scenario.minutes,
-                       json_string(entry.lesson.text));
+    return JsonObject()
+        .text("name", entry.name)
+        .text("kind", kind_of(scenario))
+        .value("is_installed", entry.is_installed)
+        .value("session", scenario.course.session)
+        .text("title", scenario.title)
+        .text("title_pt", scenario.title_pt)
+        .text("about", scenario.about)
+        .text("about_pt", scenario.about_pt)
+        .text("level", scenario.level)
+        .value("minutes", scenario.minutes)
+        .text("text", entry.lesson.text)
+        .done();
 }
 
 // Has no "<", so that no text can end the script element around it.

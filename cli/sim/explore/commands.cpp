@@ -44,7 +44,7 @@ Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
 Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& header,
                                                  const std::string& path,
                                                  const sim::Extensions& extensions) {
-    if (header.build != "glasslog sim") {
+    if (!header.scenario) {
         return Unexpected{InputError{path,
                                      "this is not the trace of a scenario",
                                      "a file from glasslog sim run --trace or --tape",

@@ -131,7 +131,12 @@ ExitCode run(const SimFlags& flags) {
 // Reads commands from standard input, and writes the trace to standard output.
 ExitCode serve(const SimFlags& flags) {
     const auto scenario = read_run(flags.file, "", flags.seed, flags.extensions);
-    if (!scenario) return complain("sim", scenario.error());
+    if (!scenario) {
+        // The window shows this in its status bar, which a list of all expected words would fill.
+        InputError error = scenario.error();
+        if (!error.hint.empty()) error.expected.clear();
+        return complain("sim", error);
+    }
     os::FileSink sink{os::Descriptor(STDOUT_FILENO)};
     sim::Serve serve(*scenario, scenario->seed, sink);
     std::string pending;

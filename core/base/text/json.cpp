@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <bit>
 #include <set>
 
@@ -36,7 +37,27 @@ JsonMembers members_of(const Json& object) {
 }  // namespace
 
 std::string json_string(std::string_view text) {
+    // An export writes millions of keys and names, and the library is slow to set up for each.
+    const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+    if (std::ranges::all_of(text, is_plain)) return fmt::format("\"{}\"", text);
     return Json(std::string(text)).dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+JsonObject& JsonObject::text(std::string_view key, std::string_view text) {
+    return json(key, json_string(text));
+}
+
+JsonObject& JsonObject::json(std::string_view key, std::string_view json) {
+    if (!members_.empty()) members_ += ',';
+    members_.append(json_string(key)).append(":").append(json);
+    return *this;
+}
+
+std::string json_array(const std::vector<std::string>& items) {
+    std::string out = "[";
+    for (const std::string& item : items)
+        out.append(&item == &items.front() ? "" : ",").append(item);
+    return out + "]";
 }
 
 std::string json_number(std::uint64_t bits) {

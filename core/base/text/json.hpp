@@ -1,7 +1,9 @@
 #pragma once
 
-// The little JSON that brokers, traces and the page need. Only json.cpp includes nlohmann-json,
+// Reads and writes the JSON of brokers, traces and the page. Only json.cpp includes nlohmann-json,
 // which takes seconds to compile.
+
+#include <fmt/core.h>
 
 #include <cstdint>
 #include <map>
@@ -14,6 +16,38 @@ namespace glasslog {
 
 // In double quotes, with JSON's escapes. Bytes that are not UTF-8 become U+FFFD.
 std::string json_string(std::string_view text);
+
+// Writes an object on one line, with its members in the order of the calls:
+// JsonObject().text("topic", name).value("offset", 52).json("isr", json_array(ids)).done()
+class JsonObject {
+public:
+    JsonObject& text(std::string_view key, std::string_view text);
+
+    // Takes a boolean, an integer or an id.
+    JsonObject& value(std::string_view key, const auto& value) {
+        return json(key, fmt::format("{}", value));
+    }
+
+    // Takes a value that is JSON already.
+    JsonObject& json(std::string_view key, std::string_view json);
+
+    std::string done() const { return "{" + members_ + "}"; }
+
+private:
+    std::string members_;
+};
+
+// Takes items that are JSON already.
+std::string json_array(const std::vector<std::string>& items);
+
+// `to_json` returns the JSON of one item.
+template <typename Items, typename ToJson>
+std::string json_array(const Items& items, ToJson to_json) {
+    std::vector<std::string> all;
+    for (const auto& item : items)
+        all.push_back(to_json(item));
+    return json_array(all);
+}
 
 // Converts between the bits of a float64 and the shortest number with this value: "1000", "12.5".
 std::string json_number(std::uint64_t bits);

@@ -3,7 +3,6 @@
 #include "core/trace/kinds/security.hpp"
 
 #include "core/timeline/fold/rule.hpp"
-#include "core/trace/kinds/security.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,41 +10,46 @@
 namespace glasslog::trace {
 namespace {
 
-void note_security(const Step& step,
-                   std::int64_t connection,
-                   const std::string& sort,
-                   std::string text) {
+void note_security(const Step& step, std::int64_t connection, SecuritySign sign, std::string text) {
     const auto found = step.snapshot.connections->find(connection);
     if (found == step.snapshot.connections->end()) return;
     const NodeId client = found->second.from;
     if (!step.snapshot.nodes->contains(client)) return;
-    step.snapshot.nodes.edit()[client].edit().security[sort] = {std::move(text),
+    step.snapshot.nodes.edit()[client].edit().security[sign] = {std::move(text),
                                                                 step.event.time,
                                                                 step.event.id};
 }
 
 void logged_in(const Step& step, const kinds::LoggedIn& k) {
-    note_security(step, k.connection, "login", k.principal);
+    note_security(step, k.connection, SecuritySign::login, k.principal);
 }
 
 void login_rejected(const Step& step, const kinds::LoginRejected& k) {
-    note_security(step, k.connection, "rejected", "");
+    note_security(step, k.connection, SecuritySign::rejected, "");
 }
 
 void access_denied(const Step& step, const kinds::AccessDenied& k) {
-    note_security(step, k.connection, "denied", k.operation + " " + k.resource);
+    note_security(step, k.connection, SecuritySign::denied, k.operation + " " + k.resource);
 }
 
 void overheard(const Step& step, const kinds::Overheard& k) {
-    note_security(step, k.connection, k.what.text(), k.text);
+    using enum SecuritySign;
+    constexpr SecuritySign by_message_part[]{name, password, proof, record, ciphertext};
+    static_assert(std::size(by_message_part) == spellings_of<MessagePart>.size());
+    if (const auto part = k.what.value())
+        note_security(step, k.connection, by_message_part[static_cast<std::size_t>(*part)], k.text);
 }
 
 void meddled(const Step& step, const kinds::Meddled& k) {
-    if (k.what == MessagePart::record) note_security(step, k.connection, "forged", k.after);
+    if (k.what == MessagePart::record)
+        note_security(step, k.connection, SecuritySign::forged, k.after);
 }
 
 void tls_failed(const Step& step, const kinds::TlsFailed& k) {
-    note_security(step, k.connection, k.expired.empty() ? "broken" : "expired", k.expired);
+    note_security(step,
+                  k.connection,
+                  k.expired.empty() ? SecuritySign::broken : SecuritySign::expired,
+                  k.expired);
 }
 
 }  // namespace

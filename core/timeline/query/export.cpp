@@ -38,15 +38,15 @@ std::string event_text(const Event& event, const Snapshot& names) {
 }
 
 std::string json_line(const Event& event) {
-    return fmt::format(
-        R"({{"id":{},"time_ns":{},"cause":{},"second_cause":{},"node":{},"kind":{},"fields":{}}})",
-        event.id,
-        event.time.nanoseconds(),
-        event.cause,
-        event.second_cause,
-        event.node,
-        json_string(kind_name(event.kind.value())),
-        fields_json(event.kind.value(), event.payload));
+    return JsonObject()
+        .value("id", event.id)
+        .value("time_ns", event.time.nanoseconds())
+        .value("cause", event.cause)
+        .value("second_cause", event.second_cause)
+        .value("node", event.node)
+        .text("kind", kind_name(event.kind.value()))
+        .json("fields", fields_json(event.kind.value(), event.payload))
+        .done();
 }
 
 std::string to_jsonl(std::span<const Event> events) {

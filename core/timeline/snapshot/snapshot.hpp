@@ -52,6 +52,21 @@ struct QuorumPicture {
     friend bool operator==(const QuorumPicture&, const QuorumPicture&) = default;
 };
 
+// What can happen on the connections of a client. The comments give the text of the note.
+enum class SecuritySign : std::uint8_t {
+    broken,      // TLS has found a changed message
+    ciphertext,  // what an eavesdropper has read
+    denied,      // the operation and the resource
+    expired,     // the subject of the certificate
+    forged,      // the new value of a record
+    login,       // the principal
+    name,        // what an eavesdropper has read, as for the next three
+    password,
+    proof,
+    record,
+    rejected,  // a login has failed
+};
+
 // The newest event of one sort on the connections that a node has opened.
 struct SecurityNote {
     std::string text;
@@ -87,9 +102,7 @@ struct NodePicture {
     std::vector<NodeId> voters;  // the last reported set; empty before the first report
     Offset voters_offset{-1};    // of the VotersRecord
 
-    // By sort: "login" with the principal; "rejected"; "denied" with operation and resource;
-    // "expired" with a subject; "broken"; "forged" with the new value; each `what` of Overheard.
-    std::map<std::string, SecurityNote> security;
+    std::map<SecuritySign, SecurityNote> security;
     std::vector<AttackPicture> attacks;  // those that last now
 
     friend bool operator==(const NodePicture&, const NodePicture&) = default;

@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/base/encoding/varint.hpp"
 #include "core/trace/file/frame.hpp"
+#include "core/trace/upgrade.hpp"
 
 #include <fmt/format.h>
 
@@ -93,6 +94,13 @@ Expected<TraceHeader, DecodeError> decode_header(ByteView body) {
     auto machine = cursor.take_string();
     const auto steady_ns = machine ? cursor.take<std::int64_t>() : std::nullopt;
     if (steady_ns) header.origin = {std::move(*machine), *steady_ns};
+    const auto is_attached = steady_ns ? cursor.take<std::uint8_t>() : std::nullopt;
+    if (!is_attached) return upgrade_old_header(std::move(header));
+    header.is_attached = *is_attached != 0;
+    const Bytes bytes = Bytes::copy_of(as_bytes(cursor.take_string().value_or("")));
+    ScenarioHead head;
+    if (decode_structure(protocol::table_of<ScenarioHead>(), bytes, &head))
+        header.scenario = std::move(head);
     return header;
 }
 

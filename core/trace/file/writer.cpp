@@ -89,8 +89,16 @@ BlockPlace block_facts(ByteView body, std::uint64_t position) {
 namespace {
 
 constexpr std::size_t machine_bytes_max = 256;
+constexpr std::size_t scenario_head_bytes_max = 8 * configuration_bytes_max;
 
-static_assert(configuration_bytes_max + machine_bytes_max < frame_body_bytes_max);
+static_assert(configuration_bytes_max + machine_bytes_max + scenario_head_bytes_max <
+              frame_body_bytes_max);
+
+// Returns no bytes for a head that would not fit into the frame.
+std::string head_bytes(const ScenarioHead& head) {
+    const Bytes bytes = encode_structure(protocol::table_of<ScenarioHead>(), &head);
+    return std::string(bytes.size() > scenario_head_bytes_max ? "" : as_text(bytes.view()));
+}
 
 std::vector<std::uint8_t> header_bytes(const TraceHeader& header) {
     std::vector<std::uint8_t> body;
@@ -100,6 +108,10 @@ std::vector<std::uint8_t> header_bytes(const TraceHeader& header) {
     append_string(body, header.configuration.substr(0, configuration_bytes_max));
     append_string(body, header.origin.machine.substr(0, machine_bytes_max));
     append_be(body, header.origin.steady_ns);
+    if (header.is_attached || header.scenario) {
+        append_be(body, std::uint8_t{header.is_attached});
+        append_string(body, header.scenario ? head_bytes(*header.scenario) : "");
+    }
     std::vector<std::uint8_t> out;
     append_bytes(out, as_bytes(file_magic));
     append_bytes(out, make_frame(FrameType::header, body));

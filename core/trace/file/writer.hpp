@@ -4,8 +4,9 @@
 //   file   "GLTRACE\n", then frames
 //   frame  type u8, length u32 of the body, crc32c u32 over type, length and body, body
 //   header (type 1, first)  version u16 = 1, seed u64, build string, configuration string, machine
-//                           string, steady i64; string: u32 length, UTF-8. Older files end before
-//                           `machine`. A reader skips fields that a later version adds
+//                           string, steady i64, is_attached u8, scenario head string; string: u32
+//                           length, bytes. The body may end before `machine` or `is_attached`.
+//                           A reader skips fields that a later version adds
 //   block  (type 2)  first time i64, last time i64 (ns), count u32, raw size u32, zstd frame of
 //                    `raw size` bytes: `count` events
 //   event  varints: time - previous time, id - previous id, node, id - cause or 0, id - second
@@ -17,6 +18,7 @@
 #include "core/base/errors.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/file/clock_origin.hpp"
+#include "core/trace/file/scenario_head.hpp"
 #include "core/trace/file/sink.hpp"
 
 #include <cstdint>
@@ -41,6 +43,12 @@ struct TraceHeader {
     std::string build;
     std::string configuration;
     ClockOrigin origin = {};
+
+    // True if a window has derived the events from what it saw of a running cluster.
+    bool is_attached = false;
+
+    // Present if the simulator can run `configuration` again to the same events.
+    std::optional<ScenarioHead> scenario = {};
 
     friend bool operator==(const TraceHeader&, const TraceHeader&) = default;
 };

@@ -117,7 +117,7 @@ struct InvariantViolated {
     std::string summary = {};   // a packed Phrase
     Affected affected = {};
 
-    Sentence sentence() const { return tr_later("✕ {name}: {text}"); }
+    Sentence sentence() const { return tr_later("✕ {summary}"); }
 
     static void walk(auto& self, auto& w) {
         w.field("name", self.name);

@@ -23,12 +23,6 @@ const std::map<std::string_view, const char*> setting_names = {
     {"before", tr_later("before processing")},
     {"auto", tr_later("automatic")}};
 
-// "acks=1" counts as two words.
-std::vector<std::string> words_of(std::string line) {
-    std::ranges::replace(line, '=', ' ');
-    return split(line, ' ');
-}
-
 }  // namespace
 
 std::string offer_text(const std::string& offer, const Head& head, Translator tr) {
@@ -36,16 +30,12 @@ std::string offer_text(const std::string& offer, const Head& head, Translator tr
         const auto found = setting_names.find(word);
         return found == setting_names.end() ? word : tr(found->second);
     };
-    const std::vector<std::string> words = words_of(offer);
-    if (words.size() == 2) return words[0] + ": " + named(words[1]);
-    if (words.size() != 3) return offer;
-    std::string old;
-    for (const std::string& line : head.setup) {
-        const std::vector<std::string> given = words_of(line);
-        const auto key = std::ranges::find(given, words[1]);
-        if (given.front() == words[0] && given.end() - key >= 2) old = named(key[1]) + " ";
-    }
-    return fmt::format("{}: {} {}→ {}", words[0], named(words[1]), old, named(words[2]));
+    const auto change = std::ranges::find(head.settings, offer, &trace::SettingChange::text);
+    if (change == head.settings.end() || change->setting.empty()) return offer;
+    const std::string text = change->subject + ": " + named(change->setting);
+    if (change->value.empty()) return text;
+    const std::string old = change->old_value.empty() ? "" : named(change->old_value) + " ";
+    return fmt::format("{} {}→ {}", text, old, named(change->value));
 }
 
 }  // namespace glasslog::gui

@@ -5,24 +5,24 @@ namespace {
 
 // lasts: how long the map shows it.
 struct SecuritySort {
-    std::string_view name;
+    trace::SecuritySign sign;
     const char* title;
     Duration lasts;
 };
 
 // The most important first.
 constexpr SecuritySort security_sorts[]{
-    {"expired", tr_later("TLS fails"), Duration::milliseconds(1500)},
-    {"broken", tr_later("TLS: changed message"), Duration::seconds(1)},
-    {"rejected", tr_later("login rejected"), Duration::seconds(2)},
-    {"denied", tr_later("denied"), Duration::seconds(1)},
-    {"forged", tr_later("forged"), Duration::seconds(1)},
-    {"password", tr_later("password leaked"), Duration::seconds(2)},
-    {"proof", tr_later("proof leaked"), Duration::seconds(1)},
-    {"record", tr_later("leaked"), Duration::seconds(1)},
-    {"ciphertext", tr_later("ciphertext"), Duration::seconds(1)},
-    {"name", tr_later("name leaked"), {}},
-    {"login", tr_later("logged in"), {}}};
+    {trace::SecuritySign::expired, tr_later("TLS fails"), Duration::milliseconds(1500)},
+    {trace::SecuritySign::broken, tr_later("TLS: changed message"), Duration::seconds(1)},
+    {trace::SecuritySign::rejected, tr_later("login rejected"), Duration::seconds(2)},
+    {trace::SecuritySign::denied, tr_later("denied"), Duration::seconds(1)},
+    {trace::SecuritySign::forged, tr_later("forged"), Duration::seconds(1)},
+    {trace::SecuritySign::password, tr_later("password leaked"), Duration::seconds(2)},
+    {trace::SecuritySign::proof, tr_later("proof leaked"), Duration::seconds(1)},
+    {trace::SecuritySign::record, tr_later("leaked"), Duration::seconds(1)},
+    {trace::SecuritySign::ciphertext, tr_later("ciphertext"), Duration::seconds(1)},
+    {trace::SecuritySign::name, tr_later("name leaked"), {}},
+    {trace::SecuritySign::login, tr_later("logged in"), {}}};
 
 // A meddler matters more than an eavesdropper on the same link.
 void mark_links(const trace::Snapshot& snapshot,
@@ -39,9 +39,9 @@ void mark_links(const trace::Snapshot& snapshot,
 
 }  // namespace
 
-std::string security_title(const std::string& sort, Translator tr) {
+std::string security_title(trace::SecuritySign sign, Translator tr) {
     for (const SecuritySort& one : security_sorts) {
-        if (one.name == sort) return tr(one.title);
+        if (one.sign == sign) return tr(one.title);
     }
     return {};
 }
@@ -71,7 +71,7 @@ std::optional<SecurityWarning> security_warning(const trace::Snapshot& snapshot,
     const auto& notes = node->second->security;
     for (const SecuritySort& sort : security_sorts) {
         if (sort.lasts == Duration()) break;
-        const auto note = notes.find(std::string(sort.name));
+        const auto note = notes.find(sort.sign);
         if (note == notes.end() || note->second.time + sort.lasts <= now) continue;
         return SecurityWarning{tr(sort.title), note->second.text};
     }

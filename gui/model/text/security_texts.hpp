@@ -25,7 +25,7 @@ std::map<std::pair<NodeId, NodeId>, std::string> attackers_of(const trace::Snaps
 
 bool has_expired_certificate(const trace::NodePicture& node);
 
-// The title of a note of NodePicture::security; empty for one that only marks an attack.
-std::string security_title(const std::string& sort, Translator tr);
+// The title of a note of NodePicture::security.
+std::string security_title(trace::SecuritySign sign, Translator tr);
 
 }  // namespace glasslog::gui

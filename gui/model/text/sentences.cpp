@@ -81,6 +81,7 @@ private:
     std::string string_text(std::string_view name, const std::string& text) const {
         if (name == "data") return data_summary(text);
         if (name == "value") return data_text(text);
+        if (name == "summary") return tr_(Phrase::unpack(text));
         if (name == "state") return tr_(text);
         const auto portuguese = name == "en" ? trace::field_of(kind_, "pt") : std::nullopt;
         return portuguese ? tr_(Bilingual{text, portuguese->value}) : text;
@@ -169,8 +170,6 @@ std::string sentence(const trace::Event& event, const trace::Snapshot& names, Tr
     const trace::AnyKind kind = trace::decode(event);
     if (kind.empty())
         return trace::kind_name(number) + " " + trace::fields_text(number, event.payload);
-    if (const auto* const violated = kind.as<kinds::InvariantViolated>())
-        return "✕ " + tr(Phrase::unpack(violated->summary));
     const std::string pattern = is_zookeeper_server(names, event.node)
                                     ? pattern_at_zookeeper(kind, tr)
                                     : translated_pattern(kind.sentence(), tr);

@@ -136,7 +136,7 @@ std::vector<ReadingTask> reading_tasks(const Run& run,
                                        const std::vector<std::string>& highlights,
                                        Translator tr) {
     TaskList list(run, now, tr);
-    if (run.head().focus == "quorum") list.add_quorum();
+    if (run.head().focus == trace::quorum_focus) list.add_quorum();
     for (const std::string& id : highlights) {
         if (kind_in(id) == "znode") list.add_znode(std::string(name_in(id)));
     }

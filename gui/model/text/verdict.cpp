@@ -38,14 +38,24 @@ std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr) 
     return tr("✓ holds: all properties of the scenario");
 }
 
+bool is_bad_verdict(const trace::ScenarioPicture& scenario) {
+    return scenario.is_held ? !*scenario.is_held : !scenario.violations.empty();
+}
+
+bool has_bad_outcome(const Run& run) {
+    const trace::ScenarioPicture scenario = *run.all().scenario;
+    if (!scenario.violations.empty()) return true;
+    const bool is_story_changed =
+        run.head().has_narration && run.head().changed_at < Instant::never();
+    return scenario.is_held == false && (scenario.is_damage || !is_story_changed);
+}
+
 std::string outcome_text(const Run& run, Translator tr) {
     const trace::ScenarioPicture scenario = *run.all().scenario;
     if (!scenario.violations.empty()) return "✕ " + violation_texts(scenario, tr).front();
     if (!scenario.is_held) return {};
     if (*scenario.is_held) return "✓ " + tr("no property was violated");
-    const bool is_story_changed =
-        run.head().has_narration && run.head().changed_at < Instant::never();
-    if (scenario.is_damage || !is_story_changed) return "✕ " + tr(scenario.reason);
+    if (has_bad_outcome(run)) return "✕ " + tr(scenario.reason);
     return tr("no property was violated, but the story went differently");
 }
 

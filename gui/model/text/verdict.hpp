@@ -15,4 +15,8 @@ std::string verdict_text(const trace::ScenarioPicture& scenario, Translator tr =
 // the run. Begins with "✕" for a failure; empty before the end of the run.
 std::string outcome_text(const Run& run, Translator tr);
 
+// These return true if verdict_text() or outcome_text() reports a failure.
+bool is_bad_verdict(const trace::ScenarioPicture& scenario);
+bool has_bad_outcome(const Run& run);
+
 }  // namespace glasslog::gui

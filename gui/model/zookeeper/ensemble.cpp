@@ -11,9 +11,11 @@ Role controller_role(const trace::ClaimPicture& claim, Standing standing, Transl
     if (claim.state == trace::ClaimState::lost) role.text = tr("lost the race for /controller");
     if (standing == Standing::holding) {
         role.text = role.label = tr("controller, epoch %1", claim.token);
+        role.narrow_label = tr("controller");
     } else if (standing == Standing::stale) {
         role.text = tr("still acts as controller, epoch %1", claim.token);
         role.label = tr("old controller, epoch %1", claim.token);
+        role.narrow_label = tr("old controller");
     }
     return role;
 }
@@ -24,9 +26,11 @@ Role lock_role(const trace::ClaimPicture& claim, Standing standing, Translator t
     if (standing == Standing::holding) {
         role.text = tr("★ holds the lock, token %1", claim.token);
         role.label = tr("lock, token %1", claim.token);
+        role.narrow_label = tr("lock");
     } else if (standing == Standing::stale) {
         role.text = tr("still uses the lock, token %1", claim.token);
         role.label = tr("old lock, token %1", claim.token);
+        role.narrow_label = tr("old lock");
     }
     return role;
 }

@@ -54,6 +54,7 @@ struct Role {
     std::string text;   // "controller, epoch 2"
     std::string label;  // shorter, for the map; empty while it waits
     trace::EventId event;
+    std::string narrow_label = {};  // without the token
 };
 
 // Of several roles, one that it holds. Empty if the node has not tried to get one.

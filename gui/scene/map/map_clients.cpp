@@ -60,7 +60,7 @@ void draw_client(Scene& scene, const View& view, NodeId id, Box box, const std::
 Box draw_user_label(Scene& scene, const View& view, NodeId id, Box box) {
     const auto node = view.now.nodes->find(id);
     if (node == view.now.nodes->end() || node->second->state != trace::NodeState::up) return {};
-    const auto login = node->second->security.find("login");
+    const auto login = node->second->security.find(trace::SecuritySign::login);
     if (login == node->second->security.end()) return {};
     const Letters letters = Letters::small(Color::ink, true).centred();
     const std::string text = letters.elide(login->second.text, box.width);

@@ -1,5 +1,6 @@
 #include "gui/scene/map/map_layout.hpp"
 
+#include "core/protocol/messages/cluster/envelope.hpp"
 #include "gui/model/flights.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/text/security_texts.hpp"
@@ -530,7 +531,8 @@ void MapLayout::draw_message(const MessagePicture& message,
         is_zookeeper_server(view_.all, message.to)) {
         if (view_.is_lesson) return;
         family = Family::zookeeper;
-        if (name == "Envelope") name = view_.tr("forwarded request");
+        if (message.api_key == std::int16_t(protocol::EnvelopeRequest::key))
+            name = view_.tr("forwarded request");
     }
     if (message.is_response && family != Family::watch) name += view_.tr(" response");
     if (label && !label->empty()) name += ' ' + *label;

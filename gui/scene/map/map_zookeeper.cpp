@@ -49,7 +49,7 @@ Box draw_role_label(Scene& scene, const View& view, NodeId node, Box box) {
     }
     const Letters letters =
         Letters::small(is_holding ? Color::paper : Color::trouble, true).centred();
-    if (letters.width(text) > box.width) text = text.substr(0, text.find(','));
+    if (role && !role->label.empty() && letters.width(text) > box.width) text = role->narrow_label;
     if (text.empty() || letters.width(text) > box.width + 4) return {};  // the pane has it, too
     const Box label = Box::around({box.center().x, box.top() - 1}, {letters.width(text) + 8, 15});
     const Look stale{Color::trouble, 1.6, Dash::dashed, Fill::solid, Color::paper, 7};

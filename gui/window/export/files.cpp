@@ -83,7 +83,8 @@ QByteArray pdf_of(const std::vector<Scene>& pages, const std::string& title) {
 QByteArray slice_of(const Run& run, const Export& wanted) {
     trace::MemorySink sink;
     trace::TraceHeader header = run.header().value_or(trace::TraceHeader());
-    header.build += ", slice";  // it cannot be run again to the same events
+    header.build += ", slice";
+    header.scenario.reset();  // A slice cannot be run again to the same events.
     trace::TraceWriter writer(sink, header);
     for (const trace::Event& event : run.events()) {
         if (event.time > wanted.to) break;

@@ -139,6 +139,7 @@ Pane* make_lesson(Host& host) {
              .offers = session.offers(),
              .suggestion = session.suggestion(),
              .verdict = session.result(),
+             .is_verdict_bad = session.is_result_bad(),
              .reason = session.is_at_end() ? session.run().loss_reason() : Bilingual(),
              .is_solved = session.is_solved(),
              .is_playing = session.is_playing(),

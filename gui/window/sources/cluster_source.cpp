@@ -61,7 +61,8 @@ public:
           quorum_(runtime_, config_, client::BootstrapKind::brokers) {
         const trace::TraceHeader header{.build = "glasslog",
                                         .configuration = "attached to " + endpoint.text(),
-                                        .origin = clock_.origin()};
+                                        .origin = clock_.origin(),
+                                        .is_attached = true};
         writer_ = std::make_unique<trace::TraceWriter>(own_, header);
         // The first event fixes time 0 of the merged trace.
         const auto number = merger_.add(client_id, header);

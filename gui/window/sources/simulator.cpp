@@ -16,14 +16,6 @@ bool is_verdict(const os::ExitStatus& status) {
     return status.signal == 0 && (status.code == 0 || status.code == 1 || status.code == 4);
 }
 
-// A suggestion makes the list of all expected words needless, which would fill the status bar.
-std::string shortened(std::string error) {
-    const std::size_t expected = error.find("; expected ");
-    const std::size_t hint = error.find("; did you mean ", expected);
-    if (hint != error.npos) error.erase(expected, hint - expected);
-    return error.substr(0, error.find_last_not_of('\n') + 1);
-}
-
 class ChildSource final : public ThreadedSource {
 public:
     ~ChildSource() override {
@@ -66,7 +58,8 @@ protected:
         const bool is_invalid = status && status->code == 2;
         if (!is_invalid)
             problem = "the simulator " + (status ? status->text() : "has ended") + "\n" + problem;
-        return {.is_end = true, .problem = shortened(std::move(problem))};
+        problem.erase(problem.find_last_not_of('\n') + 1);
+        return {.is_end = true, .problem = std::move(problem)};
     }
 
 private:

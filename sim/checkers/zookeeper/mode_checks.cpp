@@ -24,7 +24,7 @@ void ModeChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::NodeStarted&) { brokers_.erase(node); },
         [&](const kinds::SessionSeen& e) { brokers_[node].sessions.insert(e.session); },
         [&](const kinds::TokenChecked& e) {
-            if (!e.is_accepted || e.what == "write") return;
+            if (!e.is_accepted || e.what == e.write) return;
             std::int64_t& obeyed = brokers_[node].obeyed;
             if (e.token < obeyed)
                 report_(property::controller_fencing,

@@ -110,7 +110,7 @@ void TreeChecks::see_granted(const std::string& znode, zk::Zxid at) {
 }
 
 void TreeChecks::see_write(const trace::kinds::TokenChecked& write) {
-    if (write.what != "write" || !write.is_accepted) return;
+    if (write.what != kinds::TokenChecked::write || !write.is_accepted) return;
     const std::string& writer = world_.name_of(NodeId(write.from));
     const auto load = std::ranges::find(scenario_.loads, writer, &LoadSpec::client);
     Lock& lock = locks_[std::get<SessionLoad>(load->work).path];

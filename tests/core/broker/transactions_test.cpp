@@ -134,7 +134,7 @@ public:
     void crash_in(const std::string& state, Duration delay) {
         world.observe([this, state, delay](const trace::Event& event) {
             const auto changed = trace::decode<trace::kinds::TransactionChanged>(event);
-            if (!changed || changed->state != state || crashed != no_node) return;
+            if (!changed || changed->state.text() != state || crashed != no_node) return;
             crashed = event.node;
             world.at(world.now() + delay, [this] { world.crash(crashed); });
         });

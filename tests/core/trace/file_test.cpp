@@ -40,6 +40,18 @@ TEST(TraceFileTest, ReadsTheEventsThatWereWritten) {
     EXPECT_FALSE(read->error);
 }
 
+TEST(TraceFileTest, TheHeaderKeepsTheHeadOfAScenario) {
+    const ScenarioHead head{.title = "t", .offers = {{"c1 batch 5", "c1", "batch", "5", "10"}}};
+    const TraceHeader header{.seed = 1, .build = "test", .is_attached = true, .scenario = head};
+    MemorySink sink;
+    ASSERT_TRUE(write_header(sink, header));
+
+    const auto read = read_trace(sink.bytes());
+
+    ASSERT_TRUE(read);
+    EXPECT_EQ(read->header, header);
+}
+
 TEST(TraceFileTest, HasTheDocumentedLayout) {
     EventScript script;
     script.add(1, NodeId(2), kinds::NodeStopped{}, EventId(9));

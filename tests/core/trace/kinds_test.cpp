@@ -71,6 +71,33 @@ TEST(KindsTest, DecodingReturnsTheEncodedFields) {
     EXPECT_TRUE(decoded->is_control);
 }
 
+TEST(KindsTest, AWordOfALaterBuildIsKeptAndEqualsNoEnumerator) {
+    const auto later = Word<NodeRole>::from_text("proxy");
+
+    const auto decoded = decode<kinds::NodeStarted>(encode(kinds::NodeStarted{"x1", later}));
+
+    ASSERT_TRUE(decoded);
+    EXPECT_EQ(decoded->role.text(), "proxy");
+    EXPECT_FALSE(decoded->role.value());
+    EXPECT_EQ(Word<NodeRole>::from_text("admin").value(), NodeRole::admin);
+}
+
+TEST(KindsTest, ListsAreWrittenWithCommasAndSkipMalformedItems) {
+    EXPECT_EQ(NodeList(std::vector{NodeId(1), NodeId(3)}).text(), "1,3");
+    EXPECT_EQ(NodeList("1,x,,3").items(), (std::vector{NodeId(1), NodeId(3)}));
+    EXPECT_EQ(OffsetList(OffsetList("0-3,-1,7,8-").items()).text(), "0-3,7");
+}
+
+TEST(KindsTest, EveryKindHasADescriptionThatIsASentence) {
+    std::size_t count = 0;
+    for (const KindFamily& family : kind_families()) {
+        count += family.kinds.size();
+        for (const auto& [type, about] : family.kinds)
+            EXPECT_TRUE(about.ends_with('.')) << type->facts.name;
+    }
+    EXPECT_EQ(count, all_kinds().size());
+}
+
 TEST(KindsTest, TruncatedBytesAreRejected) {
     const Bytes bytes = encode(kinds::Said{"a power loss", "falta de luz"});
 

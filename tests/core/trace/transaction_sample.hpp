@@ -45,7 +45,7 @@ public:
         return append();
     }
 
-    EventId append_marker(std::int64_t id, const std::string& result) {
+    EventId append_marker(std::int64_t id, const Word<MarkerResult>& result) {
         add_to_all(kinds::MarkerAppended{"orders", index, end_, ProducerId(id), {}, result});
         return append(true);
     }
@@ -66,7 +66,7 @@ public:
         add_to_all(kinds::LastStableOffsetMoved{"orders", index, Offset(offset), true});
     }
 
-    void compact(const std::string& removed) {
+    void compact(const OffsetList& removed) {
         add_to_all(kinds::SegmentsCompacted{.topic = "orders",
                                             .partition = index,
                                             .base = Offset(0),
@@ -76,8 +76,8 @@ public:
     }
 
     // Of the transactional id "shop".
-    void change(NodeId node, const std::string& state, const std::string& reason = {}) {
-        const std::string partitions = "orders-0,orders-1";
+    void change(NodeId node, const Word<TransactionPhase>& state, const std::string& reason = {}) {
+        const PartitionList partitions = "orders-0,orders-1";
         add(node,
             kinds::TransactionChanged{"shop", {}, ProducerEpoch(2), state, partitions, reason});
     }

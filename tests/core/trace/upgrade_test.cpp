@@ -63,5 +63,23 @@ TEST(UpgradeTest, AnOldVerdictAboutAConditionGetsASummary) {
     EXPECT_EQ(late.summary, "p1 did not continue");
 }
 
+TEST(UpgradeTest, AnOldHeaderGetsTheHeadOfItsScenario) {
+    const TraceHeader old{.build = "glasslog sim",
+                          .configuration =
+                              "scenario \"a  \"b\"\"\noffer    p1 acks=all\nfocus    quorum\n"
+                              "at 1s\n         say \"now\"\nbranch   at 1500ms crash b1\n"
+                              "end      at 3s\n"};
+
+    EXPECT_EQ(upgrade_old_header(old).scenario,
+              (ScenarioHead{.title = "a  \"b\"",
+                            .offers = {{"p1 acks=all"}},
+                            .focus = "quorum",
+                            .end_ns = 3'000'000'000,
+                            .first_branch_ns = 1'500'000'000,
+                            .has_narration = true}));
+    EXPECT_FALSE(upgrade_old_header({.build = "glasslog sim, slice"}).scenario);
+    EXPECT_TRUE(upgrade_old_header({.configuration = "attached to b1:9092"}).is_attached);
+}
+
 }  // namespace
 }  // namespace glasslog::trace

@@ -60,7 +60,7 @@ private:
     void start() {
         for (const NodeId id : zookeeper_servers) {
             add(0, id, kinds::NodeStarted{"z" + std::to_string(id.value() - 100), "zookeeper", 1});
-            const char* const role = id == leader ? "leader" : "follower";
+            const auto role = id == leader ? QuorumRole::leader : QuorumRole::follower;
             add(0, id, kinds::QuorumRoleChanged{role, LeaderEpoch(1), leader, leader});
         }
         for (const std::int32_t id : {1, 2, 3}) {

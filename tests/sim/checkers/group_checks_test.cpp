@@ -172,7 +172,7 @@ std::set<std::string> share_states_after(const std::string& fault) {
     options.observe = [&states](const trace::Event& event) {
         if (trace::decode<kinds::ShareLoaded>(event)) states.insert("loaded");
         if (const auto change = trace::decode<kinds::ShareChanged>(event))
-            states.insert(change->state);
+            states.insert(change->state.text());
     };
     const RunReport report = run_scenario(scenario.value(), 1, std::move(options));
     for (const FaultReport& one : report.faults)

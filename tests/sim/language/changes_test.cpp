@@ -1,6 +1,7 @@
 // The lines `change`, `offer` and `task`: their meaning, how they are printed, and their errors.
 
 #include "sim/checkers/parse.hpp"
+#include "sim/language/head.hpp"
 #include "sim/run/run.hpp"
 
 #include <gmock/gmock.h>
@@ -34,6 +35,18 @@ Scenario parsed(const std::string& text) {
 std::string error_of(const std::string& text) {
     const auto scenario = parse_scenario(text, "x");
     return scenario ? "valid" : scenario.error().text();
+}
+
+TEST(ChangesTest, TheHeadHasTheValuesBeforeTheChanges) {
+    const trace::ScenarioHead head =
+        head_of(parsed(story + "offer p1 acks=all\noffer p1 keyed\nchange p1 acks=0\n"));
+
+    using Changes = std::vector<trace::SettingChange>;
+    EXPECT_EQ(head.offers,
+              (Changes{{"p1 acks=all", "p1", "acks", "all", "1"}, {"p1 keyed", "p1", "keyed"}}));
+    EXPECT_EQ(head.changes, (Changes{{"p1 acks=0", "p1", "acks", "0", "1"}}));
+    EXPECT_TRUE(head.has_narration);
+    EXPECT_FALSE(head.has_question);
 }
 
 TEST(ChangesTest, TheLastValueWins) {

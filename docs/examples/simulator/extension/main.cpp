@@ -26,9 +26,9 @@ public:
 
     void see_event(const glasslog::trace::Event& event) override {
         const auto change = glasslog::trace::decode<glasslog::trace::kinds::IsrChanged>(event);
-        if (!change || std::ranges::count(change->isr, ',') + 1 >= least_) return;
+        if (!change || std::ssize(change->isr.items()) >= least_) return;
         const std::string partition = fmt::format("{}-{}", change->topic, change->partition);
-        testbed_.violate(partition + ": the ISR has only the node ids " + change->isr,
+        testbed_.violate(partition + ": the ISR has only the node ids " + change->isr.text(),
                          {.partition = partition});
     }
 

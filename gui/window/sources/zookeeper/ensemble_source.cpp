@@ -29,7 +29,8 @@ public:
           writer_(sink_,
                   {.build = "glasslog",
                    .configuration = "attached to " + text,
-                   .origin = clock_.origin()}),
+                   .origin = clock_.origin(),
+                   .is_attached = true}),
           observer_(clock_, ensemble.chroot),
           samples_(ensemble.servers.size()) {
         begin();

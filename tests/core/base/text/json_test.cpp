@@ -31,5 +31,17 @@ TEST(JsonTest, RejectsAnythingButOneFlatObject) {
     EXPECT_FALSE(parse_json_object(std::string_view("{}\0x", 4)));
 }
 
+TEST(JsonTest, WritesObjectsAndArraysInTheOrderOfTheCalls) {
+    const std::vector<std::string> names{"a", "b\"\n"};
+
+    EXPECT_EQ(JsonObject()
+                  .value("z", true)
+                  .value("y\"", -1)
+                  .json("x", json_array(names, json_string))
+                  .done(),
+              R"({"z":true,"y\"":-1,"x":["a","b\"\n"]})");
+    EXPECT_EQ(JsonObject().json("none", json_array({})).done(), R"({"none":[]})");
+}
+
 }  // namespace
 }  // namespace glasslog

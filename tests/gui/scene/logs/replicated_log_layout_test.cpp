@@ -32,7 +32,7 @@ protected:
         for (const char* name : {"billing", "c2"})
             start(NodeId(clients_++), name, "consumer");
         for (int i = 1; i <= 3; ++i) {
-            const std::string role = i == 1 ? "leader" : "follower";
+            const auto role = i == 1 ? trace::QuorumRole::leader : trace::QuorumRole::follower;
             const NodeId controller(10 + i);
             const kinds::QuorumRoleChanged changed{role, LeaderEpoch(1), NodeId(11), NodeId(11)};
             script_.add(2, controller, changed);
@@ -60,7 +60,10 @@ protected:
         script_.add(803, b1, kinds::LogTruncated{"orders", p0, Offset(10)});
     }
 
-    void start(NodeId id, const std::string& name, const std::string& role, std::int64_t ms = 0) {
+    void start(NodeId id,
+               const std::string& name,
+               const trace::Word<trace::NodeRole>& role,
+               std::int64_t ms = 0) {
         script_.add(ms, id, kinds::NodeStarted{name, role, 1});
     }
 
