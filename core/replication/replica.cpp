@@ -11,8 +11,6 @@
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
 
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -22,6 +20,9 @@ namespace glasslog::replication {
 namespace {
 
 namespace kinds = trace::kinds;
+
+// Kafka's default of request.timeout.ms. The coordinator sends the marker again afterwards.
+constexpr Duration marker_timeout = Duration::seconds(30);
 
 AppendResult refused(WireError error, Offset log_start = no_offset) {
     AppendResult result;
@@ -38,7 +39,48 @@ AppendResult refused(protocol::BatchRefusal refusal, Offset log_start) {
     return result;
 }
 
+void trace_batch(runtime::Trace& sink,
+                 const storage::PartitionName& name,
+                 const log::BatchFacts& facts) {
+    if (facts.marker) {
+        const bool commits = facts.marker->kind == log::EndMarker::Kind::commit;
+        trace::emit(sink,
+                    kinds::MarkerAppended{
+                        name.topic,
+                        name.index,
+                        facts.base_offset,
+                        facts.producer_id,
+                        facts.producer_epoch,
+                        commits ? trace::MarkerResult::commit : trace::MarkerResult::abort,
+                        facts.marker->coordinator_epoch});
+    } else if (facts.is_transactional && !facts.is_control) {
+        trace::emit(sink,
+                    kinds::TransactionalBatch{name.topic,
+                                              name.index,
+                                              facts.base_offset,
+                                              facts.last_offset,
+                                              facts.producer_id,
+                                              facts.producer_epoch});
+    }
+}
+
 }  // namespace
+
+// The key is a version and a type, the value a version and the coordinator epoch.
+Bytes marker_batch(const Marker& marker, WallTime now) {
+    std::array<std::uint8_t, 4> key{};
+    std::array<std::uint8_t, 6> value{};
+    store_be<std::int16_t>(&key[2], static_cast<std::int16_t>(marker.end.kind));
+    store_be<std::int32_t>(&value[2], marker.end.coordinator_epoch);
+    return protocol::single_record_batch(
+        {.is_transactional = true,
+         .is_control = true,
+         .producer_id = marker.producer_id,
+         .producer_epoch = marker.producer_epoch},
+        {.timestamp = now.milliseconds(), .key = ByteView(key), .value = ByteView(value)});
+}
+
+// -------------------------------------------------------------------- opening, failing and closing
 
 Replica::Replica(const runtime::Runtime& runtime, ReplicaListener& listener, ReplicaSetup setup)
     : runtime_(runtime),
@@ -49,7 +91,10 @@ Replica::Replica(const runtime::Runtime& runtime, ReplicaListener& listener, Rep
            log_config(setup_.settings, setup_.options),
            setup_.options.storage_rules) {}
 
-// ----------------------------------------------------------------------------------------- opening
+void Replica::set_directory(std::size_t directory, std::string path) {
+    place_ = {directory, directory};
+    if (path != log_.directory()) log_.set_directory(std::move(path));
+}
 
 void Replica::open(UniqueFunction<void()> done) {
     opened_ = std::move(done);
@@ -80,11 +125,6 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
     if (opened_) std::exchange(opened_, {})();
 }
 
-void Replica::release_waiting() {
-    for (auto& ready : std::exchange(waiting_for_log_, {}))
-        ready();
-}
-
 void Replica::open_then(UniqueFunction<void()> next) {
     opened_ = [first = std::move(opened_), second = std::move(next)]() mutable {
         first();
@@ -97,6 +137,50 @@ bool Replica::when_open(UniqueFunction<void()> ready) {
     waiting_for_log_.push_back(std::move(ready));
     return true;
 }
+
+void Replica::release_waiting() {
+    for (auto& ready : std::exchange(waiting_for_log_, {}))
+        ready();
+}
+
+void Replica::fail(const IoError& error) {
+    if (std::exchange(has_failed_, true)) return;
+    log_.cancel_move();
+    if (partition_) run({LogFailed{}});
+    // A lack of file descriptors (ENFILE, EMFILE) is no fault of a disk.
+    const bool is_of_disk = error.errno_value != 23 && error.errno_value != 24;
+    if (place_.directory == 0 || !is_of_disk)
+        return listener_.on_partition_failure(setup_.name, error);
+    listener_.on_following(*this);
+    listener_.on_directory_failure(place_.directory, error);
+}
+
+void Replica::close(UniqueFunction<void(bool is_clean)> done) {
+    CHECK(!is_stepping_, "closed by one of its own answers");
+    is_closing_ = true;
+    for (runtime::Timer& timer : timers_)
+        timer.cancel();
+    resign();
+    release_waiting();
+    for (auto& [token, answer] : std::exchange(by_time_, {}))
+        answer({.error = WireError::not_leader_or_follower});
+    for (auto& [token, answer] : std::exchange(deletes_, {}))
+        answer({.error = WireError::not_leader_or_follower});
+    for (auto& [ticket, answer] : std::exchange(reads_, {}))
+        answer(Unexpected{IoError{.code = IoCode::closed, .subject = log_.directory()}});
+    if (!partition_) {  // the log could not be opened
+        runtime_.executor.post(gate_.wrap([done = std::move(done)]() mutable { done(false); }));
+        return;
+    }
+    const Offset end = log_.log_end();
+    log_.close(
+        gate_.wrap([this, end, done = std::move(done)](Expected<void, IoError> closed) mutable {
+            if (closed) recovery_point_ = end;
+            done(closed && !has_failed_);
+        }));
+}
+
+// ------------------------------------------------------------------------------ roles and settings
 
 // A leader cannot truncate its log, so it leads when the truncation is complete.
 void Replica::lead(Lead lead) {
@@ -136,7 +220,127 @@ LeaderEpoch Replica::leader_epoch() const {
     return partition_ ? partition_->state().leader_epoch : no_leader_epoch;
 }
 
-// ----------------------------------------------------------------------------------------- produce
+void Replica::isr_altered(const IsrAltered& answer) {
+    if (partition_) run({answer});
+}
+
+void Replica::broker_changed(const BrokerChanged& event) {
+    if (partition_ && partition_->state().role == Role::leader) run({event});
+}
+
+// ------------------------------------------------------------------------- steps and their effects
+
+void Replica::run(Input&& input) {
+    if (is_stepping_) {
+        inputs_.push_back(std::move(input));
+        return;
+    }
+    is_stepping_ = true;
+    execute(step(input.event), input);
+    run_waiting();
+}
+
+void Replica::execute_later(Effects effects, Input input) {
+    later_.push_back({std::move(effects), std::move(input)});
+    if (!std::exchange(is_stepping_, true)) run_waiting();
+}
+
+// The steps that were made during this one, then the events that arrived.
+void Replica::run_waiting() {
+    while (!inputs_.empty() || !later_.empty()) {
+        if (!later_.empty()) {
+            Later next = std::move(later_.front());
+            later_.pop_front();
+            execute(next.effects, next.input);
+            continue;
+        }
+        Input next = std::move(inputs_.front());
+        inputs_.pop_front();
+        execute(step(next.event), next);
+    }
+    is_stepping_ = false;
+}
+
+Effects Replica::step(const Event& event) {
+    const Instant now = runtime_.clock.now();
+    const StepObserver& observe = setup_.options.on_step;
+    if (!observe) return partition_->step(now, event);
+    const Mark before = mark(partition_->state());
+    Effects effects = partition_->step(now, event);
+    observe(setup_.name.topic, setup_.name.index, before, partition_->state());
+    return effects;
+}
+
+// A question that the machine answers within its step, also while effects of another are executed.
+template <typename T>
+T Replica::ask(const Event& event) {
+    if (!partition_) return T{.error = WireError::kafka_storage_error};
+    const Effects effects = step(event);
+    CHECK(effects.reply.size() == 1);
+    if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
+    return std::get<T>(effects.reply.front().reply);
+}
+
+void Replica::execute(const Effects& effects, Input& input) {
+    if (effects.truncate) truncate(*effects.truncate);
+    if (effects.assign_epoch) {
+        log_.assign_epoch(effects.assign_epoch->epoch, effects.assign_epoch->start);
+    }
+    if (effects.append) append_to_log(*effects.append, input);
+    if (effects.append_replicated) append_replicated(input);
+    if (effects.sync && !is_closing_) sync_log();  // close() syncs the log itself
+    if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
+    trace_step(effects);
+    trace_transactions(effects, input);
+    report_changes(effects);
+    for (const WakeAt& alarm : effects.wake_at)
+        wake_at(alarm);
+    for (const Notify& notify : effects.notify)
+        listener_.on_notify(notify);
+    for (const Reply& reply : effects.reply)
+        answer(reply, input);
+    if (input.done) std::exchange(input.done, {})();
+}
+
+void Replica::sync_log() {
+    log_.sync(gate_.wrap([this](Expected<Offset, IoError> synced) {
+        if (!synced) return fail(synced.error());
+        run({Synced{*synced}});
+    }));
+}
+
+void Replica::report_changes(const Effects& effects) {
+    if (effects.alter_isr) listener_.on_alter_isr(*this, *effects.alter_isr);
+    const State& state = partition_->state();
+    const Readable readable{state.local_end,
+                            state.high_watermark,
+                            state.log_start,
+                            state.leader_epoch,
+                            state.role};
+    if (std::exchange(readable_, readable) != readable) listener_.on_readable(*this);
+    if (effects.is_isr_changed) listener_.on_reconfigured(*this);
+    // Again, after its log has written or synced all records.
+    const bool can_fetch = may_fetch(state);
+    const bool can_fetch_again = !std::exchange(can_fetch_, can_fetch) && can_fetch;
+    if (effects.follows || state.role == Role::none || can_fetch_again)
+        listener_.on_following(*this);
+}
+
+void Replica::wake_at(const WakeAt& alarm) {
+    if (is_closing_) return;
+    const Timer timer = alarm.timer;
+    timers_.at(static_cast<std::size_t>(timer)) =
+        runtime_.executor.at(alarm.when, gate_.wrap([this, timer] { run({TimerFired{timer}}); }));
+}
+
+void Replica::answer(const Reply& reply, const Input& input) {
+    const auto* deleted = std::get_if<DeleteRecordsReply>(&reply.reply);
+    if (deleted == nullptr) return answer_produce(reply, input);
+    auto waiting = deletes_.extract(reply.token);
+    if (!waiting.empty()) waiting.mapped()(*deleted);
+}
+
+// ----------------------------------------------------------------------------- appends of a leader
 
 void Replica::append(AppendRequest request, Answer<AppendResult> done) {
     const Bytes records = request.records.flatten();
@@ -186,6 +390,16 @@ void Replica::append(AppendRequest request, Answer<AppendResult> done) {
                         .max_timestamp = checked->max_timestamp}});
 }
 
+WireError Replica::error_before_batch(const AppendRequest& request) const {
+    if (request.acks < -1 || request.acks > 1) return WireError::invalid_required_acks;
+    if (!partition_ || has_failed_) return WireError::kafka_storage_error;
+    if (inputs_.size() >= setup_.options.waiting_inputs_max) return WireError::request_timed_out;
+    const State& state = partition_->state();
+    if (state.role != Role::leader) return WireError::not_leader_or_follower;
+    if (request.acks == -1 && !has_enough_replicas(state)) return WireError::not_enough_replicas;
+    return WireError::none;
+}
+
 Expected<Offset, WireError> Replica::propose(const Bytes& batch) {
     if (!partition_ || has_failed_) return Unexpected{WireError::kafka_storage_error};
     if (const WireError error = size_error(batch.size(), setup_.settings); error != WireError::none)
@@ -213,14 +427,25 @@ Expected<Offset, WireError> Replica::propose(const Bytes& batch) {
     return base;
 }
 
-WireError Replica::error_before_batch(const AppendRequest& request) const {
-    if (request.acks < -1 || request.acks > 1) return WireError::invalid_required_acks;
-    if (!partition_ || has_failed_) return WireError::kafka_storage_error;
-    if (inputs_.size() >= setup_.options.waiting_inputs_max) return WireError::request_timed_out;
-    const State& state = partition_->state();
-    if (state.role != Role::leader) return WireError::not_leader_or_follower;
-    if (request.acks == -1 && !has_enough_replicas(state)) return WireError::not_enough_replicas;
-    return WireError::none;
+VerifyReply Replica::verify(const Verify& event) {
+    if (!partition_) return {.error = WireError::kafka_storage_error};
+    return std::get<VerifyReply>(step(event).reply.at(0).reply);
+}
+
+void Replica::append_marker(const Marker& marker, Answer<AppendResult> done) {
+    if (!partition_) return done({.error = WireError::kafka_storage_error});
+    const WallTime now = runtime_.clock.wall();
+    Bytes batch = marker_batch(marker, now);
+    log::BatchFacts facts = *log::read_facts(batch.view());
+    facts.appended_at = now;
+    const RequestToken token(++last_token_);
+    produces_.push_back({token, {}, std::move(done)});
+    run({.event = Produce{.token = token,
+                          .facts = facts,
+                          .timeout = marker_timeout,
+                          .writer = marker.writer},
+         .batch = std::move(batch),
+         .assignment = {.max_timestamp = now.milliseconds()}});
 }
 
 void Replica::append_to_log(const Append& append, const Input& input) {
@@ -243,6 +468,43 @@ void Replica::append_to_log(const Append& append, const Input& input) {
                 }));
 }
 
+void Replica::answer_produce(const Reply& reply, const Input& input) {
+    const auto at = std::find_if(produces_.begin(), produces_.end(), [&](const auto& waiting) {
+        return waiting.token == reply.token;
+    });
+    CHECK(at != produces_.end(), "produce {} was answered before", reply.token);
+    WaitingProduce waiting = std::move(*at);
+    produces_.erase(at);
+    AppendResult result = append_result(waiting, std::get<ProduceReply>(reply.reply));
+    // During the step of a Produce, append() has not returned yet.
+    const bool is_in_call = std::holds_alternative<Produce>(input.event);
+    if (!is_in_call) return waiting.done(std::move(result));
+    runtime_.executor.post(
+        gate_.wrap([done = std::move(waiting.done), result = std::move(result)]() mutable {
+            done(std::move(result));
+        }));
+}
+
+AppendResult Replica::append_result(const WaitingProduce& waiting,
+                                    const ProduceReply& reply) const {
+    AppendResult result;
+    result.error = reply.error;
+    result.base_offset = reply.base_offset;
+    result.log_start = reply.log_start;
+    result.leader_epoch = leader_epoch();
+    if (reply.error != WireError::none) return result;
+    // A duplicate returns the time of the stored batch.
+    const bool is_duplicate = reply.append_time != WallTime();
+    result.log_append_time = is_duplicate ? reply.append_time : waiting.append_time;
+    return result;
+}
+
+// ----------------------------------------------------------- appends and truncations of a follower
+
+void Replica::replicate(Replicated replicated, Bytes batches, UniqueFunction<void()> done) {
+    run({.event = std::move(replicated), .batch = std::move(batches), .done = std::move(done)});
+}
+
 void Replica::append_replicated(Input& input) {
     const auto& batches = std::get<Replicated>(input.event).batches;
     const Offset upto = batches.back().last_offset + 1;
@@ -260,27 +522,6 @@ void Replica::append_replicated(Input& input) {
                 }));
 }
 
-void Replica::sync_log() {
-    log_.sync(gate_.wrap([this](Expected<Offset, IoError> synced) {
-        if (!synced) return fail(synced.error());
-        run({Synced{*synced}});
-    }));
-}
-
-// ------------------------------------------------------------------------------------- replication
-
-void Replica::isr_altered(const IsrAltered& answer) {
-    if (partition_) run({answer});
-}
-
-void Replica::broker_changed(const BrokerChanged& event) {
-    if (partition_ && partition_->state().role == Role::leader) run({event});
-}
-
-void Replica::replicate(Replicated replicated, Bytes batches, UniqueFunction<void()> done) {
-    run({.event = std::move(replicated), .batch = std::move(batches), .done = std::move(done)});
-}
-
 void Replica::diverged(const Diverged& event) {
     run({event});
 }
@@ -289,17 +530,45 @@ void Replica::leader_range(const LeaderRange& event) {
     run({event});
 }
 
-// ------------------------------------------------------------------------------------------- reads
-
-// A question that the machine answers within its step, also while effects of another are executed.
-template <typename T>
-T Replica::ask(const Event& event) {
-    if (!partition_) return T{.error = WireError::kafka_storage_error};
-    const Effects effects = step(event);
-    CHECK(effects.reply.size() == 1);
-    if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
-    return std::get<T>(effects.reply.front().reply);
+// Recovery deletes all records below the saved log start, so a lower one is saved first.
+void Replica::truncate(const Truncate& how) {
+    const Offset end = how.restart_at.value_or(how.end);
+    if (end >= log_.log_start()) return truncate_log(how);
+    lowered_start_ = end;
+    listener_.save_log_starts(gate_.wrap([this, how] {
+        if (!is_closing_ && !has_failed_) truncate_log(how);
+    }));
 }
+
+void Replica::truncate_log(const Truncate& how) {
+    auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
+    if (history_) return log_.restart_after(*std::exchange(history_, {}), std::move(done));
+    if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
+    log_.truncate_to(how.end, std::move(done));
+}
+
+void Replica::truncated(const Expected<void, IoError>& outcome) {
+    if (!outcome) return fail(outcome.error());
+    lowered_start_.reset();
+    const bool is_from_store = has_remote_part() && log_.local_start() == log_.log_end();
+    if (is_from_store && log_.log_end() > state()->log_end) {
+        trace::emit(runtime_.trace,
+                    trace::kinds::StartedFromStore{name().topic,
+                                                   name().index,
+                                                   log_.log_start(),
+                                                   log_.log_end()});
+    }
+    run({Truncated{log_.log_start(),
+                   log_.log_end(),
+                   log_.epochs(),
+                   log_.producers(),
+                   is_from_store}});
+    report_local_start();
+    take_due_role();
+    listener_.on_following(*this);
+}
+
+// ------------------------------------------------------------------------------------------- reads
 
 // A Fetch of a follower can also commit records and change the ISR.
 FetchReply Replica::fetch(const Fetch& event) {
@@ -318,13 +587,6 @@ void Replica::watch(const Watch& event) {
 
 void Replica::unwatch(RequestToken token) {
     if (partition_) run({Unwatch{token}});
-}
-
-void Replica::delete_records(Offset offset, Duration timeout, Answer<DeleteRecordsReply> done) {
-    if (!partition_) return done({.error = WireError::kafka_storage_error});
-    const RequestToken token(++last_token_);
-    deletes_.emplace(token, std::move(done));
-    run({DeleteRecords{token, offset, timeout}});
 }
 
 EndOfEpochReply Replica::end_of_epoch(const EpochRequest& request) {
@@ -377,150 +639,24 @@ void Replica::read(const storage::ReadRequest& request, runtime::IoDone<storage:
     }));
 }
 
-// ----------------------------------------------------------------------------------------- effects
-
-void Replica::run(Input&& input) {
-    if (is_stepping_) {
-        inputs_.push_back(std::move(input));
-        return;
-    }
-    is_stepping_ = true;
-    execute(step(input.event), input);
-    run_waiting();
+// Errors without a number, such as a corrupt batch, concern only this read.
+void Replica::note_read_error(const IoError& error) {
+    const bool is_of_disk = error.code == IoCode::failed && error.errno_value != 0;
+    if (is_of_disk && place_.directory > 0) listener_.on_directory_failure(place_.directory, error);
 }
 
-void Replica::execute_later(Effects effects, Input input) {
-    later_.push_back({std::move(effects), std::move(input)});
-    if (!std::exchange(is_stepping_, true)) run_waiting();
+log::AbortedSearch Replica::find_aborted(const storage::ReadRequest& request) const {
+    return log_.find_aborted(request);
 }
 
-// The steps that were made during this one, then the events that arrived.
-void Replica::run_waiting() {
-    while (!inputs_.empty() || !later_.empty()) {
-        if (!later_.empty()) {
-            Later next = std::move(later_.front());
-            later_.pop_front();
-            execute(next.effects, next.input);
-            continue;
-        }
-        Input next = std::move(inputs_.front());
-        inputs_.pop_front();
-        execute(step(next.event), next);
-    }
-    is_stepping_ = false;
-}
+// ---------------------------------------------------------------------------- deleting old records
 
-Effects Replica::step(const Event& event) {
-    const Instant now = runtime_.clock.now();
-    const StepObserver& observe = setup_.options.on_step;
-    if (!observe) return partition_->step(now, event);
-    const Mark before = mark(partition_->state());
-    Effects effects = partition_->step(now, event);
-    observe(setup_.name.topic, setup_.name.index, before, partition_->state());
-    return effects;
+void Replica::delete_records(Offset offset, Duration timeout, Answer<DeleteRecordsReply> done) {
+    if (!partition_) return done({.error = WireError::kafka_storage_error});
+    const RequestToken token(++last_token_);
+    deletes_.emplace(token, std::move(done));
+    run({DeleteRecords{token, offset, timeout}});
 }
-
-void Replica::execute(const Effects& effects, Input& input) {
-    if (effects.truncate) truncate(*effects.truncate);
-    if (effects.assign_epoch) {
-        log_.assign_epoch(effects.assign_epoch->epoch, effects.assign_epoch->start);
-    }
-    if (effects.append) append_to_log(*effects.append, input);
-    if (effects.append_replicated) append_replicated(input);
-    if (effects.sync && !is_closing_) sync_log();  // close() syncs the log itself
-    if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
-    trace_step(effects);
-    trace_transactions(effects, input);
-    report_changes(effects);
-    for (const WakeAt& alarm : effects.wake_at)
-        wake_at(alarm);
-    for (const Notify& notify : effects.notify)
-        listener_.on_notify(notify);
-    for (const Reply& reply : effects.reply)
-        answer(reply, input);
-    if (input.done) std::exchange(input.done, {})();
-}
-
-void Replica::report_changes(const Effects& effects) {
-    if (effects.alter_isr) listener_.on_alter_isr(*this, *effects.alter_isr);
-    const State& state = partition_->state();
-    const Readable readable{state.local_end,
-                            state.high_watermark,
-                            state.log_start,
-                            state.leader_epoch,
-                            state.role};
-    if (std::exchange(readable_, readable) != readable) listener_.on_readable(*this);
-    if (effects.is_isr_changed) listener_.on_reconfigured(*this);
-    // Again, after its log has written or synced all records.
-    const bool can_fetch = may_fetch(state);
-    const bool can_fetch_again = !std::exchange(can_fetch_, can_fetch) && can_fetch;
-    if (effects.follows || state.role == Role::none || can_fetch_again)
-        listener_.on_following(*this);
-}
-
-void Replica::answer(const Reply& reply, const Input& input) {
-    const auto* deleted = std::get_if<DeleteRecordsReply>(&reply.reply);
-    if (deleted == nullptr) return answer_produce(reply, input);
-    auto waiting = deletes_.extract(reply.token);
-    if (!waiting.empty()) waiting.mapped()(*deleted);
-}
-
-AppendResult Replica::append_result(const WaitingProduce& waiting,
-                                    const ProduceReply& reply) const {
-    AppendResult result;
-    result.error = reply.error;
-    result.base_offset = reply.base_offset;
-    result.log_start = reply.log_start;
-    result.leader_epoch = leader_epoch();
-    if (reply.error != WireError::none) return result;
-    // A duplicate returns the time of the stored batch.
-    const bool is_duplicate = reply.append_time != WallTime();
-    result.log_append_time = is_duplicate ? reply.append_time : waiting.append_time;
-    return result;
-}
-
-void Replica::answer_produce(const Reply& reply, const Input& input) {
-    const auto at = std::find_if(produces_.begin(), produces_.end(), [&](const auto& waiting) {
-        return waiting.token == reply.token;
-    });
-    CHECK(at != produces_.end(), "produce {} was answered before", reply.token);
-    WaitingProduce waiting = std::move(*at);
-    produces_.erase(at);
-    AppendResult result = append_result(waiting, std::get<ProduceReply>(reply.reply));
-    // During the step of a Produce, append() has not returned yet.
-    const bool is_in_call = std::holds_alternative<Produce>(input.event);
-    if (!is_in_call) return waiting.done(std::move(result));
-    runtime_.executor.post(
-        gate_.wrap([done = std::move(waiting.done), result = std::move(result)]() mutable {
-            done(std::move(result));
-        }));
-}
-
-void Replica::wake_at(const WakeAt& alarm) {
-    if (is_closing_) return;
-    const Timer timer = alarm.timer;
-    timers_.at(static_cast<std::size_t>(timer)) =
-        runtime_.executor.at(alarm.when, gate_.wrap([this, timer] { run({TimerFired{timer}}); }));
-}
-
-void Replica::trace_step(const Effects& effects) {
-    const auto& [topic, index] = setup_.name;
-    if (!runtime_.trace.wants(runtime::TraceLevel::state)) return;
-    const State& state = partition_->state();
-    if (effects.follows) {
-        trace::emit(runtime_.trace,
-                    kinds::LeaderChanged{topic, index, *effects.follows, state.leader_epoch});
-    }
-    if (effects.is_isr_changed) {
-        trace::emit(runtime_.trace, kinds::IsrChanged{topic, index, state.isr, state.leader_epoch});
-    }
-    if (effects.high_watermark_moved) {
-        trace::emit(runtime_.trace,
-                    kinds::HighWatermarkMoved{topic, index, *effects.high_watermark_moved});
-    }
-}
-
-// ------------------------------------------------------------------------------------- maintenance
 
 void Replica::apply_retention(WallTime now, UniqueFunction<void()> done) {
     if (!partition_ || has_failed_) return done();
@@ -545,163 +681,10 @@ void Replica::expire_producers(WallTime now) {
     run({ExpireProducers{now, setup_.options.producer_expiration}});
 }
 
-void Replica::close(UniqueFunction<void(bool is_clean)> done) {
-    CHECK(!is_stepping_, "closed by one of its own answers");
-    is_closing_ = true;
-    for (runtime::Timer& timer : timers_)
-        timer.cancel();
-    resign();
-    release_waiting();
-    for (auto& [token, answer] : std::exchange(by_time_, {}))
-        answer({.error = WireError::not_leader_or_follower});
-    for (auto& [token, answer] : std::exchange(deletes_, {}))
-        answer({.error = WireError::not_leader_or_follower});
-    for (auto& [ticket, answer] : std::exchange(reads_, {}))
-        answer(Unexpected{IoError{.code = IoCode::closed, .subject = log_.directory()}});
-    if (!partition_) {  // the log could not be opened
-        runtime_.executor.post(gate_.wrap([done = std::move(done)]() mutable { done(false); }));
-        return;
-    }
-    const Offset end = log_.log_end();
-    log_.close(
-        gate_.wrap([this, end, done = std::move(done)](Expected<void, IoError> closed) mutable {
-            if (closed) recovery_point_ = end;
-            done(closed && !has_failed_);
-        }));
-}
-
-// -------------------------------------------------------------------------------------- truncation
-
-// Recovery deletes all records below the saved log start, so a lower one is saved first.
-void Replica::truncate(const Truncate& how) {
-    const Offset end = how.restart_at.value_or(how.end);
-    if (end >= log_.log_start()) return truncate_log(how);
-    lowered_start_ = end;
-    listener_.save_log_starts(gate_.wrap([this, how] {
-        if (!is_closing_ && !has_failed_) truncate_log(how);
-    }));
-}
-
-void Replica::truncate_log(const Truncate& how) {
-    auto done = gate_.wrap([this](const Expected<void, IoError>& outcome) { truncated(outcome); });
-    if (history_) return log_.restart_after(*std::exchange(history_, {}), std::move(done));
-    if (how.restart_at) return log_.restart_at(*how.restart_at, std::move(done));
-    log_.truncate_to(how.end, std::move(done));
-}
-
-void Replica::truncated(const Expected<void, IoError>& outcome) {
-    if (!outcome) return fail(outcome.error());
-    lowered_start_.reset();
-    const bool is_from_store = has_remote_part() && log_.local_start() == log_.log_end();
-    if (is_from_store && log_.log_end() > state()->log_end) {
-        trace::emit(runtime_.trace,
-                    trace::kinds::StartedFromStore{name().topic,
-                                                   name().index,
-                                                   log_.log_start(),
-                                                   log_.log_end()});
-    }
-    run({Truncated{log_.log_start(),
-                   log_.log_end(),
-                   log_.epochs(),
-                   log_.producers(),
-                   is_from_store}});
-    report_local_start();
-    take_due_role();
-    listener_.on_following(*this);
-}
-
-// ------------------------------------------------------------------------------------ transactions
-
-namespace {
-
-// Kafka's default of request.timeout.ms. The coordinator sends the marker again afterwards.
-constexpr Duration marker_timeout = Duration::seconds(30);
-
-void trace_batch(runtime::Trace& sink,
-                 const storage::PartitionName& name,
-                 const log::BatchFacts& facts) {
-    if (facts.marker) {
-        const bool commits = facts.marker->kind == log::EndMarker::Kind::commit;
-        trace::emit(sink,
-                    kinds::MarkerAppended{
-                        name.topic,
-                        name.index,
-                        facts.base_offset,
-                        facts.producer_id,
-                        facts.producer_epoch,
-                        commits ? trace::MarkerResult::commit : trace::MarkerResult::abort,
-                        facts.marker->coordinator_epoch});
-    } else if (facts.is_transactional && !facts.is_control) {
-        trace::emit(sink,
-                    kinds::TransactionalBatch{name.topic,
-                                              name.index,
-                                              facts.base_offset,
-                                              facts.last_offset,
-                                              facts.producer_id,
-                                              facts.producer_epoch});
-    }
-}
-
-}  // namespace
-
-// The key is a version and a type, the value a version and the coordinator epoch.
-Bytes marker_batch(const Marker& marker, WallTime now) {
-    std::array<std::uint8_t, 4> key{};
-    std::array<std::uint8_t, 6> value{};
-    store_be<std::int16_t>(&key[2], static_cast<std::int16_t>(marker.end.kind));
-    store_be<std::int32_t>(&value[2], marker.end.coordinator_epoch);
-    return protocol::single_record_batch(
-        {.is_transactional = true,
-         .is_control = true,
-         .producer_id = marker.producer_id,
-         .producer_epoch = marker.producer_epoch},
-        {.timestamp = now.milliseconds(), .key = ByteView(key), .value = ByteView(value)});
-}
-
-VerifyReply Replica::verify(const Verify& event) {
-    if (!partition_) return {.error = WireError::kafka_storage_error};
-    return std::get<VerifyReply>(step(event).reply.at(0).reply);
-}
-
-void Replica::append_marker(const Marker& marker, Answer<AppendResult> done) {
-    if (!partition_) return done({.error = WireError::kafka_storage_error});
-    const WallTime now = runtime_.clock.wall();
-    Bytes batch = marker_batch(marker, now);
-    log::BatchFacts facts = *log::read_facts(batch.view());
-    facts.appended_at = now;
-    const RequestToken token(++last_token_);
-    produces_.push_back({token, {}, std::move(done)});
-    run({.event = Produce{.token = token,
-                          .facts = facts,
-                          .timeout = marker_timeout,
-                          .writer = marker.writer},
-         .batch = std::move(batch),
-         .assignment = {.max_timestamp = now.milliseconds()}});
-}
-
-log::AbortedSearch Replica::find_aborted(const storage::ReadRequest& request) const {
-    return log_.find_aborted(request);
-}
-
-void Replica::trace_transactions(const Effects& effects, const Input& input) {
-    if (!runtime_.trace.wants(runtime::TraceLevel::state)) return;
-    if (effects.append) {
-        log::BatchFacts facts = std::get<Produce>(input.event).facts;
-        facts.base_offset = effects.append->base_offset;
-        facts.last_offset = facts.base_offset + facts.last_offset.value();
-        trace_batch(runtime_.trace, setup_.name, facts);
-    }
-    if (effects.append_replicated) {
-        for (const log::BatchFacts& facts : std::get<Replicated>(input.event).batches)
-            trace_batch(runtime_.trace, setup_.name, facts);
-    }
-    if (!effects.is_stable_end_changed) return;
-    const State& state = partition_->state();
-    trace::emit(runtime_.trace,
-                kinds::LastStableOffsetMoved{setup_.name.topic,
-                                             setup_.name.index,
-                                             state.stable_end,
-                                             state.is_held});
+void Replica::advance_log_start(Offset to) {
+    to = std::min(to, state()->high_watermark);
+    log_.advance_log_start(to);
+    run({LogStartMoved{to}});
 }
 
 // ---------------------------------------------------------------------------------- tiered storage
@@ -713,12 +696,6 @@ Lineage Replica::lineage() const {
 void Replica::set_copies(const Chain& chain) {
     log_.set_copied_end(chain.covered_from(log_.local_start()));
     run({Tiered{log_.local_start(), chain.whole_end}});
-}
-
-void Replica::advance_log_start(Offset to) {
-    to = std::min(to, state()->high_watermark);
-    log_.advance_log_start(to);
-    run({LogStartMoved{to}});
 }
 
 void Replica::start_from_store(const Requested& requested, storage::History history) {
@@ -741,30 +718,7 @@ void Replica::report_local_start() {
     if (has_remote_part()) advance_log_start(log_.local_start());
 }
 
-// --------------------------------------------------------------------------------- log directories
-
-void Replica::set_directory(std::size_t directory, std::string path) {
-    place_ = {directory, directory};
-    if (path != log_.directory()) log_.set_directory(std::move(path));
-}
-
-void Replica::fail(const IoError& error) {
-    if (std::exchange(has_failed_, true)) return;
-    log_.cancel_move();
-    if (partition_) run({LogFailed{}});
-    // A lack of file descriptors (ENFILE, EMFILE) is no fault of a disk.
-    const bool is_of_disk = error.errno_value != 23 && error.errno_value != 24;
-    if (place_.directory == 0 || !is_of_disk)
-        return listener_.on_partition_failure(setup_.name, error);
-    listener_.on_following(*this);
-    listener_.on_directory_failure(place_.directory, error);
-}
-
-// Errors without a number, such as a corrupt batch, concern only this read.
-void Replica::note_read_error(const IoError& error) {
-    const bool is_of_disk = error.code == IoCode::failed && error.errno_value != 0;
-    if (is_of_disk && place_.directory > 0) listener_.on_directory_failure(place_.directory, error);
-}
+// ------------------------------------------------------------------- moves between log directories
 
 void Replica::want_directory(std::size_t directory) {
     place_.wanted = directory;
@@ -779,6 +733,46 @@ void Replica::move(const storage::MovePlan& plan, runtime::IoDone<void> done) {
         if (log_.failure()) fail(*log_.failure());
     };
     log_.move(plan, gate_.wrap(std::move(moved)));
+}
+
+// ------------------------------------------------------------------------------------------- trace
+
+void Replica::trace_step(const Effects& effects) {
+    const auto& [topic, index] = setup_.name;
+    if (!runtime_.trace.wants(runtime::TraceLevel::state)) return;
+    const State& state = partition_->state();
+    if (effects.follows) {
+        trace::emit(runtime_.trace,
+                    kinds::LeaderChanged{topic, index, *effects.follows, state.leader_epoch});
+    }
+    if (effects.is_isr_changed) {
+        trace::emit(runtime_.trace, kinds::IsrChanged{topic, index, state.isr, state.leader_epoch});
+    }
+    if (effects.high_watermark_moved) {
+        trace::emit(runtime_.trace,
+                    kinds::HighWatermarkMoved{topic, index, *effects.high_watermark_moved});
+    }
+}
+
+void Replica::trace_transactions(const Effects& effects, const Input& input) {
+    if (!runtime_.trace.wants(runtime::TraceLevel::state)) return;
+    if (effects.append) {
+        log::BatchFacts facts = std::get<Produce>(input.event).facts;
+        facts.base_offset = effects.append->base_offset;
+        facts.last_offset = facts.base_offset + facts.last_offset.value();
+        trace_batch(runtime_.trace, setup_.name, facts);
+    }
+    if (effects.append_replicated) {
+        for (const log::BatchFacts& facts : std::get<Replicated>(input.event).batches)
+            trace_batch(runtime_.trace, setup_.name, facts);
+    }
+    if (!effects.is_stable_end_changed) return;
+    const State& state = partition_->state();
+    trace::emit(runtime_.trace,
+                kinds::LastStableOffsetMoved{setup_.name.topic,
+                                             setup_.name.index,
+                                             state.stable_end,
+                                             state.is_held});
 }
 
 }  // namespace glasslog::replication

@@ -19,6 +19,27 @@ struct Append {
     LeaderEpoch leader_epoch;
 };
 
+// Remove the records at and above `end`. With restart_at: remove all records; the empty log begins
+// there, after a MovedToStore with its history.
+struct Truncate {
+    Offset end = no_offset;
+    std::optional<Offset> restart_at;
+};
+
+struct IsrMember {
+    NodeId node;
+    BrokerEpoch epoch{-1};  // -1: unknown
+
+    friend bool operator==(const IsrMember&, const IsrMember&) = default;
+};
+
+// An effect: ask the controller for this ISR, until it answers.
+struct AlterIsr {
+    LeaderEpoch leader_epoch;
+    std::int32_t partition_epoch = 0;  // that the change is based on
+    std::vector<IsrMember> isr;
+};
+
 // base_offset and log_start are -1 where Kafka returns -1. append_time: of a duplicate.
 struct ProduceReply {
     WireError error = WireError::none;

@@ -2,7 +2,7 @@
 
 // What a follower requests next from its leader, and whether it can append the response.
 
-#include "core/replication/partition/follower_events.hpp"
+#include "core/replication/partition/events.hpp"
 #include "core/replication/partition/state.hpp"
 
 #include <optional>

@@ -40,7 +40,7 @@ public:
     std::vector<SegmentSummary> summaries() const;
     std::string path_of(Offset base, SegmentFile kind) const;
 
-    // --- epochs.cpp, aborted_index.cpp
+    // --- epochs.cpp, search.cpp
     void assign_epoch(LeaderEpoch epoch, Offset start);
     void save_epochs();
     log::AbortedSearch find_aborted(const ReadRequest& request) const;

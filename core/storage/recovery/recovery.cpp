@@ -204,6 +204,29 @@ Step RecoveryJob::load_epochs() {
     return load_aborted();
 }
 
+// Reads the files one after the other. An invalid one is rebuilt by a scan from its segment on.
+Step RecoveryJob::load_aborted() {
+    if (phase_ == Phase::aborted) {
+        Found& found = found_[current_];
+        auto entries = log::decode_transaction_index(*content_, found.base);
+        const bool fits = entries && (entries->empty() || is_last() ||
+                                      entries->back().last_offset < found_[current_ + 1].base);
+        if (fits) {
+            found.aborted = std::move(*entries);
+        } else if (std::exchange(plan_.open.shutdown, Shutdown::unclean) == Shutdown::clean) {
+            plan_.open.recovery_point = found.base;
+        } else {
+            plan_.open.recovery_point = std::min(plan_.open.recovery_point, found.base);
+        }
+        ++current_;
+    }
+    while (current_ < found_.size() && !found_[current_].has_txn_index)
+        ++current_;
+    if (current_ == found_.size()) return next_snapshot();
+    return read_file(segment_file_name(found_[current_].base, SegmentFile::txn_index),
+                     Phase::aborted);
+}
+
 // Tries the newest usable snapshot, then older ones, down to the first segment. After an unclean
 // shutdown, snapshots in the part that will be scanned are not used.
 Step RecoveryJob::next_snapshot() {

@@ -75,6 +75,7 @@ private:
     Step fail(std::string detail);
     Step sort_entries(const Completion& completion);
     Step load_epochs();
+    Step load_aborted();
     Step next_snapshot();
     Step load_snapshot();
     Step make_plan();
@@ -86,10 +87,6 @@ private:
     void write_epochs_if_changed();
     void remove_snapshots();
     void enqueue(std::vector<DiskOp> operations);
-
-    // --- aborted_index.cpp
-    Step load_aborted();
-    void write_aborted();
 
     // --- recovery_segment.cpp
     Step open_sealed();
@@ -109,6 +106,7 @@ private:
     Step scan_ended();
     void drop_segments_from(std::size_t index);
     void write_indexes();
+    void write_aborted();
     void write_missing_snapshot(Offset next_base);
     Step pass_finished();
     Step recover_last_segment(const std::string& why);

@@ -251,6 +251,17 @@ Step RecoveryJob::scan_ended() {
     return go(Phase::scanned);
 }
 
+// After the scan of a segment. finish_log() syncs the directory.
+void RecoveryJob::write_aborted() {
+    const Found& found = found_[current_];
+    const std::string file = segment_path(found.base, SegmentFile::txn_index);
+    if (segment_.aborted.empty()) {
+        if (found.has_txn_index) queue_.emplace_back(RemovePath{file, IfMissing::go_on});
+        return;
+    }
+    enqueue(write_atomically(file, log::encode_transaction_index(segment_.aborted), scratch_slot));
+}
+
 // A crash can interrupt a roll before the snapshot for the new segment is written. It is needed
 // when retention has deleted the older segments.
 void RecoveryJob::write_missing_snapshot(Offset next_base) {
