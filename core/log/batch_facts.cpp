@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int64_t sequence_count = std::int64_t{1} << 31;
 
-// The first record of a control batch: key (version i16, type i16), value (version i16,
+// The first record of a control batch has a key (version i16, type i16) and a value (version i16,
 // coordinator epoch i32). Other control records (leader changes, snapshots) do not end a
 // transaction.
 std::optional<EndMarker> read_marker(const BatchView& batch) {

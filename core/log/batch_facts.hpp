@@ -1,6 +1,6 @@
 #pragma once
 
-// BatchFacts: the fields of a record batch that a log needs, without the records. State machines
+// BatchFacts are the fields of a record batch that a log needs, without the records. State machines
 // hold these; the bytes stay in core/storage.
 
 #include "core/base/bytes.hpp"
@@ -33,7 +33,7 @@ struct BatchFacts {
     Sequence base_sequence = no_sequence;  // last_sequence() is derived
     bool is_transactional = false;
     bool is_control = false;
-    std::optional<EndMarker> marker;  // of a control batch that ends a transaction
+    std::optional<EndMarker> marker;  // set in a control batch that ends a transaction
     std::uint32_t size_bytes = 0;     // header and records
     WallTime appended_at;  // by the clock of the node that appends it; not read from the batch
 
@@ -44,7 +44,8 @@ struct BatchFacts {
 Sequence sequence_after(Sequence sequence, std::int32_t count);
 Sequence sequence_before(Sequence sequence, std::int32_t count);
 
-// The sequence number of the last record; no_sequence if the batch has no sequence numbers.
+// Returns the sequence number of the last record, or no_sequence if the batch has no sequence
+// numbers.
 Sequence last_sequence(const BatchFacts& facts);
 
 // Reads the first batch in `bytes`, which may be followed by other bytes. Errors: the batch is

@@ -1,6 +1,6 @@
 #pragma once
 
-// Differences of record timestamps, which clients may set to any 64-bit value.
+// Clients may set a timestamp to any 64-bit value, so the difference of two can overflow.
 
 #include "core/base/time.hpp"
 
@@ -8,7 +8,8 @@
 
 namespace glasslog::log {
 
-// Milliseconds from `since` to `until`; negative when `until` is earlier; saturates.
+// Returns the milliseconds from `since` to `until`, negative if `until` is earlier. The result
+// saturates.
 inline std::int64_t elapsed_ms(WallTime since, WallTime until) {
     std::int64_t elapsed = 0;
     const bool overflows =

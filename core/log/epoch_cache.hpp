@@ -1,7 +1,8 @@
 #pragma once
 
-// EpochCache: the start offset of each leader epoch of a partition. Followers and consumers ask for
-// the end offset of an epoch to detect that a log was truncated (KIP-101, KIP-279, KIP-320).
+// EpochCache holds the start offset of each leader epoch of a partition. Followers and consumers
+// ask for the end offset of an epoch to detect that a log was truncated (KIP-101, KIP-279,
+// KIP-320).
 //
 //   epoch 0        epoch 3      epoch 4
 //   |0 ......... 11|12 ..... 19|20 ... log end        entries (0,0) (3,12) (4,20)
@@ -23,12 +24,12 @@ namespace glasslog::log {
 
 struct EpochStart {
     LeaderEpoch epoch;
-    Offset start;  // of the epoch's first record; the log end when the epoch began
+    Offset start;  // the first offset of the epoch: the log end when it began
 
     friend auto operator<=>(const EpochStart&, const EpochStart&) = default;
 };
 
-// (no_leader_epoch, no_offset) when the end is unknown.
+// An unknown end is (no_leader_epoch, no_offset).
 struct EpochEnd {
     LeaderEpoch epoch = no_leader_epoch;
     Offset end = no_offset;  // exclusive
@@ -63,7 +64,7 @@ public:
     //   (f.epoch, h.start), or (epoch, h.start) when there is no f.
     EpochEnd end_offset_for(LeaderEpoch epoch, Offset log_end) const;
 
-    // The epoch of the record at `offset`; empty before the first entry.
+    // Returns the epoch of the record at `offset`, or nothing before the first entry.
     std::optional<LeaderEpoch> epoch_at(Offset offset) const;
 
     std::optional<LeaderEpoch> latest() const;

@@ -19,6 +19,8 @@ bool has_open_transaction(const ProducerState::Producer& producer) {
     return producer.transaction_start != no_offset;
 }
 
+// Sequences begin at 0 in each epoch. Without the comparison of epochs, the first batch of a
+// restarted producer could pass for a duplicate, and be acknowledged without being stored.
 const ProducerState::Batch* find_duplicate(const ProducerState::Producer& producer,
                                            const BatchFacts& facts) {
     if (producer.epoch != facts.producer_epoch) return nullptr;
@@ -30,14 +32,16 @@ const ProducerState::Batch* find_duplicate(const ProducerState::Producer& produc
     return nullptr;
 }
 
-// 0 for a producer without batches of this epoch: the epoch began with a marker.
+// Returns 0 for a producer without batches of this epoch, which then began with a marker.
 Sequence expected_sequence(const ProducerState::Producer& producer) {
     if (producer.batch_count == 0) return Sequence(0);
     return sequence_after(producer.batches().back().last_sequence, 1);
 }
 
-// A repeated marker of a bumping coordinator must not end the next transaction, which has its
-// epoch.
+// A late marker must not end the producer's next transaction: the repeated abort of one would
+// discard the records of the other. With transaction.version 2, a marker has the epoch of the next
+// transaction, so one with the epoch of the open transaction is late. A marker of a deposed
+// coordinator is recognised by its coordinator epoch.
 Verdict check_of_coordinator(const ProducerState::Producer& producer,
                              const BatchFacts& facts,
                              Writer writer) {
@@ -115,7 +119,9 @@ Verdict ProducerState::check(const BatchFacts& facts, Writer writer) const {
 
     if (const Batch* stored = find_duplicate(producer, facts))
         return Duplicate{stored->base_offset(), stored->last_offset, stored->timestamp};
+    // An instance that was replaced must not add records to the transaction of its successor.
     if (facts.producer_epoch < producer.epoch) return WireError::invalid_producer_epoch;
+    // If batch 1 is lost and batch 2 were accepted, the retry of 1 would be stored behind it.
     const Sequence expected =
         facts.producer_epoch > producer.epoch ? Sequence(0) : expected_sequence(producer);
     if (facts.base_sequence != expected) return WireError::out_of_order_sequence_number;
@@ -143,6 +149,8 @@ std::optional<AbortedTransaction> ProducerState::apply(const BatchFacts& facts) 
                               first_open_transaction().value_or(facts.last_offset + 1)};
 }
 
+// A producer with an open transaction stays. Without it, the last stable offset would pass records
+// that may still be aborted.
 std::size_t ProducerState::expire(WallTime now, Duration after) {
     return std::erase_if(producers_, [&](const auto& item) {
         const Producer& producer = item.second;

@@ -1,9 +1,9 @@
 #pragma once
 
-// ProducerState: detects duplicates and gaps in the batches of idempotent producers, per partition.
-// For each producer id: its epoch, its last five batches, and the start of its open transaction. It
-// depends only on the batches, so replicas agree, also after recovery (snapshot, then replay).
-// Source: KIP-98, KIP-360; docs/explanation/storage.md, "Producer state".
+// ProducerState detects duplicates and gaps in the batches of idempotent producers, per partition.
+// For each producer id, it keeps its epoch, its last five batches, and the start of its open
+// transaction. It depends only on the batches, so replicas agree, also after recovery (snapshot,
+// then replay). Source: KIP-98, KIP-360; docs/explanation/storage.md, "Producer state".
 
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"
@@ -33,7 +33,7 @@ enum class DuplicateRule : std::uint8_t {
     forget,        // duplicates are not detected, so a retried batch is appended twice
 };
 
-// Who has made a batch. Batches of coordinators have no sequence numbers to check.
+// Says who has made a batch. Batches of coordinators have no sequence numbers to check.
 enum class Writer : std::uint8_t {
     client,
     coordinator,
@@ -72,10 +72,10 @@ public:
     struct Producer {
         ProducerEpoch epoch = no_producer_epoch;
         std::array<Batch, batch_window> window;  // oldest first
-        std::uint8_t batch_count = 0;            // of the window, all of this epoch
+        std::uint8_t batch_count = 0;  // the used entries of the window, all from this epoch
         std::int32_t coordinator_epoch = -1;
-        Offset transaction_start = no_offset;  // of the open transaction
-        WallTime last_timestamp;               // the largest of the last batch
+        Offset transaction_start = no_offset;  // no_offset unless a transaction is open
+        WallTime last_timestamp;               // the largest timestamp of the last batch
         WallTime last_append;  // by the clock of this node; the start of the node for older batches
 
         std::span<const Batch> batches() const { return {window.data(), batch_count}; }
@@ -84,14 +84,15 @@ public:
         friend bool operator==(const Producer& a, const Producer& b);
     };
 
-    // producer_count_max: beyond it, the least recently used producers without an open transaction
-    // are removed, an eighth at a time. Any sequence is accepted from an unknown producer.
+    // Beyond producer_count_max, the least recently used producers without an open transaction are
+    // removed, an eighth at a time. Any sequence is accepted from an unknown producer.
     explicit ProducerState(std::size_t producer_count_max = 20'000,
                            DuplicateRule rule = DuplicateRule::answer_again);
 
     // Called by the leader for a batch of a client or a transaction coordinator; followers only
-    // apply(). Errors: 45 out of order sequence, 47 producer epoch too old, 48 a batch outside the
-    // producer's open transaction, 52 a marker of an older coordinator.
+    // apply(). Errors: OUT_OF_ORDER_SEQUENCE_NUMBER for a gap, INVALID_PRODUCER_EPOCH for a fenced
+    // producer, INVALID_TXN_STATE for a plain batch during an open transaction, and
+    // TRANSACTION_COORDINATOR_FENCED for the marker of a former coordinator.
     Verdict check(const BatchFacts& facts, Writer writer = Writer::client) const;
 
     // Updates the state with a batch that is appended, or replayed from the log. Returns the
@@ -105,7 +106,7 @@ public:
     // The first offset of the oldest open transaction.
     std::optional<Offset> first_open_transaction() const;
 
-    // nullptr if the producer is unknown.
+    // Returns nullptr if the producer is unknown.
     const Producer* find(ProducerId id) const;
 
     const std::map<ProducerId, Producer>& producers() const { return producers_; }
@@ -144,7 +145,8 @@ struct ProducerSnapshot {
 // The bytes of `<offset>.snapshot`: version i16 (1), CRC-32C u32 of all that follows, count i32,
 // then per entry 46 bytes: id i64, epoch i16, last sequence i32, last offset i64, offset delta i32,
 // timestamp i64, coordinator epoch i32, start of the open transaction i64 (-1 none). Apache Kafka
-// writes only the last batch of a producer. Of several entries, oldest first, it uses the last one.
+// writes only the last batch of a producer. If it finds several entries, which are sorted oldest
+// first, it uses the last one.
 Bytes encode_snapshot(const ProducerState& state);
 
 // Errors: another version, a wrong checksum, a count that does not match the size.
