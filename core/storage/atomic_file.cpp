@@ -10,6 +10,9 @@
 
 namespace glasslog::storage {
 
+// Both syncs are necessary. Without the first, the rename can reach the disk before the content,
+// and a power loss leaves an empty file. Without the second, the old content can come back after
+// the caller has acted on the new one.
 std::vector<DiskOp> write_atomically(const std::string& path, Bytes content, FileSlot slot) {
     const std::string temporary = path + std::string(temporary_suffix);
     std::vector<DiskOp> operations;

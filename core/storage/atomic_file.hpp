@@ -1,8 +1,8 @@
 #pragma once
 
-// Small files that are replaced atomically: `path.tmp` is written and synced, renamed over `path`,
-// and the directory synced. A crash leaves the old content or the new one, and perhaps a `.tmp`,
-// which the next write replaces and the next start removes.
+// Small files are replaced atomically: `path.tmp` is written and synced, renamed over `path`, and
+// the directory synced. A crash leaves the old content or the new one, and perhaps a `.tmp`, which
+// the next write replaces and the next start removes.
 
 #include "core/base/bytes.hpp"
 #include "core/storage/job.hpp"
@@ -18,7 +18,7 @@ std::vector<DiskOp> write_atomically(const std::string& path,
                                      Bytes content,
                                      FileSlot slot = FileSlot(0));
 
-// The directory of a path; "." if the path is only a file name.
+// Returns the directory of a path, or "." if the path is only a file name.
 std::string parent_of(const std::string& path);
 
 // Writes one file. If several contents are passed during a write, only the newest of them is

@@ -53,8 +53,8 @@ std::optional<CheckpointLine> parse_checkpoint_line(std::string_view line) {
                           Offset(*offset)};
 }
 
-// "key=value" of a Java properties file: '#' and '!' begin comments, a backslash keeps the
-// character behind it.
+// Holds the "key=value" lines of a Java properties file. There, '#' and '!' begin comments, and a
+// backslash escapes the next character.
 using Properties = std::map<std::string, std::string>;
 
 std::string unescaped(std::string_view text) {

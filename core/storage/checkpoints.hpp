@@ -1,6 +1,7 @@
 #pragma once
 
-// The small text files of a data directory, in Kafka's formats. Decoders reject what Kafka rejects.
+// The small text files of a data directory have Kafka's formats. Decoders reject what Kafka
+// rejects.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-// The files of a data directory as text, for `glasslog dump`: pure functions from bytes to lines.
+// These pure functions turn the files of a data directory into lines of text, for `glasslog dump`.
 // For unreadable bytes there is a line with position and reason.
 
 #include "core/base/bytes.hpp"
@@ -18,7 +18,7 @@ using LineSink = UniqueFunction<void(const std::string&)>;
 
 enum class DumpDepth : std::uint8_t { batches, records };
 
-// `bytes` of `<base>.log`: a line for each batch with the fields of its header and "isvalid"; with
+// Describes a `<base>.log`: a line for each batch with the fields of its header and "isvalid"; with
 // DumpDepth::records, also a line for each record. Returns the size of all complete batches in
 // bytes.
 std::uint64_t describe_segment(ByteView bytes, DumpDepth depth, LineSink& out);
@@ -36,7 +36,7 @@ void describe_snapshot(ByteView bytes, LineSink& out);
 // id, first and last offset (of the marker), last stable offset i64 each.
 void describe_txn_index(ByteView bytes, LineSink& out);
 
-// The text files. If the file cannot be decoded, the last line is the reason.
+// Prints a text file. If the file cannot be decoded, the last line is the reason.
 void describe_text_file(std::string_view name, ByteView bytes, LineSink& out);
 
 // Calls one of the functions above, depending on the name of the file. Returns false if the name is

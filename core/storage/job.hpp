@@ -1,6 +1,6 @@
 #pragma once
 
-// Disk jobs: a sequence of disk operations (recovery, truncation, an atomic file) as a state
+// A disk job is a sequence of disk operations (recovery, truncation, an atomic file) as a state
 // machine, `step(Completion) -> DiskOp | Finished`, run by one JobRunner. A job identifies open
 // files by slot numbers and has no runtime objects, so tests can simulate a crash between any two
 // steps. Each operation completes in its own task and reads or writes at most `chunk_bytes_max`
@@ -32,7 +32,7 @@ inline constexpr std::size_t chunk_bytes_max = 1 << 20;
 // Identifies an open file within its job.
 using FileSlot = Strong<struct FileSlotTag, std::int32_t>;
 
-// What an operation does if its file does not exist.
+// Says what an operation does if its file does not exist.
 enum class IfMissing : std::uint8_t {
     fail,
     go_on,  // succeeds without an effect
@@ -123,23 +123,23 @@ using DiskOp = std::variant<OpenFile,
 struct Completion {
     std::optional<IoError> error;                  // empty: success
     bool is_missing = false;                       // the file did not exist (IfMissing::go_on)
-    Bytes bytes;                                   // of ReadFile
-    std::uint64_t size = 0;                        // of OpenFile
-    std::vector<runtime::DirectoryEntry> entries;  // of ListDirectory
-    WallTime modified_at;                          // of ModifiedAt
+    Bytes bytes;                                   // set by ReadFile
+    std::uint64_t size = 0;                        // set by OpenFile, in bytes
+    std::vector<runtime::DirectoryEntry> entries;  // set by ListDirectory
+    WallTime modified_at;                          // set by ModifiedAt
 };
 
-// The job has ended. error: set if it failed.
+// The job has ended. `error` is set if it has failed.
 struct Finished {
     std::optional<IoError> error;
 };
 
 using Step = std::variant<DiskOp, Finished>;
 
-// A job. It is not called again after Finished.
+// A job is not called again after Finished.
 using Job = UniqueFunction<Step(Completion)>;
 
-// A job that runs the operations one by one, up to the first error.
+// Returns a job that runs the operations one by one, up to the first error.
 Job run_in_order(std::vector<DiskOp> operations);
 
 // Runs one job at a time.
@@ -178,7 +178,8 @@ private:
     runtime::Gate gate_;
 };
 
-// The operation as text, for messages and traces: "truncate 00000000000000000000.log to 4096".
+// Returns the operation as text, for messages and traces: "truncate 00000000000000000000.log to
+// 4096".
 std::string describe(const DiskOp& operation);
 
 }  // namespace glasslog::storage

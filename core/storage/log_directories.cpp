@@ -82,7 +82,7 @@ runtime::IoDone<void> LogDirectories::then_resolve() {
     });
 }
 
-// One folder `…-future` in each call.
+// Each call resolves one folder `…-future`.
 void LogDirectories::resolve_copies() {
     for (std::size_t index = 0; index < size(); ++index) {
         for (const std::string& path : opened_[index].stray) {
@@ -96,7 +96,8 @@ void LogDirectories::resolve_copies() {
     merge();
 }
 
-// A complete copy replaces an original that was already renamed. Every other one is discarded.
+// A complete copy replaces an original that was already renamed. Every other one is discarded:
+// while the original has its name, it may have records that the copy lacks.
 void LogDirectories::promote(std::size_t index,
                              const std::string& folder,
                              const PartitionName& name) {

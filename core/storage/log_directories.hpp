@@ -1,7 +1,7 @@
 #pragma once
 
-// LogDirectories: opens and closes all directories of log.dirs. It checks that they belong
-// together, and completes or undoes the moves that a crash has interrupted. On reactor 0.
+// LogDirectories opens and closes all directories of log.dirs. It checks that they belong together,
+// and completes or undoes the moves that a crash has interrupted. It runs on reactor 0.
 
 #include "core/runtime/gate.hpp"
 #include "core/storage/job.hpp"
@@ -15,7 +15,7 @@ namespace glasslog::storage {
 
 class LogDirectories {
 public:
-    // paths: at least one. The first has the metadata log.
+    // There must be at least one path. The first has the metadata log.
     LogDirectories(const runtime::Runtime& runtime, const std::vector<std::string>& paths);
 
     // Returns the `meta` of the first directory and the partitions and checkpoints of all; the

@@ -299,7 +299,9 @@ void LogDirectory::State::write_meta() {
         });
 }
 
-// The marker is valid for one start: it is removed, durably, before anything else is written.
+// The marker is valid for one start: it is removed, durably, before anything else is written. If it
+// came back after a power loss, the next start would trust logs with torn tails, and the controller
+// would take the replicas for complete.
 void LogDirectory::State::read_clean_marker() {
     read_file(in(clean_file), [this](Expected<Content, IoError> content) {
         if (!content) return fail_open(content.error());
@@ -431,8 +433,8 @@ void LogDirectory::State::create_partition(const PartitionName& name,
     });
 }
 
-// The operations that create a partition; without syncs if everything is synced afterwards. After a
-// power loss, partition.metadata can then be empty, but nobody has used the folder.
+// Returns the operations that create a partition, without syncs if everything is synced afterwards.
+// After a power loss, partition.metadata can then be empty, but nobody has used the folder.
 std::vector<DiskOp> LogDirectory::State::create_one(const NewPartition& one, bool is_synced) {
     std::vector<DiskOp> operations =
         write_atomically(one.folder + "/partition.metadata",
@@ -557,6 +559,8 @@ void LogDirectory::State::write_checkpoint(CheckpointKind kind,
                                                         gate_.wrap(std::move(done)));
 }
 
+// The lock is released last. Otherwise another process could begin to write, and this marker would
+// declare its unsynced logs clean.
 void LogDirectory::State::close_clean(BrokerEpoch epoch, runtime::IoDone<void> done) {
     remove_timer_.cancel();
     run(run_in_order(write_atomically(in(clean_file), bytes_of(encode_clean_shutdown(epoch)))),

@@ -1,6 +1,6 @@
 #pragma once
 
-// LogDirectory: the files of a data directory that do not belong to one partition (lock,
+// LogDirectory handles the files of a data directory that do not belong to one partition (lock,
 // meta.properties, clean-shutdown marker, checkpoints), and the creation and deletion of partition
 // directories. It runs on reactor 0, and each PartitionLog on the reactor of its partition, so they
 // exchange paths and offsets, but share no objects.
@@ -30,19 +30,20 @@ struct DirectoryOwner {
 
 struct OpenDirectory {
     DirectoryOwner owner;
-    // Of a single node: written if meta.properties is missing. Empty: a missing meta.properties is
-    // an error.
+    // A single node writes this if meta.properties is missing. If it is empty, a missing
+    // meta.properties is an error.
     std::optional<MetaProperties> format;
     Duration file_delete_delay = Duration::seconds(60);
 };
 
-// Why a directory with this meta.properties cannot be opened in this way; nullopt if it can.
+// Returns why a directory with this meta.properties cannot be opened in this way, or nothing if it
+// can. It must belong to this node, its cluster and its mode.
 std::optional<std::string> ownership_complaint(const MetaProperties& meta,
                                                const OpenDirectory& how);
 
 struct FoundPartition {
     PartitionName name;
-    std::string path;              // of the folder, for PartitionLog
+    std::string path;              // the folder, for PartitionLog
     std::optional<Uuid> topic_id;  // from partition.metadata; empty: missing or unreadable
     Offset recovery_point{0};      // from the checkpoint; 0 when it has no line for the partition
     Offset log_start{0};
@@ -55,7 +56,7 @@ enum class CheckpointKind : std::uint8_t { recovery_point, log_start, high_water
 
 inline constexpr std::size_t checkpoint_kind_count = 4;
 
-// Those that every broker writes. The fourth file exists only after a compaction.
+// Every broker writes these three. The fourth file exists only after a compaction.
 inline constexpr std::array checkpoint_kinds{
     CheckpointKind::recovery_point, CheckpointKind::log_start, CheckpointKind::high_watermark};
 
@@ -67,7 +68,8 @@ struct OpenedDirectory {
     // Contents of the files, by CheckpointKind; they may name deleted partitions.
     std::array<OffsetCheckpoint, checkpoint_kind_count> checkpoints;
 
-    // The folder `path` of this directory, with the offsets of its partition in the checkpoints.
+    // Describes the folder `path` of this directory, with the offsets of its partition in the
+    // checkpoints.
     FoundPartition partition_in(const PartitionName& name, std::string path) const;
 };
 
@@ -99,7 +101,7 @@ public:
     // Renames the unused copy `…-future` of a partition, durably, and then removes it.
     void discard_copy(const std::string& folder, runtime::IoDone<void> done);
 
-    // Also applies to the directories that already wait for their removal.
+    // The new delay also applies to the directories that already wait for their removal.
     void set_file_delete_delay(Duration delay);
 
     // Renames the directory to `…-stray`, durably. It is kept until an operator removes it.

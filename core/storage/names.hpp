@@ -1,6 +1,6 @@
 #pragma once
 
-// Kafka's names of the files and directories in a data directory.
+// The files and directories in a data directory have the same names as in Kafka.
 
 #include "core/base/ids.hpp"
 #include "core/base/uuid.hpp"
@@ -21,13 +21,13 @@ struct PartitionName {
 
 enum class SegmentFile : std::uint8_t { log, offset_index, time_index, txn_index, snapshot };
 
-// ".log", ".index", ".timeindex", ".txnindex", ".snapshot".
+// Returns ".log", ".index", ".timeindex", ".txnindex" or ".snapshot".
 std::string_view suffix(SegmentFile kind);
 
 inline constexpr std::string_view deleted_suffix = ".deleted";
 inline constexpr std::string_view temporary_suffix = ".tmp";
 
-// "00000000000000000042.log".
+// Returns a name such as "00000000000000000042.log".
 std::string segment_file_name(Offset base, SegmentFile kind);
 
 struct SegmentFileName {
@@ -35,23 +35,23 @@ struct SegmentFileName {
     SegmentFile kind = SegmentFile::log;
 };
 
-// Empty if `name` is not a segment file, or has the suffix ".deleted".
+// Returns nothing if `name` is not a segment file, or has the suffix ".deleted".
 std::optional<SegmentFileName> parse_segment_file_name(std::string_view name);
 
-// "orders-0".
+// Returns a name such as "orders-0".
 std::string partition_directory_name(const PartitionName& name);
 
 enum class DirectoryKind : std::uint8_t { partition, deleted, future, stray };
 
-// "orders-0.6e7d46ea27554a6ca8928ee07d8b0008-delete"; a long topic name is truncated, so that the
-// result has at most 255 bytes.
+// Returns a name such as "orders-0.6e7d46ea27554a6ca8928ee07d8b0008-delete". A long topic name is
+// truncated, so that the result has at most 255 bytes.
 std::string deleted_directory_name(const PartitionName& name, const Uuid& unique);
 
-// The same with "-future", for the copy of a partition that moves to this log directory.
+// Returns such a name with "-future", for the copy of a partition that moves to this log directory.
 std::string future_directory_name(const PartitionName& name, const Uuid& unique);
 
-// The same with "-stray", for a partition whose topic is not in the metadata. An operator can
-// remove it.
+// Returns such a name with "-stray", for a partition whose topic is not in the metadata. An
+// operator can remove it.
 std::string stray_directory_name(const PartitionName& name, const Uuid& unique);
 
 struct PartitionDirectoryName {
@@ -59,7 +59,7 @@ struct PartitionDirectoryName {
     DirectoryKind kind = DirectoryKind::partition;
 };
 
-// Empty if `name` is not the name of a partition directory.
+// Returns nothing if `name` is not the name of a partition directory.
 std::optional<PartitionDirectoryName> parse_partition_directory_name(std::string_view name);
 
 }  // namespace glasslog::storage

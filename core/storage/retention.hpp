@@ -22,7 +22,7 @@ struct SegmentSummary {
     Offset base;
     Offset end;  // the next segment's base, or the log end
     std::uint64_t size_bytes = 0;
-    WallTime largest_timestamp;  // of its records; without timestamps, when the file last changed
+    WallTime largest_timestamp;  // if no record has one, the time when the file last changed
 
     friend bool operator==(const SegmentSummary&, const SegmentSummary&) = default;
 };
@@ -38,10 +38,10 @@ enum class RetentionReason : std::uint8_t { time, size, log_start };
 // The oldest segments, split by the reason for which they are deleted, in this order.
 struct RetentionVerdict {
     std::size_t log_start_count = 0;  // they end at or below the log start
-    std::size_t size_count = 0;       // … exceed retention.bytes
-    std::size_t time_count = 0;       // … exceed retention.ms
+    std::size_t size_count = 0;       // they exceed retention.bytes
+    std::size_t time_count = 0;       // they exceed retention.ms
 
-    // How many of the oldest segments to delete.
+    // Returns how many of the oldest segments to delete.
     std::size_t count() const;
 };
 

@@ -1,5 +1,6 @@
 #include "core/storage/compaction/batch_filter.hpp"
 
+#include "core/base/check.hpp"
 #include "core/storage/compaction/rewritten_batch.hpp"
 #include "core/storage/segment/batch_scan.hpp"
 
@@ -47,11 +48,15 @@ Expected<void, std::string> BatchFilter::decode(const BatchView& batch) {
 
 Expected<bool, std::string> BatchFilter::map(const log::BatchFacts& facts, ByteView bytes) {
     if (facts.base_offset >= end_) return false;
+    CHECK(survey_ || !facts.is_transactional, "the outcome of the transaction is unknown");
+    // If an aborted a=2 replaced the committed a=1, read_committed consumers would get neither.
     if (facts.is_control || is_aborted(facts)) return true;
     TRY(decode(*BatchView::read(bytes)));
     for (const RecordView& record : records_) {
         const Offset offset = facts.base_offset + record.offset_delta;
         if (offset < plan_.dirty.start || !record.key || map_.put(*record.key, offset)) continue;
+        // The map is full, and this record stays dirty. If it counted as clean, no pass would ever
+        // map it, and the older values of its key could outlive a tombstone here.
         end_ = offset;
         return false;
     }
@@ -68,6 +73,11 @@ WallTime BatchFilter::new_horizon() const {
 std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts,
                                                     std::optional<WallTime> horizon) {
     const bool drops_all = is_aborted(facts);
+
+    // A tombstone stays until its horizon. A consumer that has read a=1 must still find the
+    // tombstone when it gets there, or it keeps the key for ever. The time counts from the first
+    // pass, which has removed the older values, and not from the timestamp of the tombstone
+    // (KIP-534).
     const bool drops_tombstones = (horizon && *horizon <= plan_.request.now) ||
                                   plan_.rule == CompactionRule::tombstone_dropped_early;
     std::erase_if(records_, [&](const RecordView& record) {
@@ -92,7 +102,10 @@ std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts
     return horizon;
 }
 
-// The same for a marker. Its horizon begins when no batch of its transaction is left.
+// Removes the marker from records_ if it may go, and returns its delete horizon. That begins only
+// when no batch of its transaction is left: to a replica that copies the log, records without their
+// marker would be a transaction that never ends. The marker also stays as long as recovery can
+// replay it after a snapshot in which the transaction is open (replay_start).
 std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
                                                    std::optional<WallTime> horizon) {
     const auto transaction = transactions_.find(facts.producer_id);
@@ -111,6 +124,9 @@ std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
     return horizon;
 }
 
+// A replica that copies the log learns a producer's sequence from its last batch. Without that
+// header it would, as leader, store a retry twice or refuse the next batch. The last committed
+// batch counts, too, because it becomes the last one if the later ones are truncated.
 bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
     const auto found = plan_.producers.find(facts.producer_id);
     if (found == plan_.producers.end() || plan_.rule == CompactionRule::producer_batch_dropped)
@@ -160,6 +176,11 @@ Expected<FilteredBatch, std::string> BatchFilter::filter(const log::BatchFacts& 
         if (facts.marker) horizon = select_marker(facts, before);
         if (!facts.is_control) horizon = select_records(facts, before);
         kept.removed = removed_;
+
+        // Even without records, some headers carry information. The first batch of an epoch gives a
+        // follower the start of that epoch, by which logs are compared. The last batch of a segment
+        // shows recovery which old segments a swap replaces, and that no tail was lost. The last
+        // one of the range lets readers advance to its end.
         const bool needs_header = begins_epoch || place == Place::ends_segment ||
                                   facts.last_offset + 1 >= end_ || is_last_of_producer(facts);
         if (records_.empty() && !needs_header) {

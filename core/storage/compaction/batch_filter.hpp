@@ -1,8 +1,8 @@
 #pragma once
 
-// BatchFilter: decides what compaction keeps of each batch. It has no I/O. First it gets the dirty
-// batches (`map`), then all batches from the first segment on (`filter`).
-// docs/explanation/compaction.md, "What is kept".
+// BatchFilter decides what compaction keeps of each batch. It has no I/O. First it gets the dirty
+// batches (`map`), then all batches from the first segment on (`filter`). The safety argument is in
+// partition_log/cleaner.hpp; see also docs/explanation/compaction.md, "What is kept".
 
 #include "core/base/expected.hpp"
 #include "core/log/aborted_transactions.hpp"
@@ -21,9 +21,9 @@ namespace glasslog::storage {
 
 // What remains of one batch. The views are valid until the next call of the filter.
 struct FilteredBatch {
-    ByteView bytes;                                  // empty: nothing
+    ByteView bytes;                                  // empty if the whole batch is removed
     std::span<const Offset> removed;                 // the offsets of the removed records
-    std::optional<log::AbortedTransaction> aborted;  // of a marker: its entry in the .txnindex
+    std::optional<log::AbortedTransaction> aborted;  // the .txnindex entry of an abort marker
 };
 
 class BatchFilter {
@@ -35,19 +35,19 @@ public:
     // Must be called before map() gets a transactional batch.
     void set_survey(TransactionSurvey survey);
 
-    // Returns false when end() is reached. The error of both functions: why the records cannot be
-    // decoded.
+    // Returns false when end() is reached. The error of map() and filter() says why the records
+    // cannot be decoded.
     Expected<bool, std::string> map(const log::BatchFacts& facts, ByteView bytes);
 
     Expected<FilteredBatch, std::string> filter(const log::BatchFacts& facts,
                                                 ByteView bytes,
                                                 Place place);
 
-    // The records from here on are copied. Below dirty.end if the map is full, or a transaction
-    // is open.
+    // The records from this offset on are copied unchanged. It is below dirty.end if the map is
+    // full, or a transaction is open.
     Offset end() const { return end_; }
 
-    // After the pass: where the next one must begin.
+    // After the pass, returns where the next one must begin.
     Offset clean_end() const { return std::min(end_, unmapped_tombstone_); }
 
     // The latest delete horizon of the tombstones and markers that were kept.
@@ -80,11 +80,11 @@ private:
     Offset end_;
     Offset unmapped_tombstone_{INT64_MAX};
     std::optional<WallTime> latest_horizon_;
-    std::optional<LeaderEpoch> leader_epoch_;  // of the previous batch
+    std::optional<LeaderEpoch> leader_epoch_;  // the epoch of the previous batch
     std::map<ProducerId, Transaction> transactions_;
     std::uint64_t decoded_bytes_ = 0;
 
-    // Of the current batch.
+    // These buffers belong to the current batch.
     std::optional<protocol::RecordSection> section_;
     std::vector<protocol::RecordView> records_;
     std::vector<Offset> removed_;

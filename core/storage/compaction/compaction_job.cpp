@@ -68,6 +68,7 @@ void CompactionJob::advance() {
         queue_.emplace_back(
             OpenFile{source_slot,
                      plan_.directory + "/" + segment_file_name(segment.base, SegmentFile::log)});
+        // A rewritten batch gets a new checksum, which would hide damage that is not found here.
         scanner_.emplace(place_.position, segment.size_bytes, CheckCrc::yes);
         return;
     }
@@ -234,6 +235,8 @@ void CompactionJob::create(SegmentFile kind) {
                                  runtime::OpenMode::create});
 }
 
+// The swap deletes the old segments. If the new one were only in the page cache, a power loss would
+// destroy records that had been durable for weeks.
 void CompactionJob::sync_and_close() {
     if (plan_.rule != CompactionRule::swap_without_sync) queue_.emplace_back(SyncFile{target_slot});
     queue_.emplace_back(CloseFile{target_slot});

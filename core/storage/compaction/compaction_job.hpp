@@ -1,8 +1,9 @@
 #pragma once
 
-// CompactionJob: one pass of compaction, as a disk job that pauses. It reads the dirty segments
-// into the offset map, then copies what remains of each group of segments into `.cleaned` files.
-// It changes no other file: the caller swaps them in.
+// CompactionJob is one pass of compaction, as a disk job that pauses. It reads the dirty segments
+// into the offset map, then copies what remains of each group of segments into `.cleaned` files. At
+// the first transactional batch, it reads ahead to survey the markers. It changes no other file:
+// the caller swaps the new ones in (partition_log/cleaner.hpp).
 //
 // step() returns Finished at each pause. The caller keeps the files of `slots` open, and calls
 // step() again after resume().
@@ -26,7 +27,7 @@ namespace glasslog::storage {
 struct CleanedSegment {
     Segment segment;
     std::vector<Offset> bases;
-    Offset end;  // of the last old segment
+    Offset end;  // where the last old segment ends
     std::uint64_t bytes_before = 0;
     std::int64_t removed_count = 0;                  // records
     std::vector<std::pair<Offset, Offset>> removed;  // the first closed ranges of their offsets
@@ -50,7 +51,7 @@ public:
     Step step(const Completion& completion);
     void resume();
 
-    // After Finished without an error.
+    // Valid after step() has returned Finished without an error.
     Pause pause() const { return *pause_; }
 
     // The bytes that were read and written since resume().
@@ -115,7 +116,7 @@ private:
     std::size_t group_end_ = 0;   // the segment after the group
     std::size_t group_last_ = 0;  // its last segment that has batches
     std::optional<SegmentIndexes> indexes_;
-    std::vector<std::uint8_t> batches_;  // not written yet
+    std::vector<std::uint8_t> batches_;  // waiting to be written
 };
 
 }  // namespace glasslog::storage

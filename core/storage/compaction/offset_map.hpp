@@ -1,6 +1,6 @@
 #pragma once
 
-// OffsetMap: the highest offset of each key, in bounded memory. A key is represented by its
+// OffsetMap holds the highest offset of each key, in bounded memory. A key is represented by its
 // 128-bit SipHash-2-4 (Aumasson and Bernstein, 2012) under a secret, so that a producer cannot
 // construct two keys that count as one. An entry has 24 bytes.
 //
@@ -30,7 +30,7 @@ public:
     // Returns false, and changes nothing, if the key is new and there is no room for it.
     bool put(ByteView key, Offset offset);
 
-    // no_offset if the key is unknown.
+    // Returns no_offset if the key is unknown.
     Offset find(ByteView key) const;
 
     std::size_t memory_bytes() const;
@@ -38,7 +38,7 @@ public:
 private:
     struct Entry {
         Hash128 hash{};
-        Offset offset = no_offset;  // of a free entry
+        Offset offset = no_offset;  // no_offset marks a free entry
     };
 
     // Open addressing with linear probing; at least one entry is free.
@@ -54,7 +54,7 @@ private:
 
     Hash128 secret_;
     std::vector<Table> tables_;
-    std::size_t entry_count_max_;  // of one table
+    std::size_t entry_count_max_;  // for each table
     std::size_t used_count_max_;
 };
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// CompactionPlan: all that one pass of compaction needs from its log, copied when it begins.
+// A CompactionPlan has all that one pass of compaction needs from its log. It is a copy, made when
+// the pass begins.
 
 #include "core/base/ids.hpp"
 #include "core/storage/compaction/offset_map.hpp"

@@ -24,7 +24,8 @@ DirtyRange dirty_range(std::span<const SegmentSummary> segments,
         all_bytes += segment.size_bytes;
     }
     if (dirty_bytes == 0) return range;
-    // In KiB for large logs, so that the product fits. At least 1, which is above a setting of 0.
+    // Large logs are measured in KiB, so that the product fits. The ratio is at least 1, so that it
+    // exceeds a setting of 0.
     const std::uint64_t unit = all_bytes >> 40 == 0 ? 1 : 1024;
     const std::uint64_t ratio = dirty_bytes / unit * million / (all_bytes / unit);
     range.ratio = std::max<std::uint32_t>(static_cast<std::uint32_t>(ratio), 1);

@@ -50,8 +50,8 @@ struct DirtyRange {
     std::uint32_t ratio = 0;  // their share of the bytes below `end`
 };
 
-// segments: sealed and durable. bounds.start: the first offset that no compaction has covered;
-// bounds.end: the first record that is uncommitted, or in an open transaction. The range ends
+// The segments must be sealed and durable. bounds.start is the first offset that no compaction has
+// covered, and bounds.end the first that is uncommitted or in an open transaction. The range ends
 // before the first segment that reaches beyond bounds.end, or is younger than lag_ms_min.
 DirtyRange dirty_range(std::span<const SegmentSummary> segments,
                        DirtyRange bounds,

@@ -12,9 +12,10 @@
 
 namespace glasslog::storage {
 
-// records: of `batch`, in order; they are compressed with its codec. horizon: the time from which
-// tombstones or the marker may be removed; it takes the place of the base timestamp. A batch
-// without records has no codec and no horizon, and keeps its largest timestamp, as in Kafka.
+// `records` are records of `batch`, in order; they are compressed with its codec. `horizon` is the
+// time from which tombstones or the marker may be removed; it takes the place of the base
+// timestamp. A batch without records has no codec and no horizon, and keeps its largest timestamp,
+// as in Kafka.
 std::vector<std::uint8_t> rewritten_batch(const protocol::BatchView& batch,
                                           std::span<const protocol::RecordView> records,
                                           std::optional<WallTime> horizon);

@@ -1,7 +1,6 @@
 #pragma once
 
-// Planted mistakes of log compaction, for tests. docs/explanation/compaction.md lists which test
-// finds each.
+// These mistakes can be planted in log compaction, to show that the tests find them.
 
 #include <cstdint>
 

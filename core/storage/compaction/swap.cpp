@@ -27,8 +27,10 @@ std::optional<SegmentFileName> parse_with(std::string_view name, std::string_vie
     return parse_segment_file_name(name.substr(0, name.size() - ending.size()));
 }
 
-// The steps of a swap after its commit. While the `.log.swap` exists, recovery removes all other
-// files of its segments, so the new indexes get their names after the log.
+// Adds the steps after the commit of a swap. The `.log.swap` is the only sign that the old segments
+// are obsolete, so it keeps its name until their removal is durable. Otherwise a crash could leave
+// the new segment 0 to 19 beside the old one that begins at 10. The indexes get their names after
+// the log, because recovery removes them as old ones while the `.log.swap` exists.
 void finish_swap(std::vector<DiskOp>& operations,
                  const std::string& directory,
                  std::span<const Offset> bases) {
@@ -72,11 +74,11 @@ private:
     std::optional<IoError> scan();
 
     std::string directory_;
-    std::vector<Offset> bases_;        // of the `.log` files
+    std::vector<Offset> bases_;        // the base offsets of the `.log` files
     std::deque<Committed> committed_;  // `.log.swap` files, ascending
     std::deque<DiskOp> queue_;
-    std::optional<BatchScanner> scanner_;  // of committed_.front()
-    Offset end_;                           // of its batches so far
+    std::optional<BatchScanner> scanner_;  // reads committed_.front()
+    Offset end_;                           // where its batches so far end
     bool is_reading_ = false;
 };
 
@@ -89,7 +91,7 @@ SwapRecovery::SwapRecovery(std::string directory, std::span<const runtime::Direc
         const auto name = parse_segment_file_name(entry.name);
         if (name && name->kind == SegmentFile::log) bases_.push_back(name->base);
     }
-    // The logs first: what happens to an index depends on them.
+    // The logs come first, because what happens to an index depends on them.
     for (const bool wants_logs : {true, false}) {
         for (const runtime::DirectoryEntry& entry : entries) {
             if (entry.is_directory || !entry.name.ends_with(swap_suffix)) continue;
@@ -97,7 +99,8 @@ SwapRecovery::SwapRecovery(std::string directory, std::span<const runtime::Direc
                 sort_swap_file(entry, first_cleaned);
         }
     }
-    // The `.cleaned` files show that a swap is not committed. Recovery removes them afterwards.
+    // Only the `.cleaned` files show that a swap is not committed, and recovery removes them next.
+    // So its `.swap` files must be gone durably, or a second crash would make it look committed.
     queue_.emplace_back(SyncDirectory{directory_});
 }
 
@@ -176,8 +179,10 @@ std::string cleaned_path(const std::string& directory, Offset base, SegmentFile 
     return path_of(directory, {base, kind}, cleaned_suffix);
 }
 
-// The swap is committed when no `.cleaned` file is left. Each sync orders the changes of the
-// directory before it and after it.
+// The swap is committed when no `.cleaned` file is left. The first sync makes all `.cleaned` names
+// durable, so that no `.swap` file can appear without its companions. The second one commits: if an
+// old segment were removed before it, a crash could undo the swap and leave neither version of the
+// records.
 std::vector<DiskOp> swap_operations(const std::string& directory, std::span<const Offset> bases) {
     std::vector<DiskOp> operations{SyncDirectory{directory}};
     const auto rename = [&](SegmentFile kind) {

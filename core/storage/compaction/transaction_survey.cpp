@@ -32,6 +32,8 @@ Offset TransactionSurvey::decided_end() const {
 
 bool TransactionSurvey::is_aborted(const log::BatchFacts& facts) const {
     if (!facts.is_transactional || facts.is_control) return false;
+    // The producer's next abort counts only if its transaction had begun by this batch. Otherwise
+    // it would also discard the transactions that the producer has committed before.
     const auto next = aborted_.lower_bound({facts.producer_id, facts.base_offset});
     return next != aborted_.end() && next->first.first == facts.producer_id &&
            next->second <= facts.base_offset;

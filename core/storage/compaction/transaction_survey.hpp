@@ -1,7 +1,7 @@
 #pragma once
 
-// TransactionSurvey: finds the aborted and the open transactions in a range of a log, from the
-// headers and markers of its batches. A marker can be far behind the range.
+// TransactionSurvey finds the aborted and the open transactions in a range of a log, from the
+// headers and markers of its batches. A marker can be far beyond the range.
 
 #include "core/base/ids.hpp"
 #include "core/log/batch_facts.hpp"
@@ -13,7 +13,8 @@ namespace glasslog::storage {
 
 class TransactionSurvey {
 public:
-    // end: of the range. It is lowered when the range has too many aborted transactions.
+    // `end` is the end of the range. It is lowered when the range has too many aborted
+    // transactions.
     explicit TransactionSurvey(Offset end) : end_(end) {}
 
     // Called for the batches in order. Returns false when later batches are not needed.
@@ -29,8 +30,8 @@ public:
 
 private:
     Offset end_;
-    std::map<ProducerId, Offset> open_;                        // the first offset
-    std::map<std::pair<ProducerId, Offset>, Offset> aborted_;  // the same, by the marker's offset
+    std::map<ProducerId, Offset> open_;  // the first offset of each transaction
+    std::map<std::pair<ProducerId, Offset>, Offset> aborted_;  // first offsets, by marker
 };
 
 }  // namespace glasslog::storage

@@ -14,12 +14,14 @@ namespace kinds = trace::kinds;
 
 namespace {
 
-// Sealed segments that wait for their sync; their indexes and producer snapshots are in memory.
+// At most this many sealed segments wait for their sync, because their indexes and producer
+// snapshots are in memory.
 constexpr std::size_t flush_count_max = 64;
 
 }  // namespace
 
-// Below segment.ms, like in Kafka: with a longer jitter, every append would begin a segment.
+// The jitter is below segment.ms, as in Kafka. With a longer jitter, every append would begin a
+// segment.
 Duration PartitionLog::State::draw_jitter() {
     const Duration longest = std::min(config_.segment_jitter, config_.segment_time);
     if (longest < Duration::milliseconds(1)) return {};
@@ -56,7 +58,7 @@ void PartitionLog::State::begin_segment(Offset base) {
         sealed->snapshot = log::encode_snapshot(producers_);
         snapshot_end_ = base;
     }
-    // Stays in memory until its files are written; afterwards it is a cached index.
+    // The index stays in memory until its files are written; afterwards it is a cached index.
     old.index = std::make_shared<const SegmentIndexSnapshot>(
         SegmentIndexSnapshot{active_->offsets(), active_->times()});
 
@@ -70,11 +72,13 @@ void PartitionLog::State::begin_segment(Offset base) {
     in_order([this, base, sealed] { create_segment(base, sealed); });
 }
 
-// After a crash, a new segment may exist whose predecessor lost its tail. Recovery detects this gap
-// if it scans both. If the saved recovery point can be in the new segment, as after a truncation,
-// the old one, its indexes and its epochs are made durable before the new one is created. So is the
-// old one before a gap of offsets, which recovery accepts; and the first segment of a new log,
-// whose loss would look like retention.
+// After a crash, the new segment may exist although its predecessor has lost its tail. Usually
+// recovery scans both and finds the hole, so the old segment can be flushed in the background. In
+// three cases it would not, and the flush must come first:
+// - The saved recovery point can be in the new segment. If the checkpoint says 100, the log is
+//   truncated to 40 and rolls at 50, recovery would not scan the segment that ends at 50.
+// - The new segment begins after a legitimate gap in the offsets, which recovery accepts.
+// - The old segment is the first of a new log, whose loss would look like retention.
 void PartitionLog::State::create_segment(Offset base, std::shared_ptr<Flush> sealed) {
     if (failure_) return;
     sealed->file = active_file_;
@@ -91,7 +95,7 @@ void PartitionLog::State::create_segment(Offset base, std::shared_ptr<Flush> sea
     });
 }
 
-// first: the operations that make the old segment durable, if that is necessary.
+// `first` has the operations that make the old segment durable, if that is necessary.
 void PartitionLog::State::create_files(Offset base,
                                        std::shared_ptr<Flush> sealed,
                                        std::vector<DiskOp> first) {
@@ -114,12 +118,14 @@ void PartitionLog::State::create_files(Offset base,
                     }
                     active_file_ = runner_.keep(active_slot);
                     if (is_flushed) is_named_ = true;
-                    // A sync that begins now syncs the new file, and must wait for the old one.
+                    // From here on, a sync covers only the new file, so it must wait for the flush
+                    // of the old.
                     flusher_.expect_flush();
                     auto begin = [this, base, sealed, is_flushed] {
                         begin_writing(base, sealed, is_flushed);
                     };
-                    // Appends complete in order, so the old segment's come first.
+                    // The appends to the old segment complete first. The completion of a later one
+                    // would report their records as written, too.
                     if (writes_in_flight_ == 0) return begin();
                     on_written_ = std::move(begin);
                 });
@@ -146,7 +152,8 @@ void PartitionLog::State::check_settled() {
     if (on_settled_.empty() || cleaner_.is_busy()) return;
     const bool is_busy = writes_in_flight_ > 0 || flusher_.is_busy() || epoch_writes_ > 0;
     if (is_busy && !failure_) return;
-    // In a later task, because this may be called from inside a job's last callback.
+    // The actions run in a later task, because this may be called from inside a job's last
+    // callback.
     runtime_.executor.post(gate_.wrap([actions = std::exchange(on_settled_, {})]() mutable {
         for (Action& action : actions)
             action();
@@ -229,6 +236,8 @@ void PartitionLog::State::run_rebuild(RecoveryPlan plan, runtime::IoDone<void> d
             call();
         return;
     }
+    CHECK(writes_in_flight_ == 0, "a write would land behind the cut");
+    CHECK(!flusher_.is_busy(), "a flush would move the recovery point beyond the cut");
     active_file_.reset();
     for (Segment& segment : segments_)
         segment.file.reset();
@@ -249,7 +258,8 @@ void PartitionLog::State::run_rebuild(RecoveryPlan plan, runtime::IoDone<void> d
             is_rebuilding_ = false;
             if (outcome) rebuilt(*recovered);
             answer<void>(std::move(done), std::move(outcome));
-            // All at once: later calls must find the log end that these appends lead to.
+            // The deferred calls run all at once, because later calls must find the log end that
+            // these appends lead to.
             for (Action& call : std::exchange(deferred_, {}))
                 call();
         });
@@ -291,8 +301,10 @@ void PartitionLog::State::apply_retention(WallTime now,
     }
     RetentionInput input{.now = now, .log_start = log_start_, .high_watermark = high_watermark};
     RetentionVerdict verdict = judge_retention(config_.retention, all, input);
-    // Also in a tiered log, because only sealed segments are copied.
+    // A tiered log rolls here, too, because only sealed segments are copied.
     if (verdict.count() == all.size()) begin_segment(log_end_);
+    // A tiered log keeps each segment until the store has it. If the store is down, local retention
+    // would otherwise delete records that retention.ms promises to keep.
     if (config_.is_tiered) {
         input.high_watermark = std::min(high_watermark, std::max(copied_end_, log_start_));
         verdict = judge_retention(config_.retention, all, input);
@@ -306,6 +318,9 @@ void PartitionLog::State::apply_retention(WallTime now,
 
 void PartitionLog::State::delete_oldest(std::size_t count) {
     CHECK(count < segments_.size());
+    CHECK(!config_.is_tiered || segments_[count].base <= std::max(copied_end_, log_start_),
+          "the store lacks records below {}",
+          segments_[count].base);
     cleaner_.cancel();
     std::vector<Offset> bases;
     for (std::size_t i = 0; i < count; ++i) {
@@ -333,7 +348,8 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
     });
 }
 
-// Oldest first, each durably: a crash in between leaves a log without a gap.
+// Renames the oldest segment first, and each one durably. In any other order a crash could leave
+// the segments 0 and 20 without 10, and consumers would skip its records without an error.
 void PartitionLog::State::rename_deleted(std::vector<Offset> bases) {
     std::vector<DiskOp> operations;
     const auto rename = [&](Offset base, SegmentFile kind) {

@@ -26,7 +26,8 @@ trace::OffsetList removed_offsets(const CleanedSegment& cleaned) {
 
 }  // namespace
 
-// A record replaces an older one only if it cannot be lost in a power loss.
+// Only durable records may replace older ones. If a=2 were unsynced when it replaced a=1, a power
+// loss would leave the key without any value.
 std::vector<SegmentSummary> PartitionLog::Cleaner::durable_segments() const {
     std::vector<SegmentSummary> segments = log_.summaries();
     segments.pop_back();
@@ -38,13 +39,15 @@ bool PartitionLog::Cleaner::has_sealed_segment() const {
     return log_.segments_.size() > 1;
 }
 
-// The end of the batches that a pass may read.
+// Returns the end of the batches that a pass may read. If an uncommitted a=2 replaced the committed
+// a=1, and the next leader made this replica truncate a=2, both values would be gone.
 Offset PartitionLog::Cleaner::readable_end(const CompactionRequest& request) const {
     const Offset durable = std::min(log_.recovery_point_, log_.segments_.back().base);
     if (log_.rules_.compaction == CompactionRule::beyond_high_watermark) return durable;
     return std::min(durable, request.high_watermark);
 }
 
+// The range also ends at the first open transaction, whose records may yet be aborted.
 DirtyRange PartitionLog::Cleaner::range_of(const CompactionRequest& request) const {
     const Offset open = log_.producers_.first_open_transaction().value_or(log_.log_end_);
     return dirty_range(durable_segments(),
@@ -93,6 +96,10 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
     plan.request = request;
     plan.log_start = log_.log_start_;
     plan.dirty = range_of(request);
+    CHECK(plan.dirty.end <= log_.recovery_point_, "unsynced records would replace others");
+    CHECK(plan.dirty.end <= request.high_watermark ||
+              log_.rules_.compaction == CompactionRule::beyond_high_watermark,
+          "uncommitted records would replace others");
     plan.has_expired_horizon = horizon_ && *horizon_ <= request.now;
     plan.replay_start = log_.segments_[log_.segment_holding(log_.saved_recovery_point_)].base;
     for (const auto& [id, producer] : log_.producers_.producers()) {
@@ -165,7 +172,8 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
     }
 }
 
-// A timer, also without a rate limit: the reactor handles its connections in between.
+// The next slice waits for a timer even without a rate limit, so that the reactor handles its
+// connections in between.
 void PartitionLog::Cleaner::rest() {
     leave_stage(Stage::resting);
     const auto bytes = static_cast<std::int64_t>(pass_->job.io_bytes());
@@ -196,9 +204,12 @@ void PartitionLog::Cleaner::release_reads() {
 }
 
 void PartitionLog::Cleaner::swap() {
+    CHECK(read_count_ == 0, "a read would use positions of the old files");
+    CHECK(!is_cancelled_, "a truncation or retention may have changed the segments");
     stage_ = Stage::swapping;
     const CleanedSegment& cleaned = *pass_->job.cleaned();
-    // Closed first: otherwise the reactor would free the blocks of a large file when it closes it.
+    // The files are closed first. Otherwise the reactor would free the blocks of a large file when
+    // it closes it.
     for (const Offset base : cleaned.bases)
         log_.find_segment(base)->file.reset();
     trace::emit(log_.runtime_.trace,
@@ -214,7 +225,8 @@ void PartitionLog::Cleaner::swap() {
                     .removed = removed_offsets(cleaned)});
     pass_->runner.run(run_in_order(swap_operations(log_.directory_, cleaned.bases)),
                       [this](const Expected<void, IoError>& outcome) {
-                          // Only recovery can complete the swap.
+                          // Some old segments may be gone, and only recovery can complete the swap.
+                          // So the log fails.
                           if (!outcome) log_.fail(outcome.error());
                           if (!outcome) return finish(outcome);
                           replace_segments(*pass_->job.cleaned());

@@ -1,11 +1,35 @@
 #pragma once
 
-// PartitionLog::Cleaner: runs the CompactionJob of a log, and swaps in the segments that it writes.
-// Private to storage.
+// PartitionLog::Cleaner compacts a log: it removes the records whose key has a later record. It
+// runs a CompactionJob in slices, and swaps in each segment that the job has written. It is private
+// to storage.
 //
-// Appends, syncs and rolls never wait for it. Reads from the disk wait during a swap, and a swap
-// waits for those that have begun. Truncation, retention and close cancel the pass, and wait for
-// the end of its current slice or swap.
+//          compact()           a segment is written            no read is left
+//   idle ------------> working --------------------> draining ----------------> swapping
+//    ^                  | |  ^                                                     |
+//    +------------------+ v  | timer                                               |
+//     over, cancelled    resting <-------------------------------------------------+
+//     or failed
+//
+// Appends, syncs and rolls never wait for it. Reads from the disk wait during a swap. Truncation,
+// retention and close cancel the pass, and wait for the end of its current slice or swap.
+//
+// Safety: a consumer that reads the log from its start ends with the same value for each key as if
+// nothing had been removed, also after a crash, a truncation or an election. A replica that copies
+// the log gets the same epochs, producers and transactions. These rules ensure it:
+//
+// 1. A record replaces an older one only if it is durable and committed (durable_segments,
+//    readable_end), and if its transaction has committed (range_of, BatchFilter::map).
+// 2. A tombstone outlasts the older values of its key by delete.retention.ms, and a marker the
+//    records of its transaction (BatchFilter::select_records, select_marker).
+// 3. The headers that carry an epoch, a producer's sequence or the end of a segment stay
+//    (BatchFilter::filter).
+// 4. The new segment is synced before an old one is touched, and recovery completes or undoes a
+//    swap (CompactionJob::sync_and_close, compaction/swap.cpp).
+// 5. No read and no other change of the files overlaps a swap (read, is_busy).
+//
+// A reader that lags by more than delete.retention.ms can miss a tombstone or a marker, as in
+// Kafka. Sources: KIP-58, KIP-98, KIP-534; docs/explanation/compaction.md.
 
 #include "core/runtime/gate.hpp"
 #include "core/storage/compaction/compaction_job.hpp"
@@ -32,7 +56,8 @@ public:
 
     Offset clean_end() const { return clean_end_; }
 
-    // Calls start(done) now, or after the swap. No swap begins until `done` is called.
+    // Calls start(done) at once, or after the swap. No swap begins until `done` is called.
+    // Otherwise a read could take a position from the old index, and apply it to the new file.
     template <typename T, typename Start>
     void read(runtime::IoDone<T> done, Start start) {
         if (stage_ == Stage::draining || stage_ == Stage::swapping || holds_reads_) {
@@ -48,7 +73,7 @@ public:
         });
     }
 
-    // For a move. Holds new reads, and calls `drained` when the others have ended.
+    // Holds back new reads for a move, and calls `drained` when the others have ended.
     void hold_reads(UniqueFunction<void()> drained);
     void release_reads();
 
@@ -68,7 +93,7 @@ private:
         swapping,
     };
 
-    // What exists during a pass.
+    // These objects exist only during a pass.
     struct Pass {
         Pass(const runtime::Runtime& runtime, CompactionPlan plan)
             : job(std::move(plan)), runner(runtime.executor, runtime.disk) {}
@@ -99,7 +124,7 @@ private:
 
     State& log_;
     Offset clean_end_{0};
-    std::optional<WallTime> horizon_;  // the latest one that the last pass has left
+    std::optional<WallTime> horizon_;  // the latest delete horizon that the last pass has left
     Offset blocked_at_ = no_offset;    // readable_end() of a pass that an open transaction stopped
     bool is_uncleanable_ = false;      // until the log is opened again
     Stage stage_ = Stage::idle;

@@ -1,4 +1,4 @@
-// The leader epochs of a log, and leader-epoch-checkpoint. The file contains stored_epochs_:
+// A log saves its leader epochs in leader-epoch-checkpoint. The file contains stored_epochs_:
 // epochs_, and the epochs of records below the log start whose segment still exists. They are
 // needed after a crash, because the checkpoint may contain an older log start.
 
@@ -34,9 +34,11 @@ void PartitionLog::State::begin_epoch(LeaderEpoch epoch, Offset start) {
     if (stored_epochs_.assign(epoch, start) || is_new) epochs_changed(start);
 }
 
-// from: the first offset whose epoch has changed. Until the file is durable, the recovery point
-// must not pass it, because recovery reads the epochs of older records from this file only. So it
-// is written when the recovery point would pass it, not at every change of the leader.
+// `from` is the first offset whose epoch has changed. The recovery point must not pass it until the
+// file is durable, because recovery takes the epochs of older records from this file alone. After a
+// crash, records of epoch 4 would otherwise count as epoch 3, and a comparison with another log
+// would truncate at the wrong offset. Until then a scan finds the epochs, so the file need not be
+// written at every change of the leader.
 void PartitionLog::State::epochs_changed(Offset from) {
     unsaved_epochs_ = std::min(unsaved_epochs_, from);
     ++epoch_changes_;

@@ -1,5 +1,6 @@
 #include "core/storage/partition_log/flusher.hpp"
 
+#include "core/base/check.hpp"
 #include "core/storage/partition_log/state.hpp"
 
 #include <algorithm>
@@ -34,6 +35,9 @@ void write_aborted(std::vector<DiskOp>& operations, const std::string& path, Byt
 PartitionLog::Flusher::Flusher(State& log)
     : log_(log), runner_(log.runtime_.executor, log.runtime_.disk) {}
 
+// Recovery trusts everything below the recovery point, so a flush covers all files of a segment.
+// Without its .txnindex, for example, aborted records would count as committed. The records come
+// first, because a snapshot at the end of a segment is taken as proof that they are synced.
 std::vector<DiskOp> PartitionLog::Flusher::operations_of(Flush& flush) const {
     std::vector<DiskOp> operations;
     operations.emplace_back(SyncFile{sealed_slot});
@@ -77,6 +81,7 @@ void PartitionLog::Flusher::flush_next() {
 
 // Segments are flushed in order, so everything below `end` is durable.
 void PartitionLog::Flusher::flushed(Offset base, Offset end) {
+    CHECK(base <= log_.recovery_point_, "a segment before {} is not durable", base);
     ++flushes_done_;
     log_.recovery_point_ = std::max(log_.recovery_point_, end);
     if (log_.recovery_point_ > log_.unsaved_epochs_) log_.save_epochs();
@@ -95,6 +100,8 @@ void PartitionLog::Flusher::sync(Offset upto, runtime::IoDone<Offset> done) {
     if (!syncing_) start_sync();
 }
 
+// The first sync of a new log also syncs its directory. Otherwise a power loss could take the name
+// of the file, and with it all of its synced records.
 void PartitionLog::Flusher::start_sync() {
     syncing_ = std::exchange(next_sync_, std::nullopt);
     if (log_.is_named_) return sync_active_file();
@@ -119,11 +126,13 @@ void PartitionLog::Flusher::sync_active_file() {
 
 void PartitionLog::Flusher::sync_step() {
     if (!syncing_ || !syncing_->is_file_synced) return;
+    // Earlier segments must be durable, too. If one of them lost its tail, recovery would delete
+    // the active segment behind the hole, although its records were reported as synced.
     if (flushes_done_ < syncing_->flush_number) return;
     SyncRequest finished = *std::exchange(syncing_, std::nullopt);
     durable_to(finished.upto);
-    // Also correct during a roll: the records are in active_file_, or in a segment whose flush is
-    // counted by flush_number.
+    // This is also correct during a roll: the records are in active_file_, or in a segment whose
+    // flush is counted by flush_number.
     if (next_sync_) start_sync();
     log_.check_settled();
     for (runtime::IoDone<Offset>& done : finished.done)

@@ -1,7 +1,7 @@
 #pragma once
 
-// PartitionLog::Flusher: makes a log durable. It flushes sealed segments, one at a time and in
-// order, and syncs the active one on request. Private to storage.
+// PartitionLog::Flusher makes a log durable. It flushes sealed segments, one at a time and in
+// order, and syncs the active one on request. It is private to storage.
 
 #include "core/storage/job.hpp"
 #include "core/storage/partition_log/partition_log.hpp"
@@ -25,7 +25,7 @@ struct Flush {
     std::shared_ptr<runtime::File> file;
     SegmentIndexes::Unwritten indexes;
     Bytes aborted;   // the content of its .txnindex; empty: it has no such file
-    Bytes snapshot;  // of the producers at `end`; empty: the file exists already
+    Bytes snapshot;  // the producers at `end`; empty if the file exists already
 };
 
 class PartitionLog::Flusher {

@@ -96,7 +96,7 @@ void PartitionLog::Mover::compare(const Entries& copies, bool are_outdated) {
     run(run_in_order(std::move(removals)), [this] { copy_next(); });
 }
 
-// Asks for each segment, because others write to that disk, too.
+// Measures the free space before each segment, because others write to that disk, too.
 void PartitionLog::Mover::copy_next() {
     if (to_copy_.empty()) return end_pass();
     if (is_last_pass_ || !to_copy_.begin()->first.ends_with(".log")) return copy_file();
@@ -183,7 +183,11 @@ void PartitionLog::Mover::begin_last_pass() {
     log.exclusive_over();
 }
 
+// The copy is marked as complete before the original loses its name, or a crash would leave no
+// usable folder. It gets the name only after that, or a crash would leave two folders of one
+// partition, and the broker would refuse to start.
 void PartitionLog::Mover::rename() {
+    CHECK(log_.is_exclusive_ && log_.writes_in_flight_ == 0, "the copy would lack an append");
     const std::string text = encode_partition_metadata(plan_.topic_id);
     std::vector<DiskOp> completion =
         write_atomically(plan_.future + "/partition.metadata", Bytes::copy_of(as_bytes(text)));

@@ -1,7 +1,7 @@
 #pragma once
 
-// PartitionLog::Mover: moves a log to another log directory (docs/how-to/manage-disks.md). Private
-// to storage.
+// PartitionLog::Mover moves a log to another log directory (docs/how-to/manage-disks.md). It is
+// private to storage.
 //
 // It copies the files in passes while the log is used; each pass adds what the copy lacks. After a
 // short pass, writes and reads from the disk wait for a last one and for three durable steps:
@@ -56,10 +56,10 @@ private:
     runtime::IoDone<void> done_;
     JobRunner runner_;
     std::map<std::string, Range> to_copy_;  // in this pass, by file name
-    int step_count_ = 0;                    // of the job that copies the first of them
-    std::uint64_t rewrite_count_ = 0;       // of the log, at the beginning of this pass
+    int step_count_ = 0;                    // steps of the job that copies the first of them
+    std::uint64_t rewrite_count_ = 0;       // the log's count when this pass began
     std::uint64_t pass_bytes_ = 0;
-    std::uint64_t left_bytes_ = 0;  // of to_copy_
+    std::uint64_t left_bytes_ = 0;  // the size of to_copy_
     std::uint64_t moved_bytes_ = 0;
     bool is_last_pass_ = false;
     bool is_renaming_ = false;

@@ -42,14 +42,14 @@ std::string PartitionLog::State::path_of(Offset base, SegmentFile kind) const {
     return directory_ + "/" + segment_file_name(base, kind);
 }
 
-// The last segment whose base is at or below `offset`, or the first segment.
+// Returns the last segment whose base is at or below `offset`, or the first segment.
 std::size_t PartitionLog::State::segment_holding(Offset offset) const {
     const std::size_t after = segment_after(offset);
     return after == 0 ? 0 : after - 1;
 }
 
-// The first segment whose base is above `offset`. Also correct when retention has deleted the
-// segment at `offset`.
+// Returns the first segment whose base is above `offset`. This is also correct when retention has
+// deleted the segment at `offset`.
 std::size_t PartitionLog::State::segment_after(Offset offset) const {
     const auto is_above = [](Offset asked, const Segment& segment) { return asked < segment.base; };
     const auto above = std::upper_bound(segments_.begin(), segments_.end(), offset, is_above);
@@ -86,6 +86,8 @@ void PartitionLog::State::open(OpenLog how, runtime::IoDone<Loaded> done) {
         [this, how, recovered, done = std::move(done)](Expected<void, IoError> outcome) mutable {
             if (!outcome) return answer<Loaded>(std::move(done), Unexpected{outcome.error()});
             adopt(*recovered);
+            // A checkpoint beyond the log end describes records that are gone. Their successors are
+            // dirty.
             cleaner_.set_clean_end(how.clean_end <= log_end_ ? how.clean_end : Offset(0));
             trace_recovery(how, recovered->report);
             answer<Loaded>(std::move(done),
@@ -362,7 +364,9 @@ void PartitionLog::State::advance_log_start(Offset start) {
                 kinds::LogStartMoved{.topic = name_.topic, .partition = name_.index, .to = start});
 }
 
-// Every later call fails with `error`, and so do the syncs that are waiting.
+// Every later call fails with `error`, and so do the syncs that are waiting. Nothing is retried:
+// Linux drops the pages of a failed sync and reports success for the next one, and an append after
+// a failed one would leave a hole in the file.
 void PartitionLog::State::fail(const IoError& error) {
     if (failure_) return;
     failure_ = error;

@@ -1,7 +1,7 @@
 #pragma once
 
-// PartitionLog: the records of one partition on disk, in Kafka's file formats. It belongs to one
-// reactor. The caller assigns offsets; batches are stored byte for byte.
+// PartitionLog stores the records of one partition on disk, in Kafka's file formats. It belongs to
+// one reactor. The caller assigns offsets; batches are stored byte for byte.
 //
 // In a tiered log, the records of [log_start, local_start) are only in the store, and the log keeps
 // their leader epochs. Otherwise the two offsets are equal.
@@ -49,20 +49,20 @@ struct LogConfig {
     Duration segment_time = Duration::seconds(604800);  // segment.ms
     Duration segment_jitter;  // segment.jitter.ms: each segment draws from [0, this)
     IndexLimits indexes;
-    RetentionPolicy retention;  // of a tiered log: local.retention.*
+    RetentionPolicy retention;  // local.retention.* if the log is tiered
     bool is_tiered = false;
     Duration file_delete_delay = Duration::seconds(60);        // file.delete.delay.ms
     Duration producer_expiration = Duration::seconds(86'400);  // producer.id.expiration.ms
     std::size_t producer_count_max = 20'000;
-    std::size_t tail_bytes_max = 1 << 20;      // newest batches kept in memory
-    std::size_t tail_batch_count_max = 4096;   // … and how many
+    std::size_t tail_bytes_max = 1 << 20;      // limits the newest batches that stay in memory
+    std::size_t tail_batch_count_max = 4096;   // limits their number
     std::size_t waiting_bytes_max = 64 << 20;  // appends that wait behind a roll
     std::size_t cached_index_count_max = 4;    // indexes of sealed segments
     bool saves_epochs_at_once = false;         // also while an epoch has no records
     std::shared_ptr<TailBudget> tail_budget = std::make_shared<TailBudget>();  // cannot be changed
 };
 
-// Planted mistakes, for the simulator.
+// All but the default values are planted mistakes, for the simulator.
 struct StorageRules {
     RecoveryRule recovery = RecoveryRule::cut_torn_tail;
     log::DuplicateRule duplicates = log::DuplicateRule::answer_again;
@@ -82,10 +82,10 @@ struct Loaded {
     RecoveryReport recovery;
 };
 
-// batches: the batches that `facts` describes, in the same order, with final offsets and checksums.
-// The first one begins at or after log_end. kept_bytes: the size of the buffer that `batches` is a
-// part of, because the tail cache keeps the whole buffer in memory; 0 if the buffer has nothing
-// else.
+// `batches` has the batches that `facts` describes, in the same order, with final offsets and
+// checksums. The first one begins at or after log_end. kept_bytes is the size of the buffer that
+// `batches` is a part of, because the tail cache keeps the whole buffer in memory; 0 if the buffer
+// has nothing else.
 struct AppendRequest {
     Bytes batches;
     std::span<const log::BatchFacts> facts;  // used during the call only
@@ -99,7 +99,7 @@ struct ReadRequest {
     bool min_one_batch = false;  // the first batch, even if it is larger than max_bytes
 };
 
-// Whole batches of one segment. Empty if no batch in [from, upto) fits.
+// Has whole batches of one segment. It is empty if no batch in [from, upto) fits.
 struct ReadResult {
     Payload batches;
     Offset first = no_offset;  // base offset of the first batch
@@ -114,7 +114,7 @@ struct RecordPosition {
     friend bool operator==(const RecordPosition&, const RecordPosition&) = default;
 };
 
-// The first record of a batch at or after `from` whose timestamp is `timestamp` or later.
+// Returns the first record of a batch at or after `from` whose timestamp is `timestamp` or later.
 std::optional<RecordPosition> find_record(ByteView bytes, Offset from, WallTime timestamp);
 
 struct RetentionResult {
@@ -124,15 +124,15 @@ struct RetentionResult {
 
 // The paths of a move to another log directory.
 struct MovePlan {
-    std::string future;   // of the copy, while it is made
-    std::string target;   // of the log afterwards
-    std::string deleted;  // of the original afterwards
+    std::string future;   // the copy, while it is made
+    std::string target;   // the log after the move
+    std::string deleted;  // the original after the move
     Uuid topic_id;
 };
 
 class PartitionLog {
 public:
-    // directory: an existing path, "data/orders-0".
+    // `directory` is an existing path, such as "data/orders-0".
     PartitionLog(const runtime::Runtime& runtime,
                  std::string directory,
                  LogConfig config,
@@ -141,10 +141,10 @@ public:
     PartitionLog(const PartitionLog&) = delete;
     PartitionLog& operator=(const PartitionLog&) = delete;
 
-    // Replaces the directory of the constructor. Only before open().
+    // Replaces the directory of the constructor. It must be called before open().
     void set_directory(std::string directory);
 
-    // The first call. Called once.
+    // Recovers the log (recovery/recovery.hpp). It must be called once, before all that follows.
     void open(OpenLog how, runtime::IoDone<Loaded> done);
 
     // Begins a new segment first if the batches do not fit into the active one. Errors:
@@ -152,24 +152,25 @@ public:
     // appends can succeed.
     void append(const AppendRequest& request, runtime::IoDone<void> done);
 
-    // Reads from memory, without a system call. Empty if a disk read is necessary.
+    // Reads from memory, without a system call. Returns nothing if a disk read is necessary.
     std::optional<ReadResult> read_cached(const ReadRequest& request) const;
 
-    // IoCode::not_found if `from` is outside [local_start, log_end].
+    // Fails with IoCode::not_found if `from` is outside [local_start, log_end].
     void read(const ReadRequest& request, runtime::IoDone<ReadResult> done);
 
-    // The aborted transactions that a read of [from, upto) can return records of.
+    // Finds the aborted transactions whose records a read of [from, upto) can return.
     log::AbortedSearch find_aborted(const ReadRequest& request) const;
 
     // Makes everything that was appended before durable, and returns the offset after it.
     void sync(runtime::IoDone<Offset> done);
 
-    // The first record, at or after log_start, with a timestamp >= `timestamp`.
+    // Finds the first record, at or after log_start, with a timestamp >= `timestamp`.
     void offset_for_timestamp(WallTime timestamp,
                               runtime::IoDone<std::optional<RecordPosition>> done);
 
-    // The first record, at or after log_start, with the largest timestamp. Empty if no record has a
-    // timestamp. After DeleteRecords, this can read the whole segment that contains log_start.
+    // Finds the first record, at or after log_start, with the largest timestamp. The result is
+    // empty if no record has a timestamp. After DeleteRecords, this can read the whole segment that
+    // contains log_start.
     void offset_of_max_timestamp(runtime::IoDone<std::optional<RecordPosition>> done);
 
     // Removes the records at and above `end`, durably. If `end` is inside a batch, the whole batch
@@ -180,11 +181,11 @@ public:
     // Removes all records, durably. The empty log begins at `start`.
     void restart_at(Offset start, runtime::IoDone<void> done);
 
-    // Like restart_at(), for a tiered log. The empty local log continues `history`.
+    // Works like restart_at(), for a tiered log. The empty local log continues `history`.
     void restart_after(History history, runtime::IoDone<void> done);
 
-    // Of a tiered log: the store has the records of [local_start, end), so retention may delete
-    // their segments. A truncation revokes this.
+    // Declares that the store has the records of [local_start, end), so retention may delete their
+    // segments. A truncation revokes this, because other records may take these offsets.
     void set_copied_end(Offset end);
 
     // Advances the log start to `start` <= log_end; never moves it back. Called for DeleteRecords,
@@ -204,7 +205,7 @@ public:
                          Offset high_watermark,
                          runtime::IoDone<RetentionResult> done);
 
-    // Empty if compact() has nothing to do. Otherwise the dirty ratio, in millionths.
+    // Returns the dirty ratio in millionths, or nothing if compact() has nothing to do.
     std::optional<std::uint32_t> compaction_need(const CompactionRequest& request) const;
 
     // Runs one pass of compaction if it is due (docs/explanation/compaction.md). All other calls
@@ -215,7 +216,7 @@ public:
     // Ends the running pass in the same way. A swap that has begun is completed.
     void cancel_compaction();
 
-    // For cleaner-offset-checkpoint: compaction has covered the records below it.
+    // Compaction has covered the records below this offset. It goes into cleaner-offset-checkpoint.
     Offset clean_end() const;
 
     bool has_sealed_segment() const;
@@ -229,17 +230,18 @@ public:
     void set_config(const LogConfig& config);
 
     // Copies the files while all other calls are served, except compaction, and then continues in
-    // the copy (partition_log/mover.hpp). One move at a time. If the copy fails or is cancelled,
-    // also by close(), the log stays where it is; only an error of a rename makes it fail.
+    // the copy (partition_log/mover.hpp). Only one move can run at a time. If the copy fails or is
+    // cancelled, also by close(), the log stays where it is; only an error of a rename makes it
+    // fail.
     void move(MovePlan plan, runtime::IoDone<void> done);
 
     // Has no effect on a move that is copying its last bytes.
     void cancel_move();
 
-    // Of the running move: the bytes of batches that are in the copy.
+    // Returns how many bytes of batches the running move has copied.
     std::uint64_t moved_bytes() const;
 
-    // Writes indexes, producer snapshot and epochs, and syncs all files. No call afterwards.
+    // Writes indexes, producer snapshot and epochs, and syncs all files. No call may follow.
     void close(runtime::IoDone<void> done);
 
     Offset log_start() const;
@@ -249,7 +251,8 @@ public:
     // Records below it are durable.
     Offset synced_end() const;
 
-    // For recovery-point-offset-checkpoint. Recovery does not scan the records below it.
+    // Recovery need not scan the records below this offset. It goes into
+    // recovery-point-offset-checkpoint.
     Offset recovery_point() const;
 
     const log::EpochCache& epochs() const;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Remover: removes the renamed files of deleted segments after file.delete.delay.ms.
+// Remover removes the renamed files of deleted segments after file.delete.delay.ms.
 
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"

@@ -18,7 +18,7 @@ using protocol::BatchView;
 
 namespace {
 
-constexpr std::size_t read_bytes_max = 8 << 20;   // … unless one batch is larger
+constexpr std::size_t read_bytes_max = 8 << 20;   // per read, unless one batch is larger
 constexpr std::size_t read_bytes_min = 16 << 10;  // at least this much per system call
 constexpr std::size_t index_file_bytes_max = 256U << 20;
 constexpr WallTime no_timestamp = WallTime::from_milliseconds(-1);
@@ -40,7 +40,8 @@ void visit_records(ByteView bytes, Offset from, F visit) {
     }
 }
 
-// The largest timestamp of the batch's records at or after `from`; -1 without such a record.
+// Returns the largest timestamp of the batch's records at or after `from`, or -1 without such a
+// record.
 WallTime largest_timestamp(const ScannedBatch& batch, ByteView bytes, Offset from) {
     const bool is_empty = bytes.size() == protocol::batch_header_size;
     if (batch.facts.base_offset >= from && !is_empty) return batch.facts.max_timestamp;
@@ -214,7 +215,7 @@ public:
     }
 
 private:
-    // An error, not "not found": the remaining records were not read.
+    // This is an error and not an empty result, because the remaining records were not read.
     void refuse(const BrokenBatch& broken) {
         log_.answer<Found>(
             std::move(done_),
@@ -262,7 +263,7 @@ std::optional<ReadResult> PartitionLog::Search::read_cached(const ReadRequest& r
     return ReadResult{.batches = {}, .first = no_offset, .next = request.from};
 }
 
-// In order, so that the appends before it are written.
+// The search waits for its turn, so that the appends before it are written.
 void PartitionLog::Search::search_after_rebuild(UniqueFunction<void()> search) {
     log_.deferred_.emplace_back(
         [this, search = std::move(search)]() mutable { log_.in_order(std::move(search)); });
@@ -521,8 +522,8 @@ void PartitionLog::Search::search_max(Offset base, TimestampOffset largest, Reco
     locate(base, {largest.offset, std::nullopt}, std::move(search));
 }
 
-// Reads a segment from the log start on. Then compares the result with the later segments.
-// before: the largest timestamp of the earlier ones.
+// Reads a segment from the log start on. Then compares the result with the later segments. `before`
+// is the largest timestamp of the earlier ones.
 void PartitionLog::Search::search_remaining_max(Offset base,
                                                 TimestampOffset before,
                                                 RecordDone done) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// PartitionLog::Search: reads a log by offset, and searches it by time. It loads the indexes of
-// sealed segments, and keeps the most recently used ones. Private to storage.
+// PartitionLog::Search reads a log by offset, and searches it by time. It loads the indexes of
+// sealed segments, and keeps the most recently used ones. It is private to storage.
 
 #include "core/storage/job.hpp"
 #include "core/storage/partition_log/partition_log.hpp"
@@ -21,7 +21,7 @@ struct Located {
     Offset segment;
     std::shared_ptr<runtime::File> file;
     std::uint64_t position = 0;  // a batch begins here
-    std::uint64_t end = 0;       // of the file's batches
+    std::uint64_t end = 0;       // where the batches in the file end
 };
 
 class PartitionLog::Search {

@@ -1,12 +1,28 @@
 #pragma once
 
-// PartitionLog::State: the implementation of partition_log.hpp, shared by its Flusher, Search,
-// Cleaner and Mover. Private to storage.
+// PartitionLog::State implements partition_log.hpp, together with its Flusher, Search, Cleaner and
+// Mover. It is private to storage.
 //
 // A call changes the state in memory immediately. Disk operations are executed in the order of the
 // calls. An append writes to the file immediately, except while files are created or deleted (a
 // roll, retention); then it waits. During a truncation the content of the log is unknown, so all
 // calls wait until it ends.
+//
+//          roll             its file is synced, then indexes,       retention
+//   active ----> sealed -------------------------------------> flushed ------> renamed --> removed
+//                           .txnindex, snapshot and directory
+//
+// Safety: after a crash at any moment, recovery (recovery/recovery.hpp) finds a log without a hole
+// that has every record for which sync() has completed. These rules ensure it:
+//
+// 1. A sync covers the name of the file and all earlier segments (Flusher::start_sync, sync_step).
+// 2. The recovery point passes only flushed segments and saved epochs (Flusher::flushed,
+//    PartitionLog::recovery_point).
+// 3. Where recovery could not notice a hole, a roll flushes the old segment before it creates the
+//    new one (create_segment).
+// 4. Retention removes the oldest segment first (rename_deleted), and a truncation the newest.
+// 5. Files are replaced or removed only when no write or sync is under way (when_settled).
+// 6. After a failed write or sync, nothing is acknowledged again (fail).
 
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/names.hpp"
@@ -126,14 +142,14 @@ private:
     Cleaner cleaner_{*this};
     std::deque<Segment> segments_;
     std::unique_ptr<SegmentIndexes> active_;
-    std::shared_ptr<runtime::File> active_file_;  // of the previous segment while a roll runs
+    std::shared_ptr<runtime::File> active_file_;  // still the previous segment's during a roll
     bool is_named_ = true;                        // the names of the files are durable
     bool is_open_ = false;
     bool is_closed_ = false;
     bool is_exclusive_ = false;
     bool is_rebuilding_ = false;
-    std::deque<Action> pipeline_;  // waits for a file change
-    std::deque<Action> deferred_;  // waits for a truncation
+    std::deque<Action> pipeline_;  // calls that wait for a change of the files
+    std::deque<Action> deferred_;  // calls that wait for a truncation
     Tail tail_{config_.tail_budget};
     Flusher flusher_{*this};
     Search search_{*this};
@@ -141,7 +157,7 @@ private:
     Offset snapshot_end_;
     std::size_t waiting_bytes_ = 0;
     std::uint64_t writes_in_flight_ = 0;  // appends to active_file_
-    Action on_written_;                   // runs when there are none
+    Action on_written_;                   // runs when the last of them has completed
     std::vector<Action> on_settled_;
     JobRunner runner_;
     log::EpochCache stored_epochs_;  // see epochs.cpp

@@ -1,6 +1,6 @@
 #pragma once
 
-// Tail: the newest batches of a log in memory, so that readers at its end need no disk.
+// Tail keeps the newest batches of a log in memory, so that readers at its end need no disk.
 
 #include "core/storage/partition_log/partition_log.hpp"
 
@@ -24,7 +24,7 @@ public:
     void drop_from(Offset end);
     void drop_below(Offset start);
 
-    // Empty if the first batch of the request is not in memory.
+    // Returns nothing if the first batch of the request is not in memory.
     std::optional<ReadResult> read(const ReadRequest& request) const;
 
 private:

@@ -150,7 +150,7 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
         reading_ = recover_swaps(plan_.directory, completion.entries);
         return reading_({});
     }
-    // Sorted by name, so a segment's .index comes before its .log.
+    // The entries are sorted by name, so a segment's .index comes before its .log.
     std::map<Offset, Found> found;
     std::vector<std::pair<SegmentFileName, std::uint64_t>> files;
     // During a truncation, other files may be written at the same time: quorum-state, a snapshot.
@@ -183,7 +183,8 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
     }
     for (const auto& [base, segment] : found)
         found_.push_back(segment);
-    // Truncated or deleted records must not come back, so this is synced before anything else.
+    // The removals are synced before anything else. Otherwise a second crash could bring back an
+    // old index beside a new segment with the same name.
     if (!queue_.empty()) queue_.emplace_back(SyncDirectory{plan_.directory});
     return go(Phase::epochs);
 }
@@ -204,7 +205,9 @@ Step RecoveryJob::load_epochs() {
     return load_aborted();
 }
 
-// Reads the files one after the other. An invalid one is rebuilt by a scan from its segment on.
+// Reads the .txnindex files one after the other; all entries stay in memory. An invalid file is
+// rebuilt by a scan from its segment on. If it merely counted as empty, read_committed consumers
+// would receive the aborted records.
 Step RecoveryJob::load_aborted() {
     if (phase_ == Phase::aborted) {
         Found& found = found_[current_];
@@ -228,7 +231,8 @@ Step RecoveryJob::load_aborted() {
 }
 
 // Tries the newest usable snapshot, then older ones, down to the first segment. After an unclean
-// shutdown, snapshots in the part that will be scanned are not used.
+// shutdown, snapshots in the part that will be scanned are not used. If one were taken at 20 and
+// the scan cut the log at 15, the retry of a lost batch would be acknowledged as a duplicate.
 Step RecoveryJob::next_snapshot() {
     if (found_.empty()) return make_plan();
     Offset limit = candidate_ ? *candidate_ - 1 : Offset(INT64_MAX);
@@ -239,7 +243,8 @@ Step RecoveryJob::next_snapshot() {
         limit = std::min(limit, above == found_.begin() ? above->base : (above - 1)->base);
     }
     const auto above = snapshots_.upper_bound(limit);
-    // After an older one, batches that the producers have sent are missing.
+    // A snapshot below the first segment is useless, because the batches after it are deleted and
+    // cannot be replayed.
     if (above == snapshots_.begin() || *std::prev(above) < found_.front().base) {
         candidate_.reset();
         return make_plan();
@@ -263,7 +268,8 @@ Step RecoveryJob::load_snapshot() {
 }
 
 // Selects the segments to read: those that the snapshot does not cover, after an unclean shutdown
-// also those from the recovery point on, and always the last one.
+// also those from the recovery point on, and always the last one. The checkpoint can be older than
+// a truncation, so the last segment may have unsynced records even below the recovery point.
 Step RecoveryJob::make_plan() {
     if (plan_.restart_at) {
         forget_everything();
@@ -292,7 +298,8 @@ Step RecoveryJob::make_plan() {
 }
 
 void RecoveryJob::forget_everything() {
-    // Durably before a new segment exists: with it, an old snapshot would be used again.
+    // The snapshots are removed durably before a new segment exists. After a crash, recovery would
+    // otherwise apply an old snapshot to the new records.
     for (const Offset offset : snapshots_)
         queue_.emplace_back(
             RemovePath{segment_path(offset, SegmentFile::snapshot), IfMissing::go_on});
@@ -304,8 +311,9 @@ void RecoveryJob::forget_everything() {
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
 }
 
-// Durably before the first segment exists. After a crash in between, the log is empty, and begins
-// at its saved log start.
+// The history is durable before the first segment exists. In the other order, a crash could leave a
+// log that continues after the store without knowing its epochs and producers. In this order it
+// leaves an empty log, which begins at its saved log start and asks for the history again.
 void RecoveryJob::write_history(const History& history) {
     plan_.open.log_start = history.log_start;
     result_->epochs = history.epochs;
@@ -355,6 +363,13 @@ Step RecoveryJob::finish_log() {
     phase_ = Phase::done;
     RecoveredLog& log = *result_;
     log.log_end = log.segments.back().end;
+    const auto overlap = [](const Segment& one, const Segment& next) {
+        return one.end > next.base;
+    };
+    CHECK(std::ranges::adjacent_find(log.segments, overlap) == log.segments.end());
+    CHECK(plan_.restart_at || producers_end_ <= log.log_end,
+          "the snapshot at {} describes batches that are gone",
+          producers_end_);
     log.log_start = plan_.open.log_start;
     if (!plan_.open.is_tiered) log.log_start = std::max(log.log_start, log.segments.front().base);
     if (log.log_start > log.log_end) {
@@ -371,7 +386,8 @@ Step RecoveryJob::finish_log() {
         log.epochs.truncate_from_start(std::min(log.log_start, log.segments.front().base));
     write_epochs_if_changed();
     remove_snapshots();
-    // The directory entry of the newest segment may not be synced yet.
+    // The name of the newest segment may not be durable yet. A power loss would then take the whole
+    // file, although its records are synced.
     if (log.report.scanned_segment_count > 0) queue_.emplace_back(SyncDirectory{plan_.directory});
     return go(Phase::done);
 }
@@ -388,9 +404,10 @@ void RecoveryJob::enqueue(std::vector<DiskOp> operations) {
     std::move(operations.begin(), operations.end(), std::back_inserter(queue_));
 }
 
-// Snapshots beyond the log end describe truncated batches. They must not be used when the log has
-// grown again, so they are removed, durably, before the log is used. Of the others the newest is
-// kept, and those at the base of a segment, which are deleted with it.
+// Snapshots beyond the log end are removed durably before the log is used. If the log is cut from
+// 20 to 15 and grows to 25, the next start would trust a snapshot at 20 that describes other
+// batches. Among the rest, the newest is kept, and so are those at the base of a segment, which are
+// deleted with it.
 void RecoveryJob::remove_snapshots() {
     const auto beyond = snapshots_.upper_bound(result_->log_end);
     result_->snapshot_end = result_->segments.front().base;

@@ -1,14 +1,37 @@
 #pragma once
 
-// Opens the directory of a partition, as a disk job. Afterwards every batch of the log is complete,
-// there are no gaps between the offsets of segments, and all data is durable.
-// docs/explanation/storage.md, "Recovery".
+// Recovery opens the directory of a partition, in whatever state a crash has left it. It is a disk
+// job (job.hpp): a state machine that asks for one operation at a time, so that tests can crash it
+// between any two. A truncation runs the same job, and treats the first removed batch as torn.
 //
-// After a clean shutdown only the last segment's index and the batches after the newest producer
-// snapshot are read. Otherwise the last segment, and every segment from the recovery point on, is
-// scanned: at the first batch that is incomplete, has a wrong checksum or a wrong offset, the file
-// is truncated and later segments are deleted. Then indexes, producer state and epochs are rebuilt,
-// and the log is synced.
+//   list --> sort --> epochs --> aborted --> snapshot --> each segment --> finish --> done
+//    ^        |                                 ^              |
+//    +--------+                                 +--------------+
+//    after completing the                       the last segment is not as
+//    swaps of compaction                        a clean shutdown leaves it
+//
+// `sort` removes leftover files. The next three states read leader-epoch-checkpoint, the .txnindex
+// files and a producer snapshot. Each segment is then read in one of four ways:
+//
+//   sealed   It is below the recovery point, so only the end of its time index is read.
+//   rebuild  It is below the recovery point, but is scanned for an index or for producers.
+//   tail     It is the last one after a clean shutdown; the batches after the snapshot are read.
+//   recover  It may be torn, so every batch is verified, and the file is cut at the first bad one.
+//
+// Safety: the opened log is a prefix of what was appended, without a hole, and has every record
+// whose sync had completed. Its epochs, producers and indexes describe exactly these records. A
+// crash during recovery, or right after it, changes nothing about this. These rules ensure it:
+//
+// 1. Everything that may be unsynced is verified, as the disk has it (make_plan, scan_opened).
+// 2. Nothing after the first bad batch or hole is kept (scan_broke, has_hole).
+// 3. Segments are deleted newest first, each durably (drop_segments_from).
+// 4. Nothing below the recovery point is ever cut; damage there is an error (scan_broke).
+// 5. Snapshots and epochs of records that are gone are neither used nor kept (next_snapshot,
+//    accept, remove_snapshots).
+// 6. What is kept is synced before the log is used (scan_ended, finish_log).
+//
+// Rule 1 relies on the recovery point, which PartitionLog advances only over durable segments
+// (partition_log/state.hpp). See docs/explanation/storage.md, "Recovery".
 
 #include "core/base/errors.hpp"
 #include "core/base/ids.hpp"
@@ -45,7 +68,7 @@ struct OpenLog {
     bool is_tiered = false;     // the log start can be below the first segment
 };
 
-// What a log needs from the records of [log_start, end), which are only in the store.
+// Holds what a log needs from the records of [log_start, end), which are only in the store.
 struct History {
     Offset log_start;
     Offset end;
@@ -86,12 +109,13 @@ struct RecoveryPlan {
     OpenLog open;
     IndexLimits limits;
     RecoveryRule rule = RecoveryRule::cut_torn_tail;
-    std::optional<Offset> cut_at;      // truncation: treats the first batch that reaches it as torn
-    std::optional<Offset> restart_at;  // deletes everything; the empty log begins here
-    std::optional<History> history = {};  // with restart_at: of the records below it
+    std::optional<Offset> cut_at;         // the first batch that reaches this offset counts as torn
+    std::optional<Offset> restart_at;     // deletes everything; the empty log begins here
+    std::optional<History> history = {};  // with restart_at: describes the records below it
 };
 
-// The job sets `result` when it finishes without an error.
+// The job sets `result` when it finishes without an error. It fails after an error of the disk, and
+// if it finds a corrupt batch below the recovery point.
 Job recover_log(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result);
 
 }  // namespace glasslog::storage

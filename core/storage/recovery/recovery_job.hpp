@@ -1,7 +1,8 @@
 #pragma once
 
-// RecoveryJob: the state machine of recover_log(). Private to storage. recovery.cpp has the phases
-// in the order in which they run, recovery_segment.cpp the scan of one segment.
+// RecoveryJob is the state machine of recover_log(), and is private to storage. recovery.hpp has
+// its states and its safety argument. recovery.cpp has the phases in the order in which they run,
+// recovery_segment.cpp the scan of one segment.
 
 #include "core/storage/names.hpp"
 #include "core/storage/recovery/recovery.hpp"
@@ -50,7 +51,7 @@ private:
         done,
     };
 
-    // How a segment is scanned.
+    // Says how a segment is scanned.
     enum class Pass : std::uint8_t {
         recover,  // completely, with checksums; truncated at the first invalid batch
         rebuild,  // completely, for its index or producer state; below the recovery point
@@ -64,7 +65,7 @@ private:
         std::optional<std::uint64_t> offset_index_bytes{};
         std::optional<std::uint64_t> time_index_bytes{};
         bool has_txn_index = false;
-        log::AbortedTransactions aborted{};  // in that file
+        log::AbortedTransactions aborted{};  // the content of its .txnindex
     };
 
     // --- recovery.cpp
@@ -120,7 +121,7 @@ private:
     std::shared_ptr<RecoveredLog> result_;
     Phase phase_ = Phase::list;
     std::deque<DiskOp> queue_;  // runs before the next phase
-    Job reading_;               // a whole small file, or interrupted swaps
+    Job reading_;               // reads a whole small file, or completes interrupted swaps
     std::shared_ptr<std::vector<std::uint8_t>> content_;
     bool is_missing_ = false;
 
@@ -130,9 +131,9 @@ private:
     bool must_write_epochs_ = false;
     std::optional<Offset> candidate_;  // snapshot being read
     bool has_damaged_snapshot_ = false;
-    Offset producers_end_{0};          // of the snapshot in use: later batches are replayed
+    Offset producers_end_{0};          // where the snapshot in use ends; later batches are replayed
     std::size_t first_recovered_ = 0;  // index into found_: segments from here on are recovered
-    std::size_t first_replayed_ = 0;   // … from here on batches are read
+    std::size_t first_replayed_ = 0;   // index into found_: batches from here on are read
     std::size_t current_ = 0;          // index into found_: the segment that is being scanned
 
     Pass pass_ = Pass::recover;

@@ -1,5 +1,5 @@
-// RecoveryJob, continued: how recovery reads one segment, truncates it at the first invalid batch,
-// deletes later segments, and rewrites the offset index and the time index.
+// This part of RecoveryJob reads one segment, truncates it at the first invalid batch, deletes
+// later segments, and rewrites the offset index and the time index.
 
 #include "core/base/check.hpp"
 #include "core/protocol/batch/record_batch.hpp"
@@ -126,9 +126,13 @@ Step RecoveryJob::tail_opened(const Completion& completion) {
 
 Step RecoveryJob::scan_opened(const Completion& completion) {
     segment_.size_bytes = completion.size;
+    // A plausible length proves nothing. Pages reach the disk in any order, so after a power loss a
+    // batch can have its header and its end, but zeros in between.
     const bool checks_crc = pass_ == Pass::recover && plan_.rule != RecoveryRule::trust_length;
     scanner_.emplace(0, completion.size, checks_crc ? CheckCrc::yes : CheckCrc::no);
-    // After a failed sync, the page cache can contain batches that the disk does not have.
+    // After a failed sync, the page cache can contain batches that the disk does not have, and that
+    // no later sync will write. They would pass the scan, count as durable, and vanish in the next
+    // power loss. So the scan reads from the disk.
     const bool is_opening = !plan_.cut_at && !plan_.restart_at;
     if (is_opening && pass_ == Pass::recover)
         return ask(DropCache{active_slot}, Phase::scan_reloaded);
@@ -151,6 +155,7 @@ Step RecoveryJob::scan_on() {
 // Adds a complete batch to the segment. When it does not belong there, returns the reason.
 std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     const log::BatchFacts& facts = batch.facts;
+    // The checksum does not cover the base offset, so a batch must also fit its place.
     if (facts.base_offset < segment_.end)
         return fmt::format("offset {} follows offset {}", facts.base_offset, segment_.end - 1);
     const bool fits = facts.base_offset >= segment_.base &&
@@ -172,7 +177,8 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
         if (aborted && pass_ == Pass::recover) segment_.aborted.push_back(*aborted);
     }
     const auto latest = result_->epochs.latest();
-    // The checkpoint can have later epochs whose records are gone.
+    // The checkpoint can have later epochs whose records are gone. These records would seem to be
+    // of such an epoch, and the leader could not notice that the logs diverge.
     if (pass_ == Pass::recover && latest > facts.leader_epoch)
         must_write_epochs_ |= result_->epochs.truncate_from_end(facts.base_offset);
     const bool is_new_epoch =
@@ -184,6 +190,8 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
 
 Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
     if (pass_ == Pass::tail) return recover_last_segment(broken.reason);
+    // These records were synced, so no crash explains the damage. Cutting here would silently
+    // discard acknowledged records, in this segment and in all later ones.
     if (pass_ == Pass::rebuild)
         return fail(
             fmt::format("{}: {} at position {}, below the recovery point: synced records are "
@@ -191,13 +199,16 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
                         segment_file_name(segment_.base, SegmentFile::log),
                         broken.reason,
                         broken.position));
-    // Later segments are deleted first: then this is the last segment, whose tail may be torn.
+    // Later segments are deleted before the file is cut, so a crash in between leaves the same bad
+    // batch for the next start to find.
     RecoveryReport& report = result_->report;
     report.reason = fmt::format("{}: {} at position {}",
                                 segment_file_name(segment_.base, SegmentFile::log),
                                 broken.reason,
                                 broken.position);
     drop_segments_from(current_ + 1);
+    // If the torn bytes stayed, new batches would follow them, and the next recovery would cut
+    // those off although they were synced.
     if (plan_.rule != RecoveryRule::keep_torn_tail || plan_.cut_at) {
         report.cut_bytes = segment_.size_bytes - broken.position;
         segment_.size_bytes = broken.position;
@@ -206,9 +217,11 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
     return scan_ended();
 }
 
-// A hole is what a crash leaves when this segment has lost its tail. But offsets that do not fit
-// into this segment are a gap between records: an append began the next segment there. So are
-// those that compaction has removed: a later producer snapshot shows that this segment was synced.
+// A crash can keep a new segment, but lose the last batches of its predecessor. If the segment at
+// 10 were kept after one that ends at 8, this replica would confirm 8 and 9 without having them.
+// Two kinds of gap are legitimate: an append has begun the next segment at an offset that does not
+// fit into this one, or compaction has removed the records. In the second case, a later producer
+// snapshot proves that this segment was synced.
 bool RecoveryJob::has_hole() const {
     if (is_last()) return false;
     const Offset next = found_[current_ + 1].base;
@@ -236,7 +249,9 @@ Step RecoveryJob::scan_ended() {
                                         segment_.end);
             drop_segments_from(current_ + 1);
         }
-        // After a crash of the process the batches are complete, but possibly not synced.
+        // After a crash of the process the batches are complete, but possibly only in the page
+        // cache. The recovery point is about to pass them, so no later start would notice if a
+        // power loss tore them.
         queue_.emplace_back(SyncFile{active_slot});
         write_aborted();
     }
@@ -251,7 +266,8 @@ Step RecoveryJob::scan_ended() {
     return go(Phase::scanned);
 }
 
-// After the scan of a segment. finish_log() syncs the directory.
+// Replaces the .txnindex by what the scan has found, so that it lists no marker that was cut off.
+// finish_log() syncs the directory.
 void RecoveryJob::write_aborted() {
     const Found& found = found_[current_];
     const std::string file = segment_path(found.base, SegmentFile::txn_index);
@@ -280,7 +296,8 @@ Step RecoveryJob::pass_finished() {
     return next_segment();
 }
 
-// Newest first, each durably: a crash in between leaves a log without a gap.
+// Deletes the newest segment first, and each one durably. In any other order a crash could leave
+// the segments 0 and 20 without 10, and below the recovery point no scan would find that hole.
 void RecoveryJob::drop_segments_from(std::size_t index) {
     for (std::size_t i = found_.size(); i > index; --i) {
         const Offset base = found_[i - 1].base;

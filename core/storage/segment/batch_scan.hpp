@@ -1,7 +1,7 @@
 #pragma once
 
-// BatchScanner: returns the batches of a segment file one by one. The caller reads the file in
-// chunks. Keeps one chunk in memory, or one batch if it is larger than a chunk.
+// BatchScanner returns the batches of a segment file one by one. The caller reads the file in
+// chunks. The scanner keeps one chunk in memory, or one batch if it is larger than a chunk.
 
 #include "core/base/bytes.hpp"
 #include "core/log/batch_facts.hpp"
@@ -13,7 +13,8 @@
 
 namespace glasslog::storage {
 
-inline constexpr std::size_t record_bytes_max = 128U << 20;  // of one stored batch, decompressed
+// This limits the decompressed records of one stored batch.
+inline constexpr std::size_t record_bytes_max = 128U << 20;
 
 enum class CheckCrc : std::uint8_t { no, yes };
 
@@ -45,7 +46,7 @@ public:
 
     ScanResult next();
 
-    // bytes: the requested bytes. Fewer bytes mean that the file ends before `end`.
+    // Passes the requested bytes. Fewer bytes mean that the file ends before `end`.
     void feed(ByteView bytes);
 
     // The position of the next batch. All batches before it were complete.
@@ -62,8 +63,8 @@ private:
     std::uint64_t end_;
     CheckCrc check_;
     std::vector<std::uint8_t> buffer_;
-    std::size_t used_ = 0;                // of the buffer: batches that were returned
-    std::size_t chunk_bytes_ = 16 << 10;  // of the next read; grows, as most look-ups end soon
+    std::size_t used_ = 0;                // bytes of the buffer that were returned as batches
+    std::size_t chunk_bytes_ = 16 << 10;  // the next read; it grows, as most look-ups end soon
     ByteView batch_;
 };
 

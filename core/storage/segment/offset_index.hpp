@@ -1,9 +1,9 @@
 #pragma once
 
-// OffsetIndex: a sparse map from offset to file position in one segment. File `<base>.index`:
-// entries of 8 bytes, relative offset i32 (offset - base), position i32, both increasing. There is
-// no checksum. An index is valid if its entries increase and are within the segment; otherwise it
-// is rebuilt.
+// OffsetIndex is a sparse map from offset to file position in one segment. The file `<base>.index`
+// has entries of 8 bytes, relative offset i32 (offset - base), position i32, both increasing. There
+// is no checksum. An index is valid if its entries increase and are within the segment; otherwise
+// it is rebuilt.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"
@@ -30,11 +30,11 @@ class OffsetIndex {
 public:
     explicit OffsetIndex(Offset base) : base_(base) {}
 
-    // offset: the last offset of the batch at `position`. Both must be greater than those of the
-    // last entry.
+    // `offset` is the last offset of the batch at `position`. Both must be greater than those of
+    // the last entry.
     void append(Offset offset, std::uint64_t position);
 
-    // The position at which a scan for `offset` starts: that of the last entry at or before
+    // Returns the position at which a scan for `offset` starts: that of the last entry at or before
     // `offset`, or 0.
     std::uint64_t lookup(Offset offset) const;
 
@@ -42,7 +42,7 @@ public:
 
     Offset base() const { return base_; }
 
-    // Entries [first, ..) in the format of the file.
+    // Returns the entries from `first` on, in the format of the file.
     Bytes encode_from(std::size_t first) const;
 
 private:
@@ -51,7 +51,7 @@ private:
 };
 
 // Decodes the index of a segment with `log_bytes` bytes. Errors: the size is not a multiple of 8,
-// entries do not increase, a position is outside the segment. Padding::zeros: the file was
+// entries do not increase, a position is outside the segment. With Padding::zeros, the file was
 // preallocated, and zeros after the last entry are ignored.
 enum class Padding : std::uint8_t { none, zeros };
 

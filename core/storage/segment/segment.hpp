@@ -52,7 +52,7 @@ public:
         Bytes time_entries;
     };
 
-    // Entries since the last call.
+    // Returns the entries that were added since the last call.
     Unwritten take_unwritten();
 
     const OffsetIndex& offsets() const { return offsets_; }
@@ -84,11 +84,11 @@ struct SegmentIndexSnapshot {
 // deleted.
 struct Segment {
     Offset base{};
-    Offset end{};  // of its last batch, exclusive; base when empty
+    Offset end{};  // after its last batch; `base` if it is empty
     std::uint64_t size_bytes = 0;
     TimestampOffset largest{};                  // timestamp -1: no record has a timestamp
-    std::optional<WallTime> first_timestamp{};  // of the first batch
-    WallTime modified_at{};                     // of the file; for retention without timestamps
+    std::optional<WallTime> first_timestamp{};  // the largest one in its first batch
+    WallTime modified_at{};                     // the file's time, for retention without timestamps
     WallTime created_at{};                      // for segment.ms without timestamps
     std::shared_ptr<runtime::File> file{};
     std::shared_ptr<const SegmentIndexSnapshot> index{};

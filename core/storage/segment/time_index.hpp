@@ -1,8 +1,8 @@
 #pragma once
 
-// TimeIndex: a sparse map from the largest timestamp so far to the offset of its batch. File
-// `<base>.timeindex`: entries of 12 bytes, timestamp i64, relative offset i32, both not decreasing.
-// (t, o) means: every record before the batch that ends at o has a timestamp <= t.
+// TimeIndex is a sparse map from the largest timestamp so far to the offset of its batch. The file
+// `<base>.timeindex` has entries of 12 bytes, timestamp i64, relative offset i32, both not
+// decreasing. (t, o) means: every record before the batch that ends at o has a timestamp <= t.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"
@@ -33,7 +33,8 @@ public:
     // Appends the entry if its timestamp is greater than that of the last entry.
     void maybe_append(TimestampOffset entry);
 
-    // The last entry whose timestamp is <= `timestamp`; (-1, base) before the first.
+    // Returns the last entry whose timestamp is <= `timestamp`, or (-1, base) if there is no such
+    // entry.
     TimestampOffset lookup(WallTime timestamp) const;
 
     std::span<const TimestampOffset> entries() const { return entries_; }
