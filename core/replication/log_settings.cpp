@@ -31,7 +31,7 @@ storage::LogConfig log_config(const metadata::TopicSettings& settings,
                       .index_bytes_max = static_cast<std::uint32_t>(settings.segment_index_bytes)};
     config.retention = total_retention(settings);
     config.is_tiered = settings.is_tiered;
-    // Whatever the cleanup.policy is, because the store keeps the records.
+    // Local retention applies whatever the cleanup.policy is, because the store keeps the records.
     if (settings.is_tiered) config.retention.deletes_by_time_and_size = true;
     if (settings.is_tiered && settings.local_retention_ms >= 0)
         config.retention.time = milliseconds_or_never(settings.local_retention_ms);
@@ -40,7 +40,8 @@ storage::LogConfig log_config(const metadata::TopicSettings& settings,
     config.file_delete_delay = milliseconds_or_never(settings.file_delete_delay_ms);
     config.producer_expiration = options.producer_expiration;
     if (options.tail_budget) config.tail_budget = options.tail_budget;
-    // More than PartitionConfig::unwritten_bytes_max plus one request, so that no append fails.
+    // This is more than PartitionConfig::unwritten_bytes_max plus one request, so that no append
+    // fails.
     config.waiting_bytes_max = 256U << 20;
     return config;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
-// The settings of a topic, as the log of a partition and its machine need them.
+// These functions convert the settings of a topic into what the log of a partition and its machine
+// need.
 
 #include "core/metadata/configs/configs.hpp"
 #include "core/protocol/batch/batch_validation.hpp"
@@ -10,7 +11,7 @@
 
 namespace glasslog::replication {
 
-// retention.ms and retention.bytes. In a tiered topic, they apply to both tiers together.
+// Returns retention.ms and retention.bytes. In a tiered topic, they apply to both tiers together.
 storage::RetentionPolicy total_retention(const metadata::TopicSettings& settings);
 
 storage::LogConfig log_config(const metadata::TopicSettings& settings,
@@ -20,11 +21,11 @@ PartitionConfig partition_config(const metadata::TopicSettings& settings, Durati
 // The records of a compressed batch may have 32 times max.message.bytes, but 32 to 128 MiB.
 protocol::BatchRules batch_rules(const metadata::TopicSettings& settings, WallTime now);
 
-// The codec that a batch is stored with; `present` is the codec of the received batch.
+// Returns the codec that a batch is stored with; `present` is the codec of the received batch.
 protocol::Compression wanted_codec(const metadata::TopicSettings& settings,
                                    protocol::Compression present);
 
-// bytes: of the batch as it will be stored; another codec may have made it larger.
+// `bytes` is the size of the batch as it will be stored; another codec may have made it larger.
 protocol::WireError size_error(std::size_t bytes, const metadata::TopicSettings& settings);
 
 }  // namespace glasslog::replication

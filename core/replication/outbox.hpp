@@ -1,7 +1,7 @@
 #pragma once
 
-// Outbox: messages to other reactors, in order. Retries while a mailbox is full. Each sender limits
-// its own outstanding messages.
+// Outbox sends messages to other reactors, in order. It retries while a mailbox is full. Each
+// sender limits its own outstanding messages.
 
 #include "core/base/ids.hpp"
 #include "core/runtime/runtime.hpp"

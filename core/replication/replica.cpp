@@ -1,5 +1,6 @@
 #include "core/replication/replica.hpp"
 
+#include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/protocol/batch/batch_builder.hpp"
 #include "core/protocol/batch/batch_validation.hpp"
@@ -108,6 +109,7 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
         fail(loaded.error());
     } else {
         const Offset start = loaded->log_start;
+        // Only committed records leave the disk, so the high watermark is at least the local start.
         OpenedLog log{
             .log_start = start,
             .log_end = loaded->log_end,
@@ -182,7 +184,8 @@ void Replica::close(UniqueFunction<void(bool is_clean)> done) {
 
 // ------------------------------------------------------------------------------ roles and settings
 
-// A leader cannot truncate its log, so it leads when the truncation is complete.
+// A new role waits for a running truncation. A leader would otherwise begin its epoch at the old
+// log end, and assign offsets above records that are about to be removed.
 void Replica::lead(Lead lead) {
     if (partition_ && !partition_->state().is_truncating) return run({std::move(lead)});
     due_role_ = std::move(lead);
@@ -245,7 +248,8 @@ void Replica::execute_later(Effects effects, Input input) {
     if (!std::exchange(is_stepping_, true)) run_waiting();
 }
 
-// The steps that were made during this one, then the events that arrived.
+// Executes the steps that were made during this one, and then the events that arrived. In the other
+// order, a batch with a later offset could reach the log first.
 void Replica::run_waiting() {
     while (!inputs_.empty() || !later_.empty()) {
         if (!later_.empty()) {
@@ -271,7 +275,8 @@ Effects Replica::step(const Event& event) {
     return effects;
 }
 
-// A question that the machine answers within its step, also while effects of another are executed.
+// Asks a question that the machine answers within its step, also while effects of another are
+// executed.
 template <typename T>
 T Replica::ask(const Event& event) {
     if (!partition_) return T{.error = WireError::kafka_storage_error};
@@ -281,6 +286,8 @@ T Replica::ask(const Event& event) {
     return std::get<T>(effects.reply.front().reply);
 }
 
+// All calls on the log come before the first callback. A callback may read at once, and the machine
+// would allow it a range that the log does not know yet.
 void Replica::execute(const Effects& effects, Input& input) {
     if (effects.truncate) truncate(*effects.truncate);
     if (effects.assign_epoch) {
@@ -319,7 +326,7 @@ void Replica::report_changes(const Effects& effects) {
                             state.role};
     if (std::exchange(readable_, readable) != readable) listener_.on_readable(*this);
     if (effects.is_isr_changed) listener_.on_reconfigured(*this);
-    // Again, after its log has written or synced all records.
+    // A follower can fetch again when its log has written or synced all records.
     const bool can_fetch = may_fetch(state);
     const bool can_fetch_again = !std::exchange(can_fetch_, can_fetch) && can_fetch;
     if (effects.follows || state.role == Role::none || can_fetch_again)
@@ -453,7 +460,8 @@ void Replica::append_to_log(const Append& append, const Input& input) {
     protocol::BatchAssignment assignment = input.assignment;
     assignment.base_offset = append.base_offset;
     assignment.leader_epoch = append.leader_epoch;
-    // A copy: the received bytes are shared with the request, and are freed with it.
+    // The log gets a copy, because the received bytes are shared with the request, and are freed
+    // with it.
     const Bytes batch =
         protocol::assigned_copy(*protocol::BatchView::read(input.batch.view()), assignment);
     log::BatchFacts facts = produce.facts;
@@ -508,8 +516,8 @@ void Replica::replicate(Replicated replicated, Bytes batches, UniqueFunction<voi
 void Replica::append_replicated(Input& input) {
     const auto& batches = std::get<Replicated>(input.event).batches;
     const Offset upto = batches.back().last_offset + 1;
-    // Too large for the tail cache, in which each small batch would keep a whole response in
-    // memory.
+    // kept_bytes keeps these batches out of the tail cache, where each small one would hold a whole
+    // response in memory.
     log_.append({.batches = input.batch, .facts = batches, .kept_bytes = INT32_MAX},
                 gate_.wrap([this, upto, done = std::move(input.done)](
                                Expected<void, IoError> written) mutable {
@@ -530,7 +538,9 @@ void Replica::leader_range(const LeaderRange& event) {
     run({event});
 }
 
-// Recovery deletes all records below the saved log start, so a lower one is saved first.
+// A lower log start is saved before the truncation. Suppose that the checkpoint says 20, and after
+// an unclean election this log is cut to 10 and refilled. After a crash, recovery would discard the
+// new records below 20, which this replica has confirmed.
 void Replica::truncate(const Truncate& how) {
     const Offset end = how.restart_at.value_or(how.end);
     if (end >= log_.log_start()) return truncate_log(how);
@@ -693,16 +703,21 @@ Lineage Replica::lineage() const {
     return {state()->epochs, state()->log_start, state()->log_end};
 }
 
+// Local retention may delete only what the store has without a hole, from the local start on. If
+// the segment at 10 is missing, a copy of the one at 20 must not release either of them.
 void Replica::set_copies(const Chain& chain) {
+    CHECK(!state()->is_truncating, "the chain may match records that are being removed");
+    CHECK(chain.whole_end <= state()->log_end, "the chain is of another history");
     log_.set_copied_end(chain.covered_from(log_.local_start()));
     run({Tiered{log_.local_start(), chain.whole_end}});
 }
 
 void Replica::start_from_store(const Requested& requested, storage::History history) {
     if (!setup_.settings.is_tiered) return;
-    // The next response of the leader corrects it.
+    // The next response of the leader corrects this log start.
     history.log_start = state()->log_start;
     const Offset end = history.end;
+    CHECK(!is_stepping_, "a queued step would restart the log without its history");
     history_ = std::move(history);
     run({MovedToStore{requested, end}});
     history_.reset();

@@ -1,7 +1,7 @@
 #pragma once
 
-// Replica: the driver of one Partition machine (partition.hpp). It executes the machine's effects
-// on the partition's log, and reports their completions to the machine as events.
+// Replica is the driver of one Partition machine (partition/partition.hpp). It executes the
+// machine's effects on the partition's log, and reports their completions to the machine as events.
 //
 // The effects of a step are executed before the next step begins: log first, then notifications and
 // answers. A callback can send the next request for the same partition: an append, a watch or a
@@ -41,7 +41,7 @@ struct ReplicaSetup {
     storage::OpenLog how;
     std::optional<Offset> high_watermark;  // from the checkpoint
     metadata::TopicSettings settings;
-    const ReplicaOptions& options;  // of the manager
+    const ReplicaOptions& options;  // owned by the manager
 };
 
 class Replica {
@@ -49,7 +49,7 @@ public:
     // Log directories, by their position in log.dirs.
     struct Place {
         std::size_t directory = 0;
-        std::size_t wanted = 0;                  // another one until a requested move has ended
+        std::size_t wanted = 0;                  // differs until a requested move has ended
         std::optional<std::size_t> future = {};  // during a move
     };
 
@@ -58,19 +58,20 @@ public:
     Replica(const Replica&) = delete;
     Replica& operator=(const Replica&) = delete;
 
-    // Called before open(). path: of the replica's folder.
+    // Must be called before open(). `path` is the replica's folder.
     void set_directory(std::size_t directory, std::string path);
 
     // The directory must exist. If the log cannot be opened, every request fails with
     // KAFKA_STORAGE_ERROR.
     void open(UniqueFunction<void()> done);
 
-    // Instead of open(), if the directory could not be created, or after it.
+    // Takes the replica offline. It is called after open(), or instead of it if the folder could
+    // not be created.
     void fail(const IoError& error);
 
     bool has_failed() const { return has_failed_; }
 
-    // For ReplicaMoves. want_directory() cancels the running copy.
+    // ReplicaMoves calls these. want_directory() cancels the running copy.
     void want_directory(std::size_t directory);
 
     void begin_move() { place_.future = place_.wanted; }
@@ -111,7 +112,7 @@ public:
     Expected<Offset, WireError> propose(const Bytes& batch);
     VerifyReply verify(const Verify& event);
 
-    // Responds like to a Produce with acks=-1.
+    // Responds as it does to a Produce with acks=-1.
     void append_marker(const Marker& marker, Answer<AppendResult> done);
     void watch(const Watch& event);
     void unwatch(RequestToken token);
@@ -119,17 +120,18 @@ public:
     void delete_records(Offset offset, Duration timeout, Answer<DeleteRecordsReply> done);
     EndOfEpochReply end_of_epoch(const EpochRequest& request);
 
-    // Answers to a leader's AlterIsr, and changes of the brokers of followers.
+    // These pass on the answer to a leader's AlterIsr, and the changes of its followers' brokers.
     void isr_altered(const IsrAltered& answer);
     void broker_changed(const BrokerChanged& event);
 
-    // Responses of the leader that this replica follows. batches: the bytes of replicated.batches.
-    // `done` is called when they are written, or ignored because the replica has changed.
+    // These pass on the responses of the leader that this replica follows. `batches` has the bytes
+    // of replicated.batches. `done` is called when they are written, or ignored because the replica
+    // has changed.
     void replicate(Replicated replicated, Bytes batches, UniqueFunction<void()> done);
     void diverged(const Diverged& event);
     void leader_range(const LeaderRange& event);
 
-    // Reads from memory. Empty if a disk read is necessary.
+    // Reads from memory. Returns nothing if a disk read is necessary.
     std::optional<storage::ReadResult> read_cached(const storage::ReadRequest& request) const;
 
     log::AbortedSearch find_aborted(const storage::ReadRequest& request) const;
@@ -137,7 +139,7 @@ public:
     // `done` is called exactly once, even if the replica is closed first.
     void read(const storage::ReadRequest& request, runtime::IoDone<storage::ReadResult> done);
 
-    // For tiered storage. The log must be open.
+    // Tiered storage calls these. The log must be open.
     Lineage lineage() const;
     void set_copies(const Chain& chain);
     void advance_log_start(Offset to);
@@ -145,7 +147,7 @@ public:
 
     bool has_remote_part() const { return partition_ && log_.log_start() < log_.local_start(); }
 
-    // now: of the RetentionClock.
+    // `now` comes from the RetentionClock.
     void apply_retention(WallTime now, UniqueFunction<void()> done);
     void expire_producers(WallTime now);
 
@@ -166,7 +168,7 @@ public:
     const storage::PartitionLog& log() const { return log_; }
 
     // Responds to all waiting requests, then closes the log. Afterwards only recovery_point() can
-    // be called. is_clean: the next start does not need to recover this log.
+    // be called. With is_clean, the next start does not need to recover this log.
     void close(UniqueFunction<void(bool is_clean)> done);
 
     const PartitionId& id() const { return setup_.id; }
@@ -191,12 +193,13 @@ public:
 
     void recovery_point_saved(Offset point) { log_.recovery_point_saved(point); }
 
-    // For the checkpoint: the log start, or the lower offset to which the log is being truncated.
+    // Returns what goes into the checkpoint: the log start, or the lower offset to which the log is
+    // being truncated.
     Offset log_start_to_save() const { return lowered_start_.value_or(state()->log_start); }
 
 private:
-    // An event, and the bytes of its batches, which the machine does not get. assignment: of a
-    // Produce. done: of replicate().
+    // An event, and the bytes of its batches, which the machine does not get. Only a Produce has an
+    // assignment, and only replicate() sets `done`.
     struct Input {
         Event event;
         Bytes batch = {};
@@ -210,7 +213,7 @@ private:
         Input input;
     };
 
-    // What on_readable reports changes of.
+    // A change of these values is reported by on_readable.
     struct Readable {
         Offset end = no_offset;
         Offset high_watermark = no_offset;
@@ -263,7 +266,7 @@ private:
     bool has_failed_ = false;
     bool is_closing_ = false;
 
-    std::deque<Input> inputs_;  // that arrived during a step
+    std::deque<Input> inputs_;  // events that arrived during a step
     std::deque<Later> later_;   // steps that were made during another one
     bool is_stepping_ = false;
 

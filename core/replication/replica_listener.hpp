@@ -1,6 +1,6 @@
 #pragma once
 
-// ReplicaListener: what a Replica (replica.hpp) reports.
+// A ReplicaListener receives what a Replica (replica.hpp) reports.
 
 #include "core/base/errors.hpp"
 #include "core/base/unique_function.hpp"
@@ -11,13 +11,12 @@ namespace glasslog::replication {
 
 class Replica;
 
-// Notifications of a replica to its manager. The calls happen during a step: they must not call the
-// replica before they return.
+// The calls happen during a step, so they must not call the replica before they return.
 class ReplicaListener {
 public:
     virtual ~ReplicaListener() = default;
 
-    // For a Fetch that waits.
+    // A waiting Fetch has new bytes, or must read again.
     virtual void on_notify(const Notify& notify) = 0;
 
     // The log directory cannot be used any longer, for example because a checkpoint could not be
@@ -29,7 +28,7 @@ public:
     virtual void on_partition_failure(const storage::PartitionName& partition,
                                       const IoError& error) = 0;
 
-    // An error of the disk in another log directory than the first. May be called more than once.
+    // The disk of a log directory other than the first has failed. May be called more than once.
     virtual void on_directory_failure(std::size_t directory, const IoError& error) = 0;
 
     // Asks the controller to change the ISR. The answer goes to Replica::isr_altered.

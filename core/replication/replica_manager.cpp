@@ -111,7 +111,8 @@ public:
         fetchers_.apply(image);
         remote_metadata_.apply(image);
         remote_tasks_.note_deleted_topics(*before, *image);
-        // First, so that no leader asks to add a broker to the ISR that was just fenced.
+        // The brokers come first, so that no leader asks to add a broker to the ISR that was just
+        // fenced.
         report_brokers(*before, *image);
         replicas_.apply(image);
         maintenance_.reconsider(*before);

@@ -1,9 +1,9 @@
 #pragma once
 
-// ReplicaManager: the partitions of one reactor. It opens and deletes their logs according to the
-// metadata image, passes requests to their replicas (replica.hpp), reads the partitions of a Fetch,
-// and runs retention and checkpoints. A partition belongs to the reactor that reactor_of() returns;
-// all its calls and callbacks run there.
+// ReplicaManager owns the partitions of one reactor. It opens and deletes their logs according to
+// the metadata image, passes requests to their replicas (replica.hpp), reads the partitions of a
+// Fetch, and runs retention and checkpoints. A partition belongs to the reactor that reactor_of()
+// returns; all its calls and callbacks run there.
 
 #include "core/base/unique_function.hpp"
 #include "core/metadata/image/image.hpp"
@@ -20,7 +20,7 @@ namespace glasslog::replication {
 
 class ReplicaManager {
 public:
-    // directories: on reactor 0, shared by the managers of all reactors.
+    // `directories` lives on reactor 0, and is shared by the managers of all reactors.
     ReplicaManager(const runtime::Runtime& runtime,
                    DirectorySet& directories,
                    ReplicaOptions options);
@@ -39,9 +39,9 @@ public:
     // whose log is being opened wait for it.
     void apply(metadata::ImagePtr image);
 
-    // Responds to all waiting requests, closes every log, and writes the checkpoints. The last
-    // call. is_clean: every log was open, and was closed without an error, so the next start needs
-    // no recovery.
+    // Responds to all waiting requests, closes every log, and writes the checkpoints. No call may
+    // follow. With is_clean, every log was open, and was closed without an error, so the next start
+    // needs no recovery.
     void stop(UniqueFunction<void(bool is_clean)> done);
 
     // Checks format, acks, leadership, records and sequences, in this order; returns the first
@@ -49,7 +49,7 @@ public:
     // error.
     void append(AppendRequest request, Answer<AppendResult> done);
 
-    // Before a transactional batch is appended: returns the guard for its AppendRequest.
+    // Returns the guard that the AppendRequest of a transactional batch needs.
     VerifyReply verify(const PartitionId& partition, const Verify& event);
     void append_marker(const PartitionId& partition,
                        const Marker& marker,
@@ -60,13 +60,13 @@ public:
     void on_alter_isr(UniqueFunction<void(const PartitionId&, AlterIsr)> ask);
     void isr_altered(const PartitionId& partition, const IsrAltered& answer);
 
-    // What followers fetch from this reactor; see follower_feeds.hpp.
+    // These serve the Fetch requests of followers; see follower_feeds.hpp.
     void feed(FeedRequest request, Answer<std::vector<FeedResult>> done);
     void interrupt_feed(FeedId id);
     void close_feed(FeedId id);
 
-    // The log of a coordinator whose partition belongs to this reactor. The listener must outlive
-    // the manager, or be removed with nullptr.
+    // Returns the log of a coordinator whose partition belongs to this reactor. The listener must
+    // outlive the manager, or be removed with nullptr.
     std::unique_ptr<ShardLog> shard_log(const PartitionId& partition, ShardLogListener* listener);
 
     // `report` is called once, if a log or checkpoint in the first log directory cannot be written.
@@ -80,13 +80,13 @@ public:
     // `create` is called while a tiered partition needs __remote_log_metadata, and it is missing.
     void on_missing_metadata_topic(UniqueFunction<void()> create);
 
-    // One result per partition, in order.
+    // Returns one result per partition, in order.
     void fetch(FetchRequest request, Answer<std::vector<ReadResult>> done);
 
     // Waits until a Fetch should read again (WaitEnd). Keeps no records.
     void wait(WaitRequest request, Answer<WaitEnd> done);
 
-    // Ends a wait without calling its `done`. For a Fetch that got enough bytes from another
+    // Ends a wait without calling its `done`. It is for a Fetch that got enough bytes from another
     // reactor. Has no effect if the wait has already ended.
     void cancel_wait(WaitId id);
 
@@ -101,17 +101,17 @@ public:
     void end_of_epoch(const EpochRequest& request, Answer<EndOfEpochReply> done);
 
     // Begins to move a replica to the log directory at this position of log.dirs; its present one
-    // cancels a move. REPLICA_NOT_AVAILABLE: it is being opened, or does not exist and will be
-    // created there. KAFKA_STORAGE_ERROR: one of the directories has failed.
-    // INVALID_TOPIC_EXCEPTION: the name of the topic is too long for the folder of the copy.
+    // cancels a move. Errors: REPLICA_NOT_AVAILABLE if it is being opened, or does not exist and
+    // will be created there; KAFKA_STORAGE_ERROR if one of the directories has failed;
+    // INVALID_TOPIC_EXCEPTION if the name of the topic is too long for the folder of the copy.
     WireError move(const PartitionId& partition, std::size_t directory);
 
     bool has_failed(std::size_t directory) const;
 
-    // The sizes of all partitions on this reactor, sorted by topic id.
+    // Returns the sizes of all partitions on this reactor, sorted by topic id.
     std::vector<LogSize> log_sizes() const;
 
-    // nullptr if the partition is not on this reactor, or not open yet.
+    // Returns nullptr if the partition is not on this reactor, or not open yet.
     const State* find(const PartitionId& partition) const;
 
     std::size_t partition_count() const;

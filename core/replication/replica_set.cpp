@@ -24,7 +24,7 @@ PartitionIndex index_of(std::size_t at) {
     return PartitionIndex(static_cast<std::int32_t>(at));
 }
 
-// nullptr: the topic, or this partition of it, does not exist.
+// Returns nullptr if the topic, or this partition of it, does not exist.
 const PartitionState* partition_of(const TopicPtr* topic, std::size_t at) {
     return topic == nullptr ? nullptr : (*topic)->find(index_of(at));
 }
@@ -211,7 +211,8 @@ void ReplicaSet::add(const Topic& topic,
     to_open_.push_back(id);
 }
 
-// A few at a time, because each recovery reads its log. `started_`: the logs of the start are open.
+// Opens a few logs at a time, because each recovery reads its log. `started_` is called when the
+// logs of the start are open.
 void ReplicaSet::open_more() {
     const std::size_t count_max = started_ ? options_.opening_logs_max : options_.creating_logs_max;
     while (opening_count_ < count_max && !to_open_.empty()) {

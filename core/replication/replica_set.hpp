@@ -1,8 +1,8 @@
 #pragma once
 
-// ReplicaSet: the replicas of one reactor. It applies each metadata image: it creates folders,
+// ReplicaSet holds the replicas of one reactor. It applies each metadata image: it creates folders,
 // opens logs (a few at a time), passes on leadership and configuration, and closes and deletes
-// removed partitions. Used by ReplicaManager only.
+// removed partitions. Only ReplicaManager uses it.
 
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/image/image.hpp"
@@ -33,7 +33,7 @@ public:
 
     void close_all(UniqueFunction<void()> done);
 
-    // After close_all(): true if every log was open, and was closed without an error.
+    // After close_all(), this is true if every log was open, and was closed without an error.
     bool is_clean() const { return is_clean_; }
 
     Replica* find(const PartitionId& id) const;

@@ -30,7 +30,7 @@ struct PartitionId {
     friend auto operator<=>(const PartitionId&, const PartitionId&) = default;
 };
 
-// The reactor, of `reactor_count`, that owns a partition.
+// Returns the reactor that owns a partition, in [0, reactor_count).
 ReactorId reactor_of(const PartitionId& partition, std::int32_t reactor_count);
 
 // One partition of a Produce, as the client sent it.
@@ -39,8 +39,8 @@ struct AppendRequest {
     Payload records;
     std::int16_t acks = -1;
     Duration timeout;
-    protocol::Version version;  // of the Produce request
-    Guard guard = {};           // of a transactional batch
+    protocol::Version version;  // the version of the Produce request
+    Guard guard = {};           // set for a transactional batch
 };
 
 // What WriteTxnMarkers appends to one partition.
@@ -51,10 +51,10 @@ struct Marker {
     log::Writer writer = log::Writer::coordinator;
 };
 
-// The control batch, with the base offset 0.
+// Returns the control batch, with the base offset 0.
 Bytes marker_batch(const Marker& marker, WallTime now);
 
-// Why a batch was rejected, for one of its records.
+// Says why a batch was rejected, for one of its records.
 struct RecordError {
     std::int32_t batch_index = 0;
     std::optional<std::string> message;
@@ -70,7 +70,7 @@ struct AppendResult {
     LeaderEpoch leader_epoch = no_leader_epoch;  // with not_leader_or_follower, when known
 };
 
-// log_start: of a follower.
+// Describes one partition of a Fetch. Only a follower sets log_start, to its own.
 struct PartitionRead {
     PartitionId partition;
     Offset offset;
@@ -103,13 +103,13 @@ struct ReadResult {
     Offset log_start = no_offset;
     std::optional<log::EpochEnd> diverging;
     NodeId preferred = no_node;  // the consumer should read from this follower; no records
-    LeaderEpoch leader_epoch = no_leader_epoch;  // of the leader here, when known
+    LeaderEpoch leader_epoch = no_leader_epoch;  // as this replica knows it
     Seen seen;                                   // without an error
     Payload records;                             // whole batches
     log::AbortedTransactions aborted = {};  // with read_committed: those that `records` overlap
 };
 
-// Chosen by the caller; unique among all reactors of the broker.
+// The caller chooses the id, which must be unique among all reactors of the broker.
 using WaitId = Strong<struct WaitIdTag, std::uint64_t>;
 
 // A Fetch that read less than min_bytes, or the part of it whose partitions belong to this reactor.
@@ -126,8 +126,9 @@ struct WaitRequest {
     IsolationLevel isolation = IsolationLevel::read_uncommitted;
 };
 
-// enough_bytes: the missing bytes were committed. read_again: the wait timed out, a partition has
-// an error, or too many Fetch requests wait. stopping: the broker is stopping.
+// A wait ends with enough_bytes when the missing bytes are committed. It ends with read_again if it
+// has timed out, a partition has an error, or too many Fetch requests wait. `stopping` means that
+// the broker stops.
 enum class WaitEnd : std::uint8_t { enough_bytes, read_again, stopping };
 
 struct OffsetRequest {
@@ -144,8 +145,8 @@ struct EpochRequest {
     LeaderEpoch epoch;
 };
 
-// Identifies what one follower fetches over one connection. Chosen by the caller; unique among all
-// reactors of the broker.
+// Identifies what one follower fetches over one connection. The caller chooses the id, which must
+// be unique among all reactors of the broker.
 using FeedId = Strong<struct FeedIdTag, std::uint64_t>;
 
 // A Fetch of a follower, or the part of it whose partitions belong to this reactor. The partitions

@@ -36,6 +36,8 @@ Offset ShardLog::end() const {
                                                              : replica->state()->log_end;
 }
 
+// A follower knows the leader epoch, too. If it returned it, a deposed coordinator would go on
+// answering from its outdated state.
 std::optional<LeaderEpoch> ShardLog::leader_epoch() const {
     const Replica* const replica = find_(partition_);
     const State* const state = replica == nullptr ? nullptr : replica->state();
@@ -63,7 +65,7 @@ void ShardListeners::report(const PartitionId& id, const State& state) {
     notify(id, [end = state.high_watermark](ShardLogListener& shard) { shard.on_committed(end); });
 }
 
-// Unless the listener has been replaced or removed meanwhile.
+// The call is dropped if the listener has been replaced or removed meanwhile.
 void ShardListeners::notify(const PartitionId& id, UniqueFunction<void(ShardLogListener&)> call) {
     executor_.post(gate_.wrap(
         [this, id, listener = shards_.at(id).listener, call = std::move(call)]() mutable {

@@ -1,6 +1,6 @@
 #pragma once
 
-// ShardLog: the partition of a coordinator (groups, transactions), as core/shard uses it. It
+// ShardLog is the partition of a coordinator (groups, transactions), as core/shard uses it. It
 // appends the batches of the shard on the leader, and notifies it of changes of the leader and of
 // the high watermark. A batch is only accepted if enough replicas are in sync to commit it.
 
@@ -23,21 +23,21 @@ struct ShardBatch {
     std::size_t size_bytes() const { return bytes.size(); }
 };
 
-// Called in tasks of their own, in the order of the changes.
+// These functions are called in tasks of their own, in the order of the changes.
 class ShardLogListener {
 public:
     virtual ~ShardLogListener() = default;
 
     virtual void on_leader(LeaderEpoch epoch) = 0;
 
-    // This node is no longer the leader. epoch: the latest that it knows.
+    // This node is no longer the leader. `epoch` is the latest that it knows.
     virtual void on_resigned(LeaderEpoch epoch) = 0;
     virtual void on_committed(Offset end) = 0;
 };
 
 class ShardLog final : public shard::LeaderLog<ShardBatch> {
 public:
-    // find: returns the replica of a partition, or nullptr.
+    // `find` returns the replica of a partition, or nullptr.
     ShardLog(const PartitionId& partition, UniqueFunction<Replica*(const PartitionId&)> find)
         : partition_(partition), find_(std::move(find)) {}
 
@@ -61,7 +61,7 @@ public:
     void report(const PartitionId& id, const State& state);
 
 private:
-    // What the listener of a partition was notified of.
+    // Holds what the listener of a partition knows.
     struct News {
         ShardLogListener* listener = nullptr;
         std::optional<LeaderEpoch> leads;

@@ -1,8 +1,8 @@
 #pragma once
 
-// Turns: lets the partitions of a reactor take turns at work whose cost a client chooses. A batch
-// of a kilobyte can take a tenth of a second to decompress, and one request can have thousands.
-// After a slice of such work there is a pause, so that the quorum and other requests go on.
+// Turns lets the partitions of a reactor take turns at work whose cost a client chooses. A batch of
+// a kilobyte can take a tenth of a second to decompress, and one request can have thousands. After
+// a slice of such work there is a pause, so that the quorum and other requests go on.
 
 #include "core/replication/requests.hpp"
 #include "core/runtime/gate.hpp"

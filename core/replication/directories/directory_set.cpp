@@ -70,7 +70,7 @@ void DirectorySet::remove(const ReplicaFolder& folder, Done done) {
     const auto known = places_.find(folder.id);
     if (known == places_.end()) return done({});
     const std::size_t index = known->second;
-    // Also tried in a failed directory, which may only be full.
+    // The removal is also tried in a failed directory, which may only be full.
     members_[index].replicas.erase(folder.name);
     auto removed = [this, index, id = folder.id, done = std::move(done)](auto reply) mutable {
         if (!members_[index].failure) places_.erase(id);
@@ -138,7 +138,9 @@ void DirectorySet::end_move(const ReplicaFolder& folder, const MoveEnd& end) {
     members_[from].host->release(folder.name);
     if (!end.leftover.empty()) directories_.at(from).remove_later(end.leftover);
     if (!end.is_offline) return place(folder, to);
-    places_[folder.id] = to;  // not reported, or the controller could let it lead
+    // The new place is not reported, because the controller could then let the offline replica
+    // lead.
+    places_[folder.id] = to;
 }
 
 void DirectorySet::fail(std::size_t directory, const IoError& error) {

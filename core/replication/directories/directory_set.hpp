@@ -1,6 +1,6 @@
 #pragma once
 
-// DirectorySet: which replica is in which log directory, and which directories have failed
+// DirectorySet knows which replica is in which log directory, and which directories have failed
 // (docs/how-to/manage-disks.md). It runs on reactor 0; each reactor sends it requests through its
 // own DirectoryClient. A directory is named by its position in log.dirs.
 //
@@ -22,7 +22,7 @@
 
 namespace glasslog::replication {
 
-// The folder of a replica. directory: where it is, or shall be.
+// Names the folder of a replica. `directory` is where it is, or is to be created.
 struct ReplicaFolder {
     PartitionId id;
     storage::PartitionName name;
@@ -31,10 +31,10 @@ struct ReplicaFolder {
 
 struct DirectoryReply {
     Expected<void, IoError> outcome = {};
-    std::size_t directory = 0;  // of create()
+    std::size_t directory = 0;  // where create() has put the replica
 };
 
-// has_moved: the replica is in the new directory. leftover: the folder to remove; can be empty.
+// With has_moved, the replica is in the new directory. `leftover` is the folder to remove, if any.
 struct MoveEnd {
     bool has_moved = false;
     bool is_offline = false;  // the old directory has failed during the last pass
@@ -46,24 +46,26 @@ public:
     using Done = UniqueFunction<void(DirectoryReply)>;
     using Failed = std::function<void(std::size_t directory, const IoError&)>;
 
-    // For the reports to the controller, with the id of a directory. Only called if there are
-    // several. After a failure, `placed` is called again for each replica in that directory.
+    // The hooks report to the controller, with the id of a directory. They are called only if there
+    // are several directories. After a failure, `placed` is called again for each replica in that
+    // directory.
     struct Hooks {
         UniqueFunction<void(const PartitionId&, const Uuid&)> placed;
         UniqueFunction<void(const Uuid&)> failed;
     };
 
-    // directories: already open. The set must outlive every ReplicaManager.
+    // The directories must be open. The set must outlive every ReplicaManager.
     DirectorySet(const runtime::Runtime& runtime,
                  storage::LogDirectories& directories,
                  Hooks hooks);
 
-    // As in DirectoryHost. A new replica without a wanted directory gets the one with the fewest.
+    // These work as in DirectoryHost. A new replica without a wanted directory gets the one with
+    // the fewest replicas.
     void create(const ReplicaFolder& folder, Done done);
     void remove(const ReplicaFolder& folder, Done done);
     void mark_stray(const ReplicaFolder& folder, Done done);
 
-    // offsets: for each directory.
+    // `offsets` has one entry for each directory.
     void checkpoint(ReactorId reactor,
                     storage::CheckpointKind kind,
                     std::vector<storage::OffsetCheckpoint> offsets,
@@ -120,7 +122,7 @@ public:
                     std::vector<storage::OffsetCheckpoint> offsets,
                     DirectorySet::Done done);
 
-    // For the functions without a reply.
+    // Calls a function of the set that has no reply.
     void send(UniqueFunction<void(DirectorySet&)> call);
 
     const std::vector<std::string>& paths() const { return set_.paths(); }

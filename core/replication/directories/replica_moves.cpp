@@ -30,7 +30,7 @@ WireError ReplicaMoves::request(const PartitionId& id, std::size_t directory) {
     return WireError::none;
 }
 
-// Null if the running move can no longer complete, or is no longer wanted.
+// Returns nullptr if the running move can no longer complete, or is no longer wanted.
 Replica* ReplicaMoves::moving() const {
     Replica* const replica = is_stopped_ ? nullptr : replicas_.find(running_->id);
     if (replica == nullptr || replica->has_failed()) return nullptr;
@@ -53,7 +53,8 @@ void ReplicaMoves::begin_next() {
     }
 }
 
-// From now on both directories have the replica's offsets, whichever has it after a crash.
+// Both directories get the replica's offsets before the copy begins, because either may have the
+// replica after a crash. Without its log start, deleted records would come back there.
 void ReplicaMoves::save_offsets(std::size_t kind) {
     Replica* const replica = moving();
     if (replica == nullptr) return end(Unexpected{IoError{IoCode::closed, {}, 0, {}}});

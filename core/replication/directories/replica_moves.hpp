@@ -1,6 +1,6 @@
 #pragma once
 
-// ReplicaMoves: moves the replicas of a reactor to other log directories, one at a time. A move
+// ReplicaMoves moves the replicas of a reactor to other log directories, one at a time. A move
 // reserves the name in the new directory, adds the replica to the checkpoints there, and lets its
 // log copy itself. The replica keeps its role, so neither clients nor the ISR are affected.
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Which aborted transactions a Fetch response lists.
+// This selects the aborted transactions that a Fetch response lists.
 
 #include "core/log/aborted_transactions.hpp"
 #include "core/protocol/batch/record_batch.hpp"
@@ -12,7 +12,7 @@ namespace glasslog::replication {
 
 // Removes those that begin after the batches, and those whose marker compaction has removed since
 // they were looked up: without the marker, a consumer would also skip the producer's later,
-// committed batches. batches: whole ones, in order.
+// committed batches. `batches` must be whole and in order.
 inline void keep_those_of(ByteView batches, log::AbortedTransactions& aborted) {
     std::vector<Offset> ends;
     while (const auto batch = protocol::BatchView::read(batches)) {

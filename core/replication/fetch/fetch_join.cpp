@@ -48,7 +48,7 @@ void FetchJoin::read_on(Ticket ticket) {
     runtime_.executor.post(gate_.wrap([this, ticket] { answer(ticket); }));
 }
 
-// False: a callback continues later.
+// Returns false if a callback continues later.
 bool FetchJoin::read_next(Ticket ticket, Job& job) {
     const PartitionRead& wanted = job.request.partitions[job.results.size()];
     Replica* replica = replicas_.find(wanted.partition);
@@ -113,7 +113,8 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
         read_store(ticket, replica, request, std::move(result));
         return false;
     }
-    // Before the read, during which retention or compaction can remove entries.
+    // The aborts are looked up before the read, during which retention or compaction can remove
+    // them. The response would otherwise have aborted records without saying so.
     if (job.request.isolation == IsolationLevel::read_committed) {
         log::AbortedSearch search = replica.find_aborted(request);
         request.upto = search.upto;
@@ -146,7 +147,7 @@ bool FetchJoin::read_log(Ticket ticket, Job& job, Replica& replica, const FetchR
     return false;
 }
 
-// Of the partition that the job reads now.
+// True if `offset` is only in the store, in the partition that the job is reading.
 bool FetchJoin::has_moved_to_store(const Job& job, Offset offset) {
     const Replica* const replica =
         replicas_.find(job.request.partitions[job.results.size()].partition);
@@ -154,7 +155,8 @@ bool FetchJoin::has_moved_to_store(const Job& job, Offset offset) {
            offset < replica->log().local_start();
 }
 
-// Clients retry after KAFKA_STORAGE_ERROR. Kafka returns UNKNOWN_SERVER_ERROR, which ends some.
+// Clients retry after KAFKA_STORAGE_ERROR. Kafka returns UNKNOWN_SERVER_ERROR, which stops some
+// clients.
 void FetchJoin::read_store(Ticket ticket,
                            const Replica& replica,
                            const storage::ReadRequest& request,

@@ -1,6 +1,6 @@
 #pragma once
 
-// FetchJoin: reads the partitions of each Fetch request, in order, up to max_bytes in total, and
+// FetchJoin reads the partitions of each Fetch request, in order, up to max_bytes in total, and
 // returns one result for each partition. FetchWaits waits for min_bytes.
 
 #include "core/base/unique_function.hpp"
@@ -19,7 +19,7 @@ class RemoteReads;
 
 class FetchJoin {
 public:
-    // find: returns the replica of a partition, or nullptr. missing: returns the error for a
+    // `find` returns the replica of a partition, or nullptr. `missing` returns the error for a
     // partition without a replica.
     struct Replicas {
         UniqueFunction<Replica*(const PartitionId&)> find;

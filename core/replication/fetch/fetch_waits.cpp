@@ -63,7 +63,7 @@ void FetchWaits::on_notify(const Notify& notify) {
     if (at->second.bytes_come >= at->second.request.bytes) end_soon(id, WaitEnd::enough_bytes);
 }
 
-// In a later task, because the replica may be in the middle of a step.
+// The wait ends in a later task, because the replica may be in the middle of a step.
 void FetchWaits::end_soon(WaitId id, WaitEnd how) {
     Wait& wait = waits_.at(id);
     if (std::exchange(wait.is_due, true)) return;

@@ -1,9 +1,9 @@
 #pragma once
 
-// FetchWaits: the purgatory for Fetch requests that have read less than min_bytes. A wait ends when
-// enough bytes were committed in the partitions of this reactor, when a partition has an error, or
-// after max_wait; then the request reads again. A wait keeps no records. The number of waits is
-// limited.
+// FetchWaits is the purgatory for Fetch requests that have read less than min_bytes. A wait ends
+// when enough bytes were committed in the partitions of this reactor, when a partition has an
+// error, or after max_wait; then the request reads again. A wait keeps no records. The number of
+// waits is limited.
 
 #include "core/base/unique_function.hpp"
 #include "core/replication/replica.hpp"
@@ -18,7 +18,7 @@ namespace glasslog::replication {
 
 class FetchWaits {
 public:
-    // find: returns the replica of a partition, or nullptr.
+    // `find` returns the replica of a partition, or nullptr.
     FetchWaits(const runtime::Runtime& runtime,
                UniqueFunction<Replica*(const PartitionId&)> find,
                std::size_t count_max);

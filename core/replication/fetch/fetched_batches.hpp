@@ -1,7 +1,7 @@
 #pragma once
 
-// The records that a Fetch has read from one partition. Each part of such a payload consists of
-// whole batches.
+// These functions work on the records that a Fetch has read from one partition. Each part of such a
+// payload consists of whole batches.
 
 #include "core/base/ids.hpp"
 #include "core/base/payload.hpp"
@@ -10,10 +10,10 @@
 
 namespace glasslog::replication {
 
-// As many of the first batches as fit into `bytes_max`. Copies no bytes.
+// Returns as many of the first batches as fit into `bytes_max`, without copying them.
 Payload batches_within(const Payload& records, std::size_t bytes_max);
 
-// The offset after the last batch; `fetch_offset` if there are no batches.
+// Returns the offset after the last batch, or `fetch_offset` if there are no batches.
 Offset next_fetch_offset(const Payload& records, Offset fetch_offset);
 
 }  // namespace glasslog::replication

@@ -11,7 +11,7 @@ namespace glasslog::replication {
 
 namespace {
 
-// How long a follower waits for a new high watermark when there are no new records.
+// A follower waits this long for a new high watermark when there are no new records.
 constexpr Duration quiet_wait = Duration::milliseconds(10);
 constexpr Duration rejoin_interval = Duration::seconds(1);
 
@@ -164,7 +164,7 @@ void FollowerFeeds::make_due(Feed& feed, const PartitionId& id, Entry& entry) {
 
 // --------------------------------------------------------------------------------------- responses
 
-// In a later task, because a replica may be in the middle of a step.
+// The feed is served in a later task, because a replica may be in the middle of a step.
 void FollowerFeeds::serve_soon(FeedId id) {
     if (!to_serve_.insert(id).second) return;
     runtime_.executor.post(gate_.wrap([this, id] {
@@ -315,7 +315,9 @@ void FollowerFeeds::answer(Feed& feed) {
         Entry& entry = feed.entries.at(id);
         const bool is_same =
             state.high_watermark == entry.high_watermark && state.log_start == entry.log_start;
-        // Otherwise the follower could consider records committed that this leader does not have.
+        // A follower gets a high watermark only after its log was compared in this epoch. If it has
+        // offset 9 from a deposed leader, a high watermark of 10 would commit the wrong record
+        // there.
         const bool is_prefix =
             entry.is_compared && entry.read.current_leader_epoch == state.leader_epoch;
         if (state.role != Role::leader || is_same || !is_prefix) continue;

@@ -1,8 +1,9 @@
 #pragma once
 
-// FollowerFeeds: what followers fetch from the leaders of this reactor. A feed remembers the offset
-// of each partition, so a request names only those that have changed, and its cost depends on the
-// partitions with new records, not on all. A request waits until there is something to return.
+// FollowerFeeds serves what followers fetch from the leaders of this reactor. A feed remembers the
+// offset of each partition, so a request names only those that have changed, and its cost depends
+// on the partitions with new records, not on all. A request waits until there is something to
+// return.
 
 #include "core/base/unique_function.hpp"
 #include "core/replication/fetch/fetch_join.hpp"
@@ -21,17 +22,17 @@ namespace glasslog::replication {
 
 class FollowerFeeds {
 public:
-    // self: this broker. As a follower, it stands for a sender that has not proved its identity.
-    // Such a feed gets only errors, and keeps no partition, so that clients cannot fill the memory.
-    // throttle: limits the partitions that their topics list, for followers that are not in sync.
-    // find: returns the replica of a partition, or nullptr.
+    // `self` is this broker. As a follower, it stands for a sender that has not proved its
+    // identity. Such a feed gets only errors, and keeps no partition, so that clients cannot fill
+    // the memory. `throttle` limits the partitions that their topics list, for followers that are
+    // not in sync. `find` returns the replica of a partition, or nullptr.
     FollowerFeeds(const runtime::Runtime& runtime,
                   NodeId self,
                   FetchJoin& fetches,
                   Throttle& throttle,
                   UniqueFunction<Replica*(const PartitionId&)> find);
 
-    // One request at a time for each feed. `done` gets the partitions with new records, an error, a
+    // A feed has one request at a time. `done` gets the partitions with new records, an error, a
     // diverging epoch, or another high watermark or log start.
     void start(FeedRequest request, Answer<std::vector<FeedResult>> done);
 
@@ -67,7 +68,7 @@ private:
         std::set<PartitionId> held;     // were read, but had too few bytes for a response
         std::int32_t max_bytes = 0;
         std::int64_t min_bytes = 1;
-        Answer<std::vector<FeedResult>> done;  // of the waiting request
+        Answer<std::vector<FeedResult>> done;  // answers the waiting request
         std::vector<FeedResult> results;
         bool is_reading = false;
         bool is_over = false;  // answer, even without results

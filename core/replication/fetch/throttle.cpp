@@ -96,7 +96,7 @@ void Throttle::add(Instant now, std::size_t bytes) {
     if (!rate_) return;
     constexpr std::int64_t second = 1'000'000'000;
     const auto amount = static_cast<std::int64_t>(std::min<std::size_t>(bytes, UINT32_MAX));
-    // At most an hour, so that the sum cannot overflow.
+    // The delay is at most an hour, so that the sum cannot overflow.
     const std::int64_t time = std::min(amount * second / *rate_, 3'600 * second);
     free_at_ = std::max(free_at_, now) + Duration::nanoseconds(time);
 }

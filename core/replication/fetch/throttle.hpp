@@ -1,9 +1,9 @@
 #pragma once
 
-// Throttle: limits the bytes per second that are replicated, so that moving partitions does not
-// slow down clients. Only the replicas that the topic lists are limited, and only while
-// they are not in sync. The limit is an average: a
-// response can exceed it, and the following ones then wait. Source: KIP-73.
+// Throttle limits the bytes per second that are replicated, so that moving partitions does not slow
+// down clients. Only the replicas that the topic lists are limited, and only while they are not in
+// sync. The limit is an average: a response can exceed it, and the following ones then wait.
+// Source: KIP-73.
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
@@ -17,29 +17,30 @@
 
 namespace glasslog::replication {
 
-// replicas: leader.replication.throttled.replicas or follower.replication.throttled.replicas of the
-// topic, "*" or "PARTITION:BROKER,…".
+// `replicas` is leader.replication.throttled.replicas or follower.replication.throttled.replicas of
+// the topic, "*" or "PARTITION:BROKER,…".
 bool is_throttled(std::string_view replicas, PartitionIndex partition, NodeId broker);
 
-// The rate of a broker as leader or follower, in bytes per second, divided among the reactors that
-// have a throttled replica to copy. Empty: no limit.
+// Returns the rate of a broker as leader or follower, in bytes per second, divided among the
+// reactors that have a throttled replica to copy. An empty rate means no limit.
 std::optional<std::int64_t> rate_per_reactor(const metadata::Image& image,
                                              NodeId broker,
                                              Role role,
                                              std::int32_t reactor_count);
 
-// A broker's setting of bytes per second, divided among its reactors. Empty: no limit.
+// A broker's setting of bytes per second, divided among its reactors. An empty rate means no limit.
 std::optional<std::int64_t> share_of_rate(const metadata::ConfigLayers& layers,
                                           std::string_view key,
                                           std::int32_t reactor_count);
 
 class Throttle {
 public:
-    // Of this reactor; positive. Empty: no limit. It also applies to bytes that were added before.
+    // Sets the rate of this reactor, which must be positive. An empty rate means no limit. The rate
+    // also applies to bytes that were added before.
     void set_rate(Instant now, std::optional<std::int64_t> bytes_per_second);
 
-    // Not later than `now` if throttled replicas may continue. Otherwise the time to check again:
-    // within half a second, because the configuration can change.
+    // Returns a time up to `now` if throttled replicas may continue. Otherwise it returns when to
+    // check again, which is within half a second, because the configuration can change.
     Instant free_at(Instant now) const;
 
     void add(Instant now, std::size_t bytes);

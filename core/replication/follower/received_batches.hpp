@@ -12,7 +12,7 @@
 namespace glasslog::replication {
 
 struct ReceivedBatches {
-    Bytes bytes;  // of all batches in `facts`
+    Bytes bytes;  // all batches that `facts` describes
     std::vector<log::BatchFacts> facts;
 };
 

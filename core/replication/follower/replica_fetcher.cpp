@@ -97,7 +97,7 @@ void ReplicaFetcher::wake_at(Instant when) {
 }
 
 // Sends the next request when the last response is written. A second one is sent while the first
-// waits at the leader, if there is something new to tell.
+// waits at the leader, if there is something new to report.
 void ReplicaFetcher::pump() {
     const Instant now = runtime_.clock.now();
     if (not_before_ > now) return wake_at(not_before_);
@@ -118,7 +118,7 @@ void ReplicaFetcher::pump() {
     send(std::move(request), std::move(sent));
 }
 
-// Where the replica continues; nothing while it cannot fetch.
+// Returns where the replica continues, or nothing while it cannot fetch.
 std::optional<ReplicaFetcher::Position> ReplicaFetcher::position_of(const PartitionId& id,
                                                                     const Followed& followed) {
     const Replica* const replica = find_(id);
@@ -143,7 +143,8 @@ bool ReplicaFetcher::is_slowed(const Replica& replica) const {
                         peers_.self);
 }
 
-// Adds the partitions whose position differs from what the leader knows. False: there are none.
+// Adds the partitions whose position differs from what the leader knows. Returns false if there are
+// no changes.
 bool ReplicaFetcher::add_changes(protocol::FetchRequest& request, Sent& sent) {
     for (const PartitionId& id : std::exchange(changed_, {})) {
         Followed& followed = partitions_.at(id);
@@ -216,6 +217,10 @@ void ReplicaFetcher::answered(const Answer& answer) {
     failure_count_ = 0;
     session_id_ = response.session_id;
     is_session_refused_ = session_id_ == 0;
+
+    // A response does not repeat the positions, and a later request may have changed them. So it is
+    // judged by those that the leader knew when it answered. With the later ones, an outdated
+    // response would pass for current, and could truncate the log by mistake.
     for (const auto& [id, position] : sent.positions) {
         const auto at = partitions_.find(id);
         if (at != partitions_.end()) at->second.confirmed = position;

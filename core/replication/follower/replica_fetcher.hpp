@@ -1,6 +1,6 @@
 #pragma once
 
-// ReplicaFetcher: copies the partitions of this reactor from one leader. It sends one Fetch request
+// ReplicaFetcher copies the partitions of this reactor from one leader. It sends one Fetch request
 // after the other, in a fetch session (KIP-227): each request names only the partitions whose
 // position has changed. The leader answers when it has new records. If a partition is added while a
 // request waits there, the next request is sent at once, which ends the wait (rpc/server.hpp).
@@ -23,7 +23,7 @@ namespace glasslog::replication {
 class RemoteReads;
 struct LeaderTiers;
 
-// throttle: limits the partitions that their topics list.
+// The throttle limits the partitions that their topics list.
 struct FetcherServices {
     Throttle& throttle;
     RemoteReads& remote;
@@ -31,17 +31,17 @@ struct FetcherServices {
 
 class ReplicaFetcher {
 public:
-    // Where the leader is, and who fetches.
+    // Says where the leader is, and who fetches.
     struct Peers {
         NodeId leader;
         runtime::Endpoint endpoint;
         NodeId self;
-        BrokerEpoch epoch;  // of this broker
-        Uuid incarnation;   // the same
+        BrokerEpoch epoch;  // the epoch of this broker
+        Uuid incarnation;   // the incarnation of this broker
         std::string cluster_id;
     };
 
-    // find: returns the replica of a partition, or nullptr.
+    // `find` returns the replica of a partition, or nullptr.
     ReplicaFetcher(const runtime::Runtime& runtime,
                    Peers peers,
                    const FetcherOptions& options,
@@ -120,7 +120,7 @@ private:
     std::deque<Sent> sent_;             // unanswered requests
     std::uint64_t session_number_ = 1;  // raised when a session ends
     std::int32_t session_id_ = 0;       // 0: none
-    std::int32_t session_epoch_ = 0;    // of the next request
+    std::int32_t session_epoch_ = 0;    // for the next request
     bool is_session_refused_ = false;   // the leader has no room for sessions
     std::size_t writing_count_ = 0;     // partitions that write the last response
     Instant not_before_;                // after a failed request

@@ -90,13 +90,13 @@ void ReplicaFetchers::leave(const PartitionId& id) {
     if (fetcher->second->is_idle()) retire(left.mapped());
 }
 
-// In a later task, because this may be called by the fetcher.
+// Destroys the fetcher in a later task, because this may be called by the fetcher.
 void ReplicaFetchers::retire(NodeId leader) {
     auto retired = fetchers_.extract(leader);
     runtime_.executor.post(gate_.wrap([fetcher = std::move(retired.mapped())] {}));
 }
 
-// nullptr if the broker is not registered, or has no listener for brokers.
+// Returns nullptr if the broker is not registered, or has no listener for brokers.
 ReplicaFetcher* ReplicaFetchers::fetcher_to(NodeId leader) {
     const metadata::Broker* const broker = image_->find_broker(leader);
     const metadata::Broker* const own = image_->find_broker(self_);

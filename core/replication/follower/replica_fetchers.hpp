@@ -1,6 +1,6 @@
 #pragma once
 
-// ReplicaFetchers: the followed partitions of one reactor, each at the fetcher of its leader.
+// ReplicaFetchers assigns each followed partition of one reactor to the fetcher of its leader.
 
 #include "core/metadata/image/image.hpp"
 #include "core/replication/follower/replica_fetcher.hpp"
@@ -13,7 +13,7 @@ namespace glasslog::replication {
 
 class ReplicaFetchers {
 public:
-    // find: returns the replica of a partition, or nullptr. It must exist for each partition that
+    // `find` returns the replica of a partition, or nullptr. It must exist for each partition that
     // is fetched.
     ReplicaFetchers(const runtime::Runtime& runtime,
                     NodeId self,
@@ -22,7 +22,7 @@ public:
                     UniqueFunction<Replica*(const PartitionId&)> find);
     ~ReplicaFetchers();
 
-    // A replica has changed its leader or its log, or was removed. Looks at it in a later task.
+    // A replica has changed its leader or its log, or was removed. It is looked at in a later task.
     void update(const PartitionId& id);
 
     // The endpoints of brokers may have changed.
@@ -45,7 +45,7 @@ private:
     UniqueFunction<Replica*(const PartitionId&)> find_;
     metadata::ImagePtr image_;
     std::map<NodeId, std::unique_ptr<ReplicaFetcher>> fetchers_;
-    std::map<PartitionId, NodeId> leaders_;  // of the partitions in fetchers_
+    std::map<PartitionId, NodeId> leaders_;  // for the partitions in fetchers_
     std::set<PartitionId> changed_;
     std::set<PartitionId> homeless_;  // their leader has no known endpoint
     bool is_stopped_ = false;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Agenda: the replicas that a periodic pass must visit, and from when. A pass visits a replica
+// Agenda lists the replicas that a periodic pass must visit, and from when. A pass visits a replica
 // after it has changed, or when time alone makes work due, so idle replicas cost nothing.
 
 #include "core/base/time.hpp"
@@ -16,10 +16,11 @@ namespace glasslog::replication {
 // Has at most one entry for each partition; a pass drops those of removed replicas.
 class Agenda {
 public:
-    // For the next pass.
+    // Adds the partition for the next pass.
     void add(const PartitionId& id) { add_at(id, WallTime::from_milliseconds(INT64_MIN)); }
 
-    // For the first pass from `when` on. An earlier entry of the partition stays.
+    // Adds the partition for the first pass from `when` on. An earlier entry of the partition
+    // stays.
     void add_at(const PartitionId& id, WallTime when);
 
     // Removes and returns the entries that are due.
@@ -36,9 +37,9 @@ private:
     std::set<std::pair<WallTime, PartitionId>> by_time_;
 };
 
-// The first time from `now` on at which `is_due` is true, but at most a year later. It must stay
-// true as time passes. Found by bisection, so that the rules of retention and compaction need no
-// inverse.
+// Returns the first time from `now` on at which `is_due` is true, but at most a year later. It must
+// stay true as time passes. The time is found by bisection, so that the rules of retention and
+// compaction need no inverse.
 WallTime first_due_time(WallTime now, UniqueFunction<bool(WallTime)> is_due);
 
 }  // namespace glasslog::replication

@@ -7,7 +7,8 @@ namespace glasslog::replication {
 
 namespace {
 
-// The offsets that the files held at the start. Sorted behind every reactor.
+// This key has the offsets that the files held at the start. It sorts after every reactor, so
+// reported offsets take precedence.
 constexpr ReactorId at_start{INT32_MAX};
 
 }  // namespace

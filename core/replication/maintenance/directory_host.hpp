@@ -1,6 +1,6 @@
 #pragma once
 
-// DirectoryHost: creates and deletes the partition directories of one log directory, and writes its
+// DirectoryHost creates and deletes the partition directories of one log directory, and writes its
 // checkpoint files, which contain the partitions of all reactors. It runs on reactor 0.
 
 #include "core/base/unique_function.hpp"
@@ -18,7 +18,7 @@ namespace glasslog::replication {
 
 class DirectoryHost {
 public:
-    // directory: already open.
+    // The directory must be open.
     DirectoryHost(storage::LogDirectory& directory, const storage::OpenedDirectory& opened);
 
     DirectoryHost(const DirectoryHost&) = delete;
@@ -26,8 +26,8 @@ public:
 
     // Creates the directory of a partition, or keeps an existing one. If a deleted topic had the
     // same name, its directory and its lines in the checkpoint files are removed first. Otherwise,
-    // after a crash, they could be applied to the new topic. If that directory could not be
-    // removed, the error is returned until the broker is restarted.
+    // after a crash, the old log start would delete records of the new topic. If that directory
+    // could not be removed, the error is returned until the broker is restarted.
     void create(const storage::PartitionName& name,
                 const Uuid& topic_id,
                 runtime::IoDone<void> done);
@@ -64,7 +64,7 @@ private:
         std::optional<Uuid> topic_id;    // empty: partition.metadata was missing; matches any topic
         std::vector<Waiting> waiting;    // until the folder is removed
         bool is_complete = false;        // found at the start, with its partition.metadata
-        std::optional<IoError> failure;  // of its removal: it may still have the old records
+        std::optional<IoError> failure;  // its removal failed, so it may have the old records
     };
 
     void cancel_create(Folder& folder, const Uuid& topic_id);
@@ -82,7 +82,7 @@ private:
     std::array<std::vector<storage::OffsetCheckpoint>, storage::checkpoint_kind_count> in_files_;
     bool is_cleaning_ = false;                 // lines of a deleted topic are being removed
     std::deque<UniqueFunction<void()>> held_;  // calls that wait for that, in order
-    std::optional<IoError> failure_;           // of the cleaning: every create() returns it
+    std::optional<IoError> failure_;           // the cleaning failed; every create() returns this
     runtime::Gate gate_;
 };
 

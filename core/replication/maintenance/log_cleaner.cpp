@@ -15,7 +15,7 @@ namespace {
 
 using Entries = std::vector<metadata::ConfigEntry>;
 
-// A round compacts one of so many due logs. It begins with a look at all of them and ends with a
+// A round compacts one in this many due logs. It begins with a look at all of them and ends with a
 // checkpoint of all, so a round for each log would take quadratic time.
 constexpr std::size_t round_share = 16;
 
@@ -173,7 +173,7 @@ void LogCleaner::compact_dirtiest() {
     compact_next();
 }
 
-// When the log becomes due, unless the replica changes before.
+// Returns when the log becomes due, unless the replica changes before.
 WallTime LogCleaner::due_time(const Replica& replica, WallTime now) {
     return first_due_time(now, [&](WallTime time) {
         return replica.log().compaction_need(request_for(replica, time)).has_value();

@@ -1,6 +1,6 @@
 #pragma once
 
-// LogCleaner: compacts the replicas of a reactor, one at a time, the dirtiest first. Leaders and
+// LogCleaner compacts the replicas of a reactor, one at a time, the dirtiest first. Leaders and
 // followers compact their logs independently. Its timer runs only while a replica of a compacted
 // topic can become due. A change of its settings cancels the running pass.
 
@@ -36,7 +36,7 @@ public:
     // Called when a replica has new offsets, a new role or new settings.
     void notice(const Replica& replica);
 
-    // Called for each new image. A pass can take hours, so it must not keep former settings.
+    // Called for each new image. A pass can take hours, so it must not keep outdated settings.
     void reconsider(const metadata::Image& before);
 
     void stop();
@@ -65,17 +65,17 @@ private:
     const runtime::Runtime& runtime_;
     ReplicaSet& replicas_;
     Hooks hooks_;
-    metadata::ImagePtr image_;  // of policies_
+    metadata::ImagePtr image_;  // from which policies_ were read
     std::map<std::string, storage::CompactionPolicy> policies_;
     storage::OffsetCheckpoint saved_;
     Agenda agenda_;                  // all replicas that can become due
     std::deque<PartitionId> round_;  // to compact before the next checkpoint
-    storage::CleanerLimits limits_;  // of round_
+    storage::CleanerLimits limits_;  // for the current round
     std::set<PartitionId> resting_;  // their last pass made no progress; until the timer fires
     bool is_running_ = false;        // the timer is armed, or a pass runs
     bool is_stopped_ = false;
     std::optional<Pass> pass_;
-    Duration backoff_;  // of the timer
+    Duration backoff_;  // with which the timer was armed
     runtime::Timer timer_;
     runtime::Gate gate_;
 };

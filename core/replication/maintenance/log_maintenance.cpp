@@ -16,7 +16,8 @@ using storage::CheckpointKind;
 
 namespace {
 
-// The oldest last append of the producers that can expire; `now` if there is no older one.
+// Returns the oldest last append of the producers that can expire, or `now` if there is no older
+// one.
 WallTime oldest_append(const log::ProducerState& state, WallTime now) {
     WallTime oldest = now;
     for (const auto& [id, producer] : state.producers()) {
@@ -137,7 +138,7 @@ storage::OffsetCheckpoint LogMaintenance::collect(CheckpointKind kind) const {
     return offsets;
 }
 
-// By log directory. A replica that moves is in both.
+// Splits the offsets by log directory. A replica that moves is in both.
 std::vector<storage::OffsetCheckpoint> LogMaintenance::split(
     storage::OffsetCheckpoint offsets) const {
     std::vector<storage::OffsetCheckpoint> parts(directory_.paths().size());
@@ -161,8 +162,8 @@ void LogMaintenance::write(CheckpointKind kind, UniqueFunction<void()> done) {
                           split(std::move(offsets)),
                           [this, kind, points = std::move(recovery_points), done = std::move(done)](
                               const DirectoryReply& saved) mutable {
-                              // Not retried: without the checkpoint, deleted records would come
-                              // back after a restart.
+                              // An error stops the node: without the checkpoint, deleted records
+                              // would come back after a restart.
                               if (!saved.outcome)
                                   return listener_.on_failure(saved.outcome.error());
                               if (kind == CheckpointKind::recovery_point) note_saved(points);
@@ -212,7 +213,7 @@ WallTime LogMaintenance::read_clock() {
     return time;
 }
 
-// One replica; the next one in a later task.
+// Handles one replica, and leaves the next one to a later task.
 void LogMaintenance::clean_next(WallTime now) {
     while (!to_clean_.empty()) {
         const PartitionId id = to_clean_.extract(to_clean_.begin()).value();
@@ -227,7 +228,8 @@ void LogMaintenance::clean_next(WallTime now) {
     arm_retention();
 }
 
-// For the time at which the next segment or producer expires, unless the replica changes before.
+// Plans a visit for the time at which the next segment or producer expires, unless the replica
+// changes before.
 void LogMaintenance::plan_visit(const Replica& replica, WallTime now) {
     const State* const state = replica.state();
     if (state == nullptr) return;

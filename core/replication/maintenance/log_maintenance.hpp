@@ -1,9 +1,9 @@
 #pragma once
 
-// LogMaintenance: periodic work for the replicas of a reactor: retention, compaction, expiry of
-// producer state, and the checkpoints of high watermarks, recovery points and log starts. Retention
-// handles one replica per task, so that requests are answered in between. A checkpoint is written
-// only after a replica has changed, and a pass visits only the replicas on its agenda.
+// LogMaintenance does the periodic work for the replicas of a reactor: retention, compaction,
+// expiry of producer state, and the checkpoints of high watermarks, recovery points and log starts.
+// Retention handles one replica per task, so that requests are answered in between. A checkpoint is
+// written only after a replica has changed, and a pass visits only the replicas on its agenda.
 
 #include "core/replication/directories/directory_set.hpp"
 #include "core/replication/maintenance/agenda.hpp"
@@ -62,10 +62,10 @@ private:
     const ReplicaOptions& options_;
     ReplicaListener& listener_;
     std::array<runtime::Timer, 3> checkpoint_timers_;
-    // By kind: a replica has changed since the offsets were collected.
+    // Says for each kind of checkpoint whether a replica has changed since it was collected.
     std::array<bool, storage::checkpoint_kind_count> is_outdated_{true, true, true, true};
     std::map<PartitionId, Offset> flushing_;  // their saved recovery points, which will advance
-    Agenda agenda_;                           // of retention and the expiry of producers
+    Agenda agenda_;                           // for retention and the expiry of producers
     std::set<PartitionId> to_clean_;          // in the current pass
     runtime::Timer retention_timer_;
     RetentionClock clock_;

@@ -1,6 +1,6 @@
 #pragma once
 
-// RetentionClock: the wall clock, for the age of records and producers. When the wall clock jumps
+// RetentionClock is the wall clock, for the age of records and producers. When the wall clock jumps
 // ahead, as with a wrong time server, young records would look old and be deleted. So a jump is
 // ignored for an hour; then the new time is believed, because a clock that was wrong before can
 // also jump to the right time.
@@ -21,7 +21,8 @@ public:
         std::optional<Duration> new_jump;  // set by the first reading after a jump ahead
     };
 
-    // Both clocks, read at the same time. Called every log.retention.check.interval.ms.
+    // The arguments are both clocks, read at the same time. It is called every
+    // log.retention.check.interval.ms.
     Reading read(Instant now, WallTime wall);
 
 private:

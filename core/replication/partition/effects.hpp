@@ -1,6 +1,7 @@
 #pragma once
 
-// Output of the Partition machine (partition.hpp): what its driver must do after an event.
+// Effects are the output of the Partition machine (partition.hpp): what its driver must do after an
+// event.
 
 #include "core/protocol/errors.hpp"
 #include "core/replication/partition/events.hpp"
@@ -19,8 +20,8 @@ struct Append {
     LeaderEpoch leader_epoch;
 };
 
-// Remove the records at and above `end`. With restart_at: remove all records; the empty log begins
-// there, after a MovedToStore with its history.
+// Remove the records at and above `end`. If restart_at is set, remove all records and let the empty
+// log begin there. After a MovedToStore, it continues the history from the store.
 struct Truncate {
     Offset end = no_offset;
     std::optional<Offset> restart_at;
@@ -33,14 +34,16 @@ struct IsrMember {
     friend bool operator==(const IsrMember&, const IsrMember&) = default;
 };
 
-// An effect: ask the controller for this ISR, until it answers.
+// Ask the controller for this ISR, until it answers. It accepts a change that is based on the
+// current partition epoch, if all members may be in the ISR. Sources: KIP-497, KIP-841, KIP-903.
 struct AlterIsr {
     LeaderEpoch leader_epoch;
-    std::int32_t partition_epoch = 0;  // that the change is based on
+    std::int32_t partition_epoch = 0;  // on which the change is based
     std::vector<IsrMember> isr;
 };
 
-// base_offset and log_start are -1 where Kafka returns -1. append_time: of a duplicate.
+// base_offset and log_start are -1 where Kafka returns -1. append_time is set only for a duplicate,
+// to the timestamp of the stored batch.
 struct ProduceReply {
     WireError error = WireError::none;
     Offset base_offset = no_offset;
@@ -58,7 +61,7 @@ struct FetchReply {
     Offset last_stable_offset = no_offset;
     Offset log_start = no_offset;
     std::optional<log::EpochEnd> diverging;
-    std::uint64_t committed_bytes = 0;  // the start for Watch
+    std::uint64_t committed_bytes = 0;  // a later Watch counts from here
 };
 
 struct ListOffsetReply {
@@ -78,7 +81,7 @@ struct EndOfEpochReply {
     log::EpochEnd end;
 };
 
-// guard: 0 if the transaction is open here, so that the coordinator need not be asked.
+// The guard is 0 if the transaction is open here, so that the coordinator need not be asked.
 struct VerifyReply {
     WireError error = WireError::none;
     Guard guard = {};
@@ -100,7 +103,7 @@ struct Reply {
 // record is found below `upto`.
 struct ReplyByTime {
     RequestToken token;
-    std::int64_t timestamp = 0;  // -3 or >= 0
+    std::int64_t timestamp = 0;  // in ms since 1970; -3 asks for the largest one
     Offset upto;
 };
 
@@ -116,7 +119,7 @@ struct WakeAt {
     Instant when;
 };
 
-// Executed in this order.
+// The driver executes the effects in the order of these fields.
 struct Effects {
     std::optional<Truncate> truncate;
     std::optional<log::EpochStart> assign_epoch;
@@ -129,7 +132,7 @@ struct Effects {
     std::optional<ReplyByTime> reply_by_time;
     std::vector<Notify> notify;
     std::vector<WakeAt> wake_at;  // replaces the same timer
-    // For the trace only.
+    // The remaining fields need no action; they say what the step has changed.
     std::optional<Offset> high_watermark_moved;
     std::optional<NodeId> follows;  // the new leader; this node if it leads
     bool is_isr_changed = false;

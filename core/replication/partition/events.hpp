@@ -1,6 +1,6 @@
 #pragma once
 
-// Input of the Partition machine (partition.hpp). Its output: effects.hpp.
+// Events are the input of the Partition machine (partition.hpp); effects.hpp has its output.
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
@@ -22,8 +22,9 @@ using protocol::WireError;
 
 // ------------------------------------------------------------------------------------ the metadata
 
-// This node, `self`, is the leader according to the metadata. Repeated when the ISR or the replicas
-// change. is_recovering: it was elected uncleanly, and must confirm that it leads.
+// This node, `self`, is the leader according to the metadata. The event is repeated when the ISR or
+// the replicas change. With is_recovering, the node was elected uncleanly, and must confirm that it
+// leads.
 struct Lead {
     LeaderEpoch epoch;
     std::vector<NodeId> replicas;
@@ -34,7 +35,7 @@ struct Lead {
     std::vector<NodeId> offline = {};  // replicas whose log directory has failed
 };
 
-// According to the metadata, `leader` leads; -1: the partition has no leader.
+// According to the metadata, `leader` leads. With no_node, the partition has no leader.
 struct Follow {
     NodeId leader = no_node;
     LeaderEpoch epoch;
@@ -50,9 +51,9 @@ struct Configure {
     PartitionConfig config;
 };
 
-// The controller's answer to AlterIsr. Without an error, partition_epoch and isr are the new state.
-// leader_epoch and based_on (the partition epoch) are those of the request: an answer to an earlier
-// request must not end a later proposal.
+// The controller has answered an AlterIsr. Without an error, partition_epoch and isr are the new
+// state. leader_epoch and based_on (a partition epoch) repeat the request, so that a late answer
+// cannot end a later proposal.
 struct IsrAltered {
     protocol::WireError error = protocol::WireError::none;
     LeaderEpoch leader_epoch;
@@ -61,8 +62,8 @@ struct IsrAltered {
     std::int32_t based_on = 0;
 };
 
-// The registration of a broker has changed. is_active: it is not fenced, and not shutting down. Its
-// replica can be in the ISR if it is active and has fetched in this epoch.
+// The registration of a broker has changed. It is active if it is neither fenced nor shutting down.
+// Its replica can be in the ISR if it is active and has fetched in this epoch.
 struct BrokerChanged {
     NodeId node;
     BrokerEpoch epoch{-1};
@@ -72,7 +73,7 @@ struct BrokerChanged {
 
 // ----------------------------------------------------------------------------- requests that write
 
-// A transactional batch has arrived. guard: is used if the producer has none yet.
+// A transactional batch has arrived. The producer gets `guard`, unless it has one already.
 struct Verify {
     RequestToken token;
     ProducerId producer_id;
@@ -82,8 +83,8 @@ struct Verify {
     Guard guard;
 };
 
-// One validated batch. facts: as received, with base offset 0. guard: from Verify, for the batch of
-// a client that begins a transaction.
+// Asks the leader to append one validated batch. `facts` describes it as received, with the base
+// offset 0. A client's batch that begins a transaction needs the guard that Verify has returned.
 struct Produce {
     RequestToken token;
     log::BatchFacts facts;
@@ -93,7 +94,8 @@ struct Produce {
     Guard guard = {};
 };
 
-// offset: -1 means the high watermark. Answered when the followers have deleted the records, too.
+// Deletes the records below `offset`; -1 means the high watermark. The reply waits until the
+// followers have deleted them, too.
 struct DeleteRecords {
     RequestToken token;
     Offset offset;
@@ -102,10 +104,10 @@ struct DeleteRecords {
 
 // ------------------------------------------------------------------------------ requests that read
 
-// Who reads. node: -1 a consumer, -2 a debugging consumer, >= 0 a follower. accepts_followers: the
-// consumer may get records from a follower. Only of a follower: the epoch of its broker, and
-// whether this broker can be in the ISR (it is registered with this epoch, not fenced, not shutting
-// down).
+// Says who reads. `node` is -1 for a consumer, -2 for a debugging tool, and otherwise the id of a
+// follower. With accepts_followers, a consumer may get records from a follower. A follower is
+// eligible for the ISR if its broker is registered with broker_epoch, and is neither fenced nor
+// shutting down.
 struct Reader {
     NodeId node = no_node;
     bool accepts_followers = false;
@@ -114,11 +116,12 @@ struct Reader {
 
     bool is_follower() const { return node.value() >= 0; }
 
-    // A tool that asks one replica for its log end: replica_id -2. Followers answer it, too.
+    // A tool asks one replica for its log end. Followers answer it, too.
     bool is_tool() const { return node.value() == -2; }
 };
 
-// One partition of a Fetch. log_start: of a follower.
+// Describes one partition of a Fetch. Only a follower sets log_start, to its own. An epoch of -1 is
+// not checked.
 struct Fetch {
     RequestToken token;
     Offset offset;
@@ -141,8 +144,9 @@ struct Unwatch {
     RequestToken token;
 };
 
-// timestamp: -1 latest, -2 earliest, -3 the record with the largest timestamp, -4 earliest local,
-// -5 and -6 tiered, >= 0 the first record that is not older.
+// A timestamp >= 0 asks for the first record that is not older. The others ask for the latest
+// offset (-1), the earliest (-2), the record with the largest timestamp (-3), the earliest local
+// offset (-4), the last one in the store (-5), and the first one that is not in it yet (-6).
 struct ListOffset {
     RequestToken token;
     std::int64_t timestamp = -1;
@@ -151,6 +155,7 @@ struct ListOffset {
     IsolationLevel isolation = IsolationLevel::read_uncommitted;
 };
 
+// Asks where `epoch` ends in the leader's log (OffsetForLeaderEpoch).
 struct EndOfEpoch {
     RequestToken token;
     LeaderEpoch current_leader_epoch = no_leader_epoch;
@@ -162,8 +167,8 @@ struct EndOfEpoch {
 // Each response names the leader epoch and the offset of its request. If the follower has moved on
 // since then, it ignores the response.
 
-// A response without an error. batches: complete and intact, in order; may be empty. The first can
-// begin before the requested offset.
+// The leader has answered without an error. The batches, if there are any, are complete, intact and
+// in order. The first can begin before the requested offset.
 struct Replicated {
     Requested requested;
     std::vector<log::BatchFacts> batches;
@@ -172,7 +177,7 @@ struct Replicated {
 };
 
 // The leader's log has no record at the requested offset with the epoch of the last record here.
-// end: the end of this epoch in the leader's log, or of the largest epoch below it.
+// `end` is the end of this epoch in the leader's log, or of the largest epoch below it.
 struct Diverged {
     Requested requested;
     log::EpochEnd end;
@@ -221,8 +226,9 @@ struct LogStartMoved {
     Offset to;
 };
 
-// What lies where in a tiered partition. The local log begins at local_start. copied_end: of the
-// last segment in the store that lies wholly on this replica's leader epochs; 0 if none is known.
+// Says where the records of a tiered partition are. The local log begins at local_start. copied_end
+// is the end of the last segment in the store that wholly matches this replica's leader epochs, or
+// 0 if no such segment is known.
 struct Tiered {
     Offset local_start;
     Offset copied_end;
@@ -234,7 +240,8 @@ struct ExpireProducers {
     Duration after;
 };
 
-// timeout: of a waiting request. isr: a follower may have been behind for too long.
+// `timeout` expires waiting requests, `flush` enforces flush.ms, and `isr` removes followers that
+// have been behind for too long.
 enum class Timer : std::uint8_t { timeout, flush, isr };
 
 struct TimerFired {

@@ -1,4 +1,4 @@
-// Syncs of the log: by count (flush.messages) and by age (flush.ms) of the unsynced records.
+// The log is synced when its unsynced records are too many (flush.messages) or too old (flush.ms).
 
 #include "core/base/check.hpp"
 #include "core/replication/partition/stepper.hpp"
@@ -19,7 +19,7 @@ void Stepper::on(const Synced& event) {
         state_.unsynced_records = 0;
         state_.oldest_unsynced = Instant::never();
     } else {
-        // An upper bound: records are not counted per batch.
+        // This is an upper bound, because records are not counted per batch.
         state_.unsynced_records =
             std::min(state_.unsynced_records, state_.log_end - state_.synced_end);
         state_.oldest_unsynced = now_;
@@ -37,7 +37,7 @@ void Stepper::flush_timer_fired() {
 
 void Stepper::count_unsynced(std::int64_t record_count) {
     if (state_.unsynced_records == 0) state_.oldest_unsynced = now_;
-    // Saturates, so that flush.messages of INT64_MAX is never reached.
+    // The count saturates, so that flush.messages of INT64_MAX is never reached.
     const std::int64_t room = std::numeric_limits<std::int64_t>::max() - record_count;
     state_.unsynced_records = std::min(state_.unsynced_records, room) + record_count;
 }
@@ -49,7 +49,8 @@ bool Stepper::is_flush_due() const {
             now_ - state_.oldest_unsynced >= state_.config.flush_interval);
 }
 
-// One sync runs at a time; batches that are appended meanwhile share the next one.
+// One sync runs at a time, and batches that are appended meanwhile share the next one. They need
+// it, because the running sync covers only what was appended before it began.
 void Stepper::request_sync() {
     if (state_.is_failed) return;
     if (state_.is_syncing) {

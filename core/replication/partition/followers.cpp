@@ -1,5 +1,5 @@
-// What a leader does with its followers: it records their progress, advances the high watermark,
-// and asks the controller to change the ISR.
+// A leader records the progress of its followers, advances the high watermark, and asks the
+// controller to change the ISR.
 
 #include "core/base/check.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
@@ -19,8 +19,8 @@ constexpr Duration isr_retry = Duration::milliseconds(100);
 
 // ---------------------------------------------------------------------------------------- progress
 
-// Keeps what is known about the remaining followers. At the start of an epoch, those in the ISR
-// have as much time to catch up as later.
+// Keeps what is known about the remaining followers. A member of the ISR that has not fetched yet
+// gets the full replica.lag.time.max.ms to catch up.
 void Stepper::adopt_followers(const Lead& event) {
     std::vector<Follower> followers;
     for (const NodeId node : event.replicas) {
@@ -39,7 +39,9 @@ Follower* Stepper::find_follower(NodeId node) {
     return at == state_.followers.end() ? nullptr : &*at;
 }
 
-// A Fetch at an offset confirms all records below it.
+// A Fetch at an offset confirms all records below it. It replaces the previous confirmation, even a
+// higher one: if B confirms 10, loses power and returns with 7 records, the offsets 7 to 9 must not
+// be committed on the strength of a copy that is gone.
 void Stepper::note_progress(const Fetch& event) {
     Follower* const follower = find_follower(event.reader.node);
     CHECK(follower != nullptr, "only replicas of the partition may fetch as followers");
@@ -75,6 +77,9 @@ void Stepper::on(const BrokerChanged& event) {
 
 // --------------------------------------------------------------------------------------------- ISR
 
+// A fenced broker is never proposed, and only one proposal is open at a time. A second one would
+// replace the first in `proposed`, although the controller may have accepted the first; the high
+// watermark would then stop waiting for its new member.
 void Stepper::let_join(const Follower& follower) {
     if (state_.proposed || !follower.is_eligible || is_member(state_.isr, follower.node)) return;
     if (!has_committed_records(follower, state_, rules_.join)) return;
@@ -83,7 +88,9 @@ void Stepper::let_join(const Follower& follower) {
     propose(std::move(isr));
 }
 
-// Removes the followers that have been behind for too long.
+// Proposes to remove the followers that have been behind for too long. They still count until the
+// controller agrees: otherwise a leader that is cut off could commit alone, while the controller
+// elects one of them.
 void Stepper::shrink_isr() {
     state_.isr_timer = Instant::never();
     if (state_.role == Role::leader && !state_.proposed) {
@@ -101,6 +108,15 @@ void Stepper::propose(std::vector<NodeId> isr) {
     AlterIsr change{state_.leader_epoch, state_.partition_epoch, {}};
     for (const NodeId node : isr) {
         const Follower* const follower = find_follower(node);
+        CHECK(follower == nullptr || is_member(state_.isr, node) ||
+                  rules_.join == JoinRule::high_watermark ||
+                  follower->log_end >= state_.epoch_start,
+              "{} would join the ISR without the records of earlier leaders",
+              node);
+
+        // The controller rejects a member whose broker epoch is outdated. Otherwise a follower that
+        // has returned with an empty disk could join by a request that was sent before its crash
+        // (KIP-903).
         change.isr.push_back(
             {node, follower == nullptr ? BrokerEpoch(-1) : follower->broker_epoch});
     }
@@ -108,8 +124,11 @@ void Stepper::propose(std::vector<NodeId> isr) {
     state_.proposed = ProposedIsr{std::move(isr)};
 }
 
-// After a refusal because of a member, the ISR stays as it is. After most others the controller has
-// newer metadata, which will arrive here and end the proposal.
+// A proposal ends only when its outcome is certain. Suppose that the controller adds C, its answer
+// is lost, and it refuses the repeated request as outdated. If the leader dropped the proposal, it
+// would commit records without C, which the controller may elect. So after most errors the proposal
+// stays until newer metadata arrives, and an answer to an earlier request is ignored. Only the two
+// errors below prove that the ISR has not changed.
 void Stepper::on(const IsrAltered& event) {
     if (state_.role != Role::leader || !state_.proposed) return;
     if (event.leader_epoch != state_.leader_epoch) return;
@@ -141,7 +160,7 @@ void Stepper::withdraw_proposal() {
 void Stepper::isr_changed() {
     effects_.is_isr_changed = true;
     advance_high_watermark();
-    // One change at a time: other followers may have waited for this one.
+    // There is one change at a time, so other followers may have waited for this one.
     for (const Follower& follower : state_.followers) {
         if (is_caught_up(follower, state_, now_)) let_join(follower);
     }
@@ -159,7 +178,7 @@ void Stepper::arm_isr_timer() {
         const Instant since = follower.caught_up_at.value_or(now_);
         first = std::min(first, since + state_.config.replica_lag_max);
     }
-    // Not at once, because the controller may just have refused this change.
+    // The timer never fires at once, because the controller may just have refused this change.
     if (first != Instant::never()) first = std::max(first, now_) + isr_retry;
     arm(Timer::isr, state_.isr_timer, first);
 }
@@ -169,13 +188,17 @@ void Stepper::arm_isr_timer() {
 void Stepper::advance_high_watermark() {
     const Offset before = state_.high_watermark;
     if (state_.role == Role::leader) {
+        // Nothing is committed while the ISR is smaller than min.insync.replicas (KIP-966). Suppose
+        // that B drops out and leaves A alone. The controller keeps B as an eligible leader
+        // replica. If A committed further records and then lost its disk, B would be elected
+        // without them.
         const bool may_commit =
             has_enough_replicas(state_) || rules_.min_isr == MinIsrRule::ignored;
         if (may_commit) {
             state_.high_watermark = std::max(before, replicated_end(state_, rules_, now_));
         }
     } else {
-        // The leader's high watermark of the last response; this replica may lack some records.
+        // A follower adopts the leader's high watermark only as far as it has the records itself.
         state_.high_watermark =
             std::max(before, std::min(state_.leader_high_watermark, state_.local_end));
     }
@@ -192,7 +215,8 @@ void Stepper::advance_high_watermark() {
     answer_produces();
 }
 
-// Their bytes; at least 1, because merged batches are counted when all of them are committed.
+// Forgets the batches that are committed, and returns their size in bytes. That is at least 1,
+// because merged batches are counted when all of them are committed.
 std::uint64_t Stepper::drop_committed() {
     std::uint64_t bytes = 0;
     while (!state_.uncommitted.empty() && state_.uncommitted.front().end <= state_.high_watermark) {

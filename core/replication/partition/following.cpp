@@ -1,6 +1,5 @@
-// What a follower does: it appends what the leader returns, and removes records that the leader
-// does not have. Sources: KIP-101, KIP-279, KIP-320, KIP-595; docs/explanation/replication.md,
-// "Followers".
+// A follower appends what the leader returns, and removes records that the leader does not have.
+// Sources: KIP-101, KIP-279, KIP-320, KIP-595; docs/explanation/replication.md, "Followers".
 
 #include "core/base/check.hpp"
 #include "core/replication/partition/next_request.hpp"
@@ -13,8 +12,10 @@
 namespace glasslog::replication {
 namespace {
 
-// The last records here are from an earlier leader, and this leader has deleted their offsets, so
-// it cannot compare them. It may have had a marker there, which this replica will never receive.
+// True if the last records here are from an earlier leader, and this leader has deleted their
+// offsets, so that it cannot compare them. Suppose that it had a transaction marker at 9, where
+// this replica has another record. The marker would never arrive, and the open transaction would
+// hold the last stable offset here for ever.
 bool may_have_missed_a_marker(const State& state, const Replicated& response) {
     if (state.log_start == state.log_end || response.log_start < state.log_end) return false;
     const LeaderEpoch next =
@@ -26,7 +27,7 @@ bool may_have_missed_a_marker(const State& state, const Replicated& response) {
 
 void Stepper::on(const Follow& event) {
     CHECK(event.epoch >= state_.leader_epoch, "{} after {}", event.epoch, state_.leader_epoch);
-    // StopReplica takes the leader away within an epoch.
+    // In ZooKeeper mode, StopReplica takes the leader away within an epoch.
     const bool is_known = state_.role == Role::follower && event.epoch == state_.leader_epoch &&
                           event.leader == state_.leader;
     state_.replicas = event.replicas;
@@ -42,17 +43,25 @@ void Stepper::on(const Follow& event) {
     state_.resume_at = no_offset;
     effects_.follows = event.leader;
     wake_watchers();
+
+    // Only a planted mistake truncates here. A follower learns the high watermark one Fetch late: B
+    // confirms offset 9, which A then commits, but B still knows a high watermark of 9. If B
+    // truncated to that and were elected next, the record would be lost (KIP-101).
     if (rules_.truncation == TruncationRule::own_high_watermark) {
         truncate_to(state_.high_watermark);
     }
 }
 
-// True if the response belongs to the current state of this replica.
+// True if the response answers the request that this replica would send at present. Suppose that
+// A's response with offset 5 is delayed until B leads, with another record at 5. It must not be
+// appended, and a late order to truncate must not remove records that B has committed since.
 bool Stepper::is_current(const Requested& requested) const {
     return state_.role == Role::follower && !state_.is_failed && !state_.is_truncating &&
            requested == next_request(state_);
 }
 
+// A Fetch at 10 confirms offset 9. If that record were still in memory, the leader would count it
+// as stored here, and a mere crash of this process would lose the copy.
 bool may_fetch(const State& state) {
     return state.role == Role::follower && state.leader != no_node && !state.is_failed &&
            !state.is_truncating && state.local_end == state.log_end;
@@ -62,6 +71,8 @@ Requested next_request(const State& state) {
     return {state.leader_epoch, std::max(state.log_end, state.resume_at)};
 }
 
+// The leader compares logs by this epoch. If a follower sent the epoch that it knows from the
+// metadata instead, records that it has from a deposed leader would pass for those of the new one.
 LeaderEpoch last_fetched_epoch(const State& state) {
     if (state.log_end == state.log_start) return no_leader_epoch;
     return state.epochs.epoch_at(state.log_end - 1).value_or(no_leader_epoch);
@@ -110,7 +121,8 @@ void Stepper::on(const Replicated& event) {
     follow_log_start();
 }
 
-// The leader deletes records, and so does this replica; but only those that it knows as committed.
+// A follower deletes what the leader has deleted, but only up to its own high watermark. The
+// leader's log start can be above records that are not even written here.
 void Stepper::follow_log_start() {
     const Offset to = std::min(state_.leader_log_start, state_.high_watermark);
     if (state_.role != Role::follower || state_.is_truncating || to <= state_.log_start) return;
@@ -134,7 +146,11 @@ void Stepper::restart_at(Offset start) {
 
 void Stepper::on(const Diverged& event) {
     if (!is_current(event.requested)) return;
-    // The end of the same epoch here, or of a lower one. In that case the leader is asked again.
+
+    // The logs agree at most up to the earlier of the two ends of the epoch. If epoch 1 ends at 10
+    // on the leader and at 8 here, then 8 and 9 are from a later epoch that the leader lacks, and
+    // must go. If this replica has no records of the leader's epoch, it falls back to the end of
+    // its next lower one and asks again, because that epoch may differ, too (KIP-279).
     const log::EpochEnd own = state_.epochs.end_offset_for(event.end.epoch, state_.log_end);
     if (own.epoch == no_leader_epoch) return truncate_to(event.end.end);
     truncate_to(own.epoch == event.end.epoch ? std::min(own.end, event.end.end) : own.end);

@@ -1,5 +1,7 @@
-// Rules that hold in every state of a Partition, and across every step of it.
+// These rules hold in every state of a Partition, and across every step of it. The simulator and
+// the tests check them after each step.
 
+#include "core/replication/partition/isr.hpp"
 #include "core/replication/partition/partition.hpp"
 
 #include <fmt/format.h>
@@ -87,6 +89,22 @@ Broken check_leader(const State& state) {
     return std::nullopt;
 }
 
+// The controller may elect any member of the ISR, so each must have what is committed.
+Broken check_isr_step(const Mark& before, const State& after) {
+    const bool has_committed = after.high_watermark > before.high_watermark;
+    const bool has_proposed = after.proposed && !before.is_proposing;
+    for (const Follower& follower : after.followers) {
+        if (is_member(after.isr, follower.node)) {
+            if (has_committed && follower.log_end < after.high_watermark)
+                return "the high watermark has passed a member of the ISR";
+        } else if (has_proposed && is_member(after.proposed->isr, follower.node)) {
+            if (follower.log_end < before.high_watermark)
+                return "a follower joins the ISR without the committed records";
+        }
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::string> check_invariants(const State& state) {
@@ -103,7 +121,8 @@ Mark mark(const State& state) {
             .log_start = state.log_start,
             .high_watermark = state.high_watermark,
             .synced_end = state.synced_end,
-            .log_end = state.log_end};
+            .log_end = state.log_end,
+            .is_proposing = state.proposed.has_value()};
 }
 
 std::optional<std::string> check_step(const Mark& before, const State& after) {
@@ -122,7 +141,7 @@ std::optional<std::string> check_step(const Mark& before, const State& after) {
         return "a new leader uses what its followers confirmed in an earlier epoch";
     }
     if (before.is_failed && !after.is_failed) return "a failed log is in use again";
-    return std::nullopt;
+    return check_isr_step(before, after);
 }
 
 }  // namespace glasslog::replication

@@ -29,11 +29,19 @@ bool is_caught_up(const Follower& follower, const State& state, Instant now) {
 }
 
 bool has_committed_records(const Follower& follower, const State& state, JoinRule rule) {
-    // The leader cannot compare records that it has deleted, so the follower must delete them, too.
+    // The leader cannot compare records that it has deleted. A follower whose log ends at the
+    // leader's log start may have other records there, from a deposed leader, and would serve them
+    // if it were elected. So it must delete them first.
     const bool has_only_deleted = follower.log_end == state.log_start &&
                                   follower.log_start != no_offset &&
                                   follower.log_start < state.log_start;
     if (has_only_deleted) return false;
+
+    // The high watermark is not enough, because that of a new leader can be stale. Suppose that A
+    // commits offsets 0 to 9 and crashes. B takes over with all ten records, but a high watermark
+    // of 7. If C joined the ISR with seven records and were elected next, 7 to 9 would be lost. All
+    // that earlier leaders committed lies below the start of this epoch, so C must reach that
+    // offset (KAFKA-7128).
     const bool checks_epoch = rule == JoinRule::high_watermark_and_epoch_start;
     return follower.log_end >= state.high_watermark &&
            (!checks_epoch || follower.log_end >= state.epoch_start);
@@ -43,8 +51,13 @@ Offset replicated_end(const State& state, const Rules& rules, Instant now) {
     const bool counts_proposed = rules.commit == CommitRule::maximal_isr;
     Offset end = state.local_end;
     for (const Follower& follower : state.followers) {
+        // Until the controller answers, either ISR may be the valid one, so both count. Suppose
+        // that A proposes to add C, and the controller accepts, but its answer is delayed. If A
+        // committed offset 10 without C and crashed, the controller could elect C, which lacks it.
         const bool is_proposed =
             counts_proposed && state.proposed && is_member(state.proposed->isr, follower.node);
+        // A follower that is about to join counts, too. Otherwise, under load, the high watermark
+        // could always stay ahead of it.
         const bool is_candidate =
             follower.is_offline ? rules.offline == OfflineRule::waited_for : follower.is_eligible;
         const bool is_joining =

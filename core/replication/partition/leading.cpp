@@ -1,5 +1,5 @@
-// What a leader does with a Produce request: it assigns offsets to the batch, and responds when its
-// acks are satisfied or its timeout expires. Its followers and the ISR: followers.cpp.
+// A leader assigns offsets to the batch of a Produce request, and responds when its acks are
+// satisfied or its timeout expires. followers.cpp has the leader's work with its followers.
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
@@ -18,6 +18,8 @@ void Stepper::on(const Lead& event) {
     CHECK(is_isr_valid(event.isr, event.replicas), "the ISR is a subset of the replicas");
     const bool leads_already = state_.role == Role::leader && event.epoch == state_.leader_epoch;
     // The controller's answer to this leader can arrive before the same change in the metadata.
+    // Older metadata must not undo it, or the leader would stop waiting for a member that the
+    // controller has added.
     if (leads_already && event.partition_epoch <= state_.partition_epoch) return;
     state_.isr = event.isr;
     state_.replicas = event.replicas;
@@ -27,6 +29,10 @@ void Stepper::on(const Lead& event) {
         adopt_followers(event);
         return isr_changed();
     }
+
+    // A new epoch forgets what the followers have confirmed. Suppose that B confirmed 10 to A in
+    // epoch 1, and both truncated to 7 under another leader. When A leads again and appends new
+    // records at 7 to 9, the old confirmation would commit them without B.
     state_.role = Role::leader;
     state_.leader = event.self;
     state_.leader_epoch = event.epoch;
@@ -39,6 +45,7 @@ void Stepper::on(const Lead& event) {
     effects_.follows = event.self;
     // Fetches that wait must check their epoch against the new one.
     wake_watchers();
+    // After an unclean election, the controller waits for the leader's AlterPartition (KIP-704).
     if (event.is_recovering) propose(state_.isr);
     isr_changed();
 }
@@ -50,6 +57,8 @@ void Stepper::on(const Resign&) {
     wake_watchers();
 }
 
+// Waiting requests fail at once. As a follower, this replica may replace the record at 5 by that of
+// the new leader; when the high watermark passed 5, it would acknowledge the wrong record.
 void Stepper::stop_leading() {
     reject_produces(WireError::not_leader_or_follower);
     for (const ParkedDelete& waiting : state_.deletes)
@@ -86,6 +95,7 @@ void Stepper::on(const Produce& event) {
 WireError Stepper::produce_error(const Produce& event) const {
     if (state_.role != Role::leader) return WireError::not_leader_or_follower;
     if (state_.is_failed) return WireError::kafka_storage_error;
+    // The batch could not be committed. Refusing it before the append makes the retry harmless.
     if (event.acks == -1 && !has_enough_replicas(state_)) return WireError::not_enough_replicas;
     if (is_overloaded()) return WireError::request_timed_out;
     return WireError::none;
@@ -110,7 +120,9 @@ void Stepper::append(const Produce& event, const log::BatchFacts& facts) {
     if (rules_.high_watermark == HighWatermarkRule::ahead_of_log_end) advance_local_end();
 }
 
-// The stored batch may still be in flight: its duplicate waits for the same offset.
+// A duplicate waits like the original, because the stored batch may not be committed yet. If a
+// retry were acknowledged at once and the leader then crashed, an acknowledged record would be
+// lost.
 void Stepper::answer_duplicate(const Produce& event, const log::Duplicate& duplicate) {
     CHECK(duplicate.last_offset < state_.log_end, "{} {}", duplicate.last_offset, state_.log_end);
     park({.token = event.token,
@@ -122,7 +134,7 @@ void Stepper::answer_duplicate(const Produce& event, const log::Duplicate& dupli
     answer_produces();
 }
 
-// In the order of `end`.
+// Keeps the waiting requests sorted by `end`.
 void Stepper::park(ParkedProduce produce) {
     const auto at =
         std::upper_bound(state_.produces.begin(),
@@ -144,8 +156,9 @@ void Stepper::start_deadlines() {
     }
 }
 
-// Produces are sorted by `end`, and the high watermark is not above local_end. An acks=1 can be
-// complete behind an acks=-1 that is not, so the search goes on to local_end.
+// A request with acks=-1 waits for the high watermark, because the next leader may lack any record
+// above it. One with acks=1 waits only for local_end, and can be complete behind one with acks=-1
+// that is not. So the search through the sorted requests goes on to local_end.
 void Stepper::answer_produces() {
     for (auto at = state_.produces.begin();
          at != state_.produces.end() && at->end <= state_.local_end;) {
@@ -161,10 +174,9 @@ void Stepper::answer_produces() {
 }
 
 void Stepper::answer_produce(const ParkedProduce& produce) {
-    CHECK(produce.end <= state_.log_end,
-          "acknowledges {}, log end {}",
-          produce.end,
-          state_.log_end);
+    CHECK(produce.end <= (produce.acks == -1 ? state_.high_watermark : state_.local_end),
+          "acknowledges {} too early",
+          produce.end);
     const bool is_short = produce.acks == -1 && !has_enough_replicas(state_);
     reply_produce(
         produce.token,

@@ -10,10 +10,10 @@ namespace glasslog::replication {
 
 namespace {
 
-// Of a partition that a simulation ordered to append duplicates.
+// This limit applies only with the planted mistake that appends duplicates.
 constexpr std::size_t forgetful_producers_max = 20'000;
 
-// `producers` as the rules want them.
+// Returns `producers` unchanged, unless the mistake that appends duplicates is planted.
 log::ProducerState with_rules(log::ProducerState producers, const Rules& rules) {
     if (rules.duplicates == log::DuplicateRule::answer_again) return producers;
     log::ProducerState forgetful(forgetful_producers_max, rules.duplicates);
@@ -80,6 +80,8 @@ void Stepper::arm(Timer timer, Instant& armed, Instant when) {
 
 // ----------------------------------------------------------------------------------------- the log
 
+// The failure is final. After a failed sync, Linux can drop the unwritten pages and report success
+// for the next sync, so a retry would acknowledge records that are not on the disk.
 void Stepper::on(const LogFailed&) {
     state_.is_failed = true;
     state_.is_syncing = false;
@@ -106,7 +108,7 @@ void Stepper::on(const Truncated& event) {
     state_.high_watermark =
         event.is_from_store ? end : std::clamp(state_.high_watermark, event.log_start, end);
     state_.local_start = state_.copied_end = Offset(0);
-    // An empty log can begin above them.
+    // An emptied log can begin above the batches that were uncommitted.
     while (!state_.uncommitted.empty() && state_.uncommitted.front().end <= state_.high_watermark)
         state_.uncommitted.pop_front();
     // The log rewrote its tail durably.
@@ -116,6 +118,10 @@ void Stepper::on(const Truncated& event) {
     state_.log_end = end;
     state_.unsynced_records = 0;
     state_.oldest_unsynced = Instant::never();
+
+    // Nothing may describe the removed batches. If this replica led later and still knew such a
+    // batch, it would take the producer's retry for a duplicate, and acknowledge a record that is
+    // gone.
     state_.epochs = event.epochs;
     state_.producers = with_rules(event.producers, rules_);
     state_.verifications.clear();

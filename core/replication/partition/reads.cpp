@@ -1,5 +1,5 @@
-// Answers to consumers and followers: Fetch, long polls, ListOffsets, ends of epochs, and
-// DeleteRecords. Followers answer only a Fetch of consumers that accept this (KIP-392).
+// A replica answers Fetch, long polls, ListOffsets, OffsetForLeaderEpoch and DeleteRecords. A
+// follower serves a Fetch only to consumers that accept this (KIP-392).
 
 #include "core/base/check.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
@@ -12,6 +12,8 @@ namespace glasslog::replication {
 
 // ------------------------------------------------------------------------------------------ errors
 
+// Whichever side has the older epoch has missed an election. A deposed leader could otherwise serve
+// an outdated log to a client that has already read from its successor (KIP-320).
 WireError Stepper::epoch_error(LeaderEpoch current) const {
     if (current.value() < 0) return WireError::none;
     if (current < state_.leader_epoch) return WireError::fenced_leader_epoch;
@@ -19,7 +21,7 @@ WireError Stepper::epoch_error(LeaderEpoch current) const {
     return WireError::none;
 }
 
-// The errors that every request to the leader has in common.
+// Checks what every request to the leader needs.
 WireError Stepper::read_error(LeaderEpoch current) const {
     if (state_.role != Role::leader) return WireError::not_leader_or_follower;
     if (state_.is_failed) return WireError::kafka_storage_error;
@@ -34,8 +36,9 @@ WireError Stepper::fetch_error(const Fetch& event) const {
     return epoch_error(event.current_leader_epoch);
 }
 
-// Only brokers that hold a replica of the partition may fetch as followers, and only their latest
-// incarnation.
+// A follower's Fetch commits records, so it must come from a replica of the partition, and from
+// this leader epoch. Suppose that B's Fetch at 10 is delayed, while B truncates to 7 under another
+// leader. When A leads again, that Fetch would confirm three records that B has removed.
 WireError Stepper::follower_error(const Fetch& event) const {
     const bool checks_epoch = rules_.fetch_epoch == FetchEpochRule::must_match;
     const WireError error = read_error(checks_epoch ? event.current_leader_epoch : no_leader_epoch);
@@ -45,6 +48,8 @@ WireError Stepper::follower_error(const Fetch& event) const {
         return event.current_leader_epoch.value() >= 0 ? WireError::unknown_leader_epoch
                                                        : WireError::not_leader_or_follower;
     }
+    // Likewise, a delayed Fetch of an earlier incarnation can confirm records that the broker has
+    // lost in its crash (KIP-903).
     const bool is_former = event.reader.broker_epoch.value() >= 0 &&
                            event.reader.broker_epoch < follower->broker_epoch;
     return is_former ? WireError::not_leader_or_follower : WireError::none;
@@ -52,6 +57,9 @@ WireError Stepper::follower_error(const Fetch& event) const {
 
 // ------------------------------------------------------------------------------------------- fetch
 
+// Consumers stop at the high watermark, because the next leader may replace any record above it.
+// With read_committed they stop at the last stable offset, because a transaction that is open there
+// may still abort.
 Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) const {
     if (reader.is_follower() || reader.is_tool()) return state_.local_end;
     if (isolation != IsolationLevel::read_committed) return state_.high_watermark;
@@ -60,6 +68,9 @@ Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) con
     return state_.last_stable_offset();
 }
 
+// The answer names the epoch that really ends there. If a follower asks for epoch 2 and this log
+// has only 1 and 3, the offset alone would let it keep its records of epoch 2 below that offset,
+// where this log has those of epoch 1 (KIP-279).
 log::EpochEnd Stepper::end_of(LeaderEpoch epoch) const {
     log::EpochEnd end = state_.epochs.end_offset_for(epoch, state_.local_end);
     const bool is_known = end.epoch != no_leader_epoch;
@@ -74,13 +85,14 @@ void Stepper::on(const Fetch& event) {
     }
     const FetchReply reply =
         error == WireError::none ? fetch_reply(event) : FetchReply{.error = error};
+    // A follower whose log diverges confirms nothing: it has ten records, but not the leader's ten.
     const bool is_progress =
         event.reader.is_follower() && reply.error == WireError::none && !reply.diverging;
     effects_.reply.push_back({event.token, reply});
     if (is_progress) note_progress(event);
 }
 
-// The range that may be read, or where the reader's log diverges from this one (KIP-595).
+// Returns the range that may be read, or where the reader's log diverges from this one (KIP-595).
 FetchReply Stepper::fetch_reply(const Fetch& event) const {
     FetchReply reply{.offset = event.offset,
                      .upto = readable_end(event.reader, event.isolation),
@@ -92,6 +104,11 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
           "readable to {}, this replica has {}",
           reply.upto,
           state_.local_end);
+    CHECK(
+        event.reader.is_follower() || event.reader.is_tool() || reply.upto <= state_.high_watermark,
+        "a consumer would read uncommitted records");
+    // An epoch has one leader, which never truncates. So if the reader's last record has the same
+    // epoch here, the two logs are equal up to it, and comparing that one record is enough.
     if (event.last_fetched_epoch.value() >= 0) {
         const log::EpochEnd end = end_of(event.last_fetched_epoch);
         if (end.epoch == no_leader_epoch) return {.error = WireError::offset_out_of_range};
@@ -107,12 +124,12 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
         return {.error = WireError::offset_moved_to_tiered_storage};
     if (event.offset <= state_.local_end) return reply;
     // A new leader may still have to write or sync records that are committed. A follower that has
-    // them must keep them.
+    // them gets no error, because OFFSET_OUT_OF_RANGE would make it truncate them.
     if (event.reader.is_follower() && event.offset <= state_.log_end) {
         reply.upto = event.offset;
         return reply;
     }
-    // The leader may have more records than this follower.
+    // On a follower the offset may be valid, because the leader can have more records.
     return {.error = state_.role == Role::leader ? WireError::offset_out_of_range
                                                  : WireError::offset_not_available};
 }
@@ -164,8 +181,10 @@ void Stepper::on(const ListOffset& event) {
     WireError error = event.reader.is_tool() && is_replica_fine
                           ? epoch_error(event.current_leader_epoch)
                           : read_error(event.current_leader_epoch);
-    // Until a new leader has committed a record of its own, its high watermark can be lower than
-    // that of its predecessor. A consumer must not see the end of the log go back (KIP-207).
+
+    // Until its high watermark has reached the start of its epoch, a new leader may know a lower
+    // one than its predecessor. A consumer that has seen the end at 10 must not be sent back to 7,
+    // where it would read three records twice (KIP-207).
     const bool asks_for_end = is_by_time || event.timestamp == protocol::latest_timestamp;
     const bool is_end_known = state_.high_watermark >= state_.epoch_start;
     const bool is_consumer = !event.reader.is_follower() && !event.reader.is_tool();
@@ -233,7 +252,8 @@ void Stepper::on(const DeleteRecords& event) {
     answer_deletes();
 }
 
-// The lowest log start of this replica and the followers that are alive.
+// Returns the lowest log start of this replica and the followers that are alive. DeleteRecords
+// waits for it, because a follower that still had the records would serve them after an election.
 Offset Stepper::low_watermark() const {
     Offset low = state_.log_start;
     for (const Follower& follower : state_.followers) {
@@ -266,6 +286,8 @@ WireError Stepper::delete_error(const DeleteRecords& event) const {
     }
     if (!state_.config.may_delete_records) return WireError::policy_violation;
     if (state_.deletes.size() >= state_.config.parked_max) return WireError::request_timed_out;
+    // Only committed records can be deleted. The next leader may lack the others, and would put new
+    // records at offsets that this replica considers deleted.
     const bool is_inside = event.offset == no_offset ||
                            (event.offset >= Offset(0) && event.offset <= state_.high_watermark);
     return is_inside ? WireError::none : WireError::offset_out_of_range;

@@ -1,8 +1,8 @@
 #pragma once
 
-// Rules of the Partition machine. The default of each is the correct protocol; the other values are
-// mistakes of real systems, for the simulator and tests. docs/explanation/replication.md lists
-// their consequences.
+// These are the rules of the Partition machine that can be replaced. The default of each is the
+// correct protocol; the other values are mistakes of real systems, for the simulator and tests.
+// docs/reference/mistakes.md lists their consequences.
 
 #include "core/log/producer_state.hpp"
 
@@ -10,49 +10,52 @@
 
 namespace glasslog::replication {
 
-// When a batch counts as written on the leader.
+// Says when a batch counts as written on the leader.
 enum class HighWatermarkRule : std::uint8_t {
     log_end_when_appended,  // when it is in the file
     ahead_of_log_end,       // when it has an offset: readers see it before it is written
 };
 
-// Which replicas must have a batch before it is committed, while the controller has not answered to
-// a new ISR. isr_before: it may already have elected one of the new members (KIP-497).
+// Says which replicas must have a batch before it is committed, while a proposed ISR waits for the
+// controller. isr_before ignores the new members, although the controller may already have elected
+// one (KIP-497).
 enum class CommitRule : std::uint8_t { maximal_isr, isr_before };
 
-// How far a follower must be to join the ISR. high_watermark: a new leader does not know yet which
-// records its predecessor committed (KAFKA-7128).
+// Says how far a follower must be to join the ISR. high_watermark is not enough, because a new
+// leader does not know yet which records its predecessor committed (KAFKA-7128).
 enum class JoinRule : std::uint8_t { high_watermark_and_epoch_start, high_watermark };
 
-// How a follower finds where its log diverges. own_high_watermark: it truncates there at once, and
-// removes committed records that it had confirmed (Kafka before KIP-101).
+// Says how a follower finds where its log diverges. With own_high_watermark, it truncates there at
+// once, and removes committed records that it had confirmed (Kafka before KIP-101).
 enum class TruncationRule : std::uint8_t { leader_epochs, own_high_watermark };
 
-// The end of an epoch that the leader does not have. next_start: the start of the next epoch,
-// without the epoch that ends there (KIP-101 before KIP-279).
+// Says what a leader returns as the end of an epoch that it does not have. next_start is the start
+// of the next epoch, without the epoch that ends there (KIP-101 before KIP-279).
 enum class EpochEndRule : std::uint8_t { with_epoch, next_start };
 
-// ignored: a follower that missed a change of the leader continues to fetch, and does not compare
-// its log (Kafka before KIP-320).
+// If the epoch of a Fetch is ignored, a follower that missed a change of the leader continues to
+// fetch, and does not compare its log (Kafka before KIP-320).
 enum class FetchEpochRule : std::uint8_t { must_match, ignored };
 
-// Whether records are committed while the ISR has fewer members than min.insync.replicas. ignored:
-// the eligible leader replicas lack committed records (Kafka before KIP-966).
+// Says whether records are committed while the ISR has fewer members than min.insync.replicas. If
+// that is ignored, the eligible leader replicas lack committed records (Kafka before KIP-966).
 enum class MinIsrRule : std::uint8_t { holds_high_watermark, ignored };
 
-// Where a read_committed consumer stops. inclusive: it also receives the first record of the oldest
-// open transaction (Redpanda issue 3036).
+// Says where a read_committed consumer stops. With `inclusive`, it also receives the first record
+// of the oldest open transaction (Redpanda issue 3036).
 enum class StableReadRule : std::uint8_t { below_last_stable_offset, inclusive };
 
-// What a follower does with an open transaction if the leader has deleted the offsets at which the
-// logs may diverge. kept: it never receives a marker that the leader had there.
+// Says what a follower does with an open transaction if the leader has deleted the offsets at which
+// the logs may diverge. If its log is kept, it never receives a marker that the leader had there.
 enum class UncomparedRule : std::uint8_t { restarts_log, kept };
 
-// Whether the high watermark waits for a follower outside the ISR whose log directory has failed.
-// waited_for: it counts as about to join until replica.lag.time.max.ms has passed (Kafka 4.3).
+// Says whether the high watermark waits for a follower outside the ISR whose log directory has
+// failed. With waited_for, it counts as about to join until replica.lag.time.max.ms has passed
+// (Kafka 4.3).
 enum class OfflineRule : std::uint8_t { no_candidate, waited_for };
 
-// Mistakes of tiered storage (docs/explanation/tiered-storage.md).
+// All but the first value are planted mistakes of tiered storage
+// (docs/explanation/tiered-storage.md).
 enum class TieringRule : std::uint8_t {
     correct,
     counts_started,   // a segment counts as copied when its upload begins

@@ -1,6 +1,7 @@
 #pragma once
 
-// The state of a Partition machine (partition.hpp), as plain values that the simulator can check.
+// The state of a Partition machine (partition.hpp) consists of plain values that the simulator can
+// check.
 
 #include "core/base/ids.hpp"
 #include "core/base/strong.hpp"
@@ -22,8 +23,8 @@ using protocol::IsolationLevel;
 // Identifies a request that waits for its answer; unique within one reactor.
 using RequestToken = Strong<struct ReplicaRequestTokenTag, std::uint64_t>;
 
-// Stands for one verification of a producer with its transaction coordinator (KIP-890). Unique
-// within one reactor; 0: none.
+// Stands for one verification of a producer with its transaction coordinator (KIP-890). It is
+// unique within one reactor; 0 means that there is no guard.
 using Guard = Strong<struct VerificationGuardTag, std::uint64_t>;
 
 // The part of the topic's configuration that the partition uses, and its limits.
@@ -50,8 +51,8 @@ struct Unwritten {
     friend bool operator==(const Unwritten&, const Unwritten&) = default;
 };
 
-// Batches between the high watermark and local_end. Usually one; several are merged if there are
-// too many.
+// Batches between the high watermark and local_end. An entry is usually one batch; several are
+// merged if there are too many.
 struct Uncommitted {
     Offset end;
     std::uint64_t size_bytes = 0;
@@ -62,13 +63,13 @@ struct Uncommitted {
 // What the leader knows about the replica on another broker.
 struct Follower {
     NodeId node;
-    BrokerEpoch broker_epoch{-1};         // of its last Fetch
-    bool is_eligible = false;             // its broker can be in the ISR: it is not fenced, …
+    BrokerEpoch broker_epoch{-1};         // from its last Fetch
+    bool is_eligible = false;             // its broker is neither fenced nor shutting down
     Offset log_start = no_offset;         // unknown until its first Fetch in this leader epoch
-    Offset log_end = no_offset;           // the same
+    Offset log_end = no_offset;           // also unknown until then
     std::optional<Instant> caught_up_at;  // the last time that it had all records of the leader
-    Instant fetched_at;                   // its last Fetch …
-    Offset end_then = no_offset;          // … and the leader's end at that time
+    Instant fetched_at;                   // the time of its last Fetch
+    Offset end_then = no_offset;          // the leader's local_end at fetched_at
     bool is_offline = false;              // in the metadata, its log directory has failed
 
     friend bool operator==(const Follower&, const Follower&) = default;
@@ -94,7 +95,7 @@ struct ParkedProduce {
     RequestToken token;
     Offset end;  // after its last record: waits until this is reached
     Offset base_offset;
-    WallTime append_time;  // of a duplicate
+    WallTime append_time;  // set only for a duplicate
     std::int16_t acks = -1;
     Duration timeout;
     Instant deadline = Instant::never();  // set when local_end reaches `end`
@@ -118,7 +119,7 @@ struct Watcher {
 struct Verification {
     Guard guard;
     ProducerEpoch epoch;
-    Sequence lowest_sequence;  // of the batches that were seen; a later one must not overtake it
+    Sequence lowest_sequence;  // the lowest that was seen; a later batch must not overtake it
     bool bumps_epoch = false;  // each transaction of the producer has a new epoch
     Instant seen_at;
 };
@@ -134,24 +135,25 @@ struct State {
     bool is_failed = false;
     NodeId leader = no_node;
     LeaderEpoch leader_epoch = no_leader_epoch;
-    std::int32_t partition_epoch = -1;  // of `replicas` and `isr`
+    std::int32_t partition_epoch = -1;  // the version of `replicas` and `isr`
     std::vector<NodeId> replicas;
     std::vector<NodeId> isr;
     PartitionConfig config;
 
-    // Of a leader.
+    // Only a leader uses these fields.
     Offset epoch_start = no_offset;   // log end when this epoch began
     std::vector<Follower> followers;  // all other replicas
     std::optional<ProposedIsr> proposed;
     std::deque<ParkedDelete> deletes;
 
-    // Of a follower. resume_at: where an empty log continues, if that is inside a batch.
+    // Only a follower uses these. resume_at is where an empty log continues, if that is inside a
+    // batch.
     bool is_truncating = false;
     Offset resume_at = no_offset;
     Offset leader_high_watermark{0};  // from the last response, can be above local_end
     Offset leader_log_start{0};
 
-    // Of a tiered partition, from the last Tiered event. Both are 0 after a truncation.
+    // A tiered partition has these from the last Tiered event. Both are 0 after a truncation.
     Offset local_start{0};
     Offset copied_end{0};
 
@@ -172,7 +174,7 @@ struct State {
     bool wants_sync = false;  // start another sync when the current one completes
     std::int64_t unsynced_records = 0;
     Instant oldest_unsynced = Instant::never();
-    Instant timeout_timer = Instant::never();  // armed for
+    Instant timeout_timer = Instant::never();  // when each timer fires; never if it is not armed
     Instant flush_timer = Instant::never();
     Instant isr_timer = Instant::never();
 
@@ -180,8 +182,8 @@ struct State {
     log::ProducerState producers = log::ProducerState();
     std::map<ProducerId, Verification> verifications;  // at most parked_max
     std::deque<UncommittedMarker> markers;             // by offset
-    Offset stable_end{0};              // last_stable_offset() after the last step …
-    bool is_held = false;              // … and whether it was below the high watermark
+    Offset stable_end{0};                              // last_stable_offset() after the last step
+    bool is_held = false;              // stable_end was below the high watermark then
     std::uint64_t unstable_bytes = 0;  // committed since stable_end last moved
 
     // Consumers with read_committed read the records below it.

@@ -1,7 +1,7 @@
 #pragma once
 
-// Stepper executes one step of the Partition machine (partition.hpp). Private to the machine: only
-// the files named below include this header.
+// Stepper executes one step of the Partition machine (partition.hpp). It is private to the machine:
+// only the files named below include this header.
 
 #include "core/replication/partition/partition.hpp"
 
@@ -79,7 +79,7 @@ private:
     void advance_high_watermark();
     std::uint64_t drop_committed();
 
-    // --- follower/following.cpp: the replica follows another one
+    // --- following.cpp: the replica follows another one
     void on(const Follow& event);
     void on(const Replicated& event);
     void on(const Diverged& event);

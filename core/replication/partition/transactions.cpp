@@ -1,5 +1,5 @@
-// Transactions in one partition: which batch may begin one, and the last stable offset. Sources:
-// KIP-98, KIP-890; docs/explanation/transactions.md.
+// This file decides which batch may begin a transaction, and computes the last stable offset.
+// Sources: KIP-98, KIP-890; docs/explanation/transactions.md.
 
 #include "core/replication/partition/stepper.hpp"
 
@@ -29,7 +29,10 @@ bool overtakes(const State& state, const log::BatchFacts& facts) {
 
 }  // namespace
 
-// The start of an open transaction can be deleted by retention.
+// A transaction counts as ended only when its marker is committed. If the leader crashed before
+// that, the transaction would be open again on its successor, and consumers would have read beyond
+// the last stable offset. The result is at least the log start, because retention can delete the
+// start of an open transaction.
 Offset State::last_stable_offset() const {
     const auto is_pending = [&](const UncommittedMarker& one) {
         return one.marker >= high_watermark;
@@ -41,6 +44,10 @@ Offset State::last_stable_offset() const {
     return std::min(std::max(unstable, log_start), high_watermark);
 }
 
+// The guard prevents hanging transactions (KIP-890). Suppose that the coordinator confirms a
+// producer's transaction, then aborts it, and the marker arrives before the verified batch. That
+// batch would open a transaction that no coordinator knows, and block read_committed consumers for
+// ever. The marker removes the guard (note_transaction), so the batch is refused.
 WireError guard_error(const State& state, const log::BatchFacts& facts, Guard guard) {
     if (is_open(state.producers.find(facts.producer_id), facts.producer_epoch))
         return WireError::none;
@@ -55,6 +62,7 @@ void Stepper::on(const Verify& event) {
     if (const WireError error = read_error(no_leader_epoch); error != WireError::none)
         return reply({.error = error});
     const auto* const producer = state_.producers.find(event.producer_id);
+    // A fenced producer must not replace the verification of its successor.
     if (producer != nullptr && event.producer_epoch < producer->epoch)
         return reply({.error = WireError::invalid_producer_epoch});
     if (is_open(producer, event.producer_epoch)) return reply({});
@@ -81,7 +89,7 @@ log::Verdict Stepper::judge(const Produce& event, const log::BatchFacts& facts) 
     return verdict;
 }
 
-// Before the producer state has the batch.
+// Must be called before the producer state gets the batch, while its transaction is still open.
 void Stepper::note_transaction(const log::BatchFacts& facts) {
     if (const auto found = state_.verifications.find(facts.producer_id);
         found != state_.verifications.end()) {
@@ -100,7 +108,7 @@ void Stepper::note_transaction(const log::BatchFacts& facts) {
     markers.back().marker = facts.last_offset;
 }
 
-// After every step. The bytes for waiting requests are an estimate while transactions overlap.
+// Runs after every step. The bytes for waiting requests are an estimate while transactions overlap.
 void Stepper::follow_stable_end() {
     while (!state_.markers.empty() && state_.markers.front().marker < state_.high_watermark)
         state_.markers.pop_front();

@@ -1,5 +1,5 @@
-// Batches on their way to the disk, of a leader and of a follower: they count for this replica, in
-// order, when they are written, and also synced where a sync was due.
+// Leaders and followers treat batches on their way to the disk alike. A batch counts for this
+// replica when it and all earlier ones are written, and also synced where a sync was due.
 
 #include "core/base/check.hpp"
 #include "core/replication/partition/stepper.hpp"
@@ -18,7 +18,9 @@ constexpr std::size_t uncommitted_count_max = 4'096;
 void Stepper::record_batch(const log::BatchFacts& facts) {
     if (facts.is_transactional) note_transaction(facts);
     state_.producers.apply(facts);
-    // Epochs without records are not known to the leader of this batch.
+    // This replica may have been elected in epoch 3 without appending anything, and then get more
+    // records of epoch 2. The empty epoch goes first. Otherwise assign() would move the start of
+    // epoch 2 here, and its earlier records would seem to be of another epoch.
     if (state_.epochs.latest() > facts.leader_epoch)
         state_.epochs.truncate_from_end(facts.base_offset);
     // The first batches of an old log can lack an epoch.
@@ -42,6 +44,9 @@ void Stepper::on(const Appended& event) {
     advance_local_end();
 }
 
+// If a batch counted as soon as it had an offset, a leader that is alone in the ISR could commit
+// it, show it to a consumer, and lose it in a crash of the process. Where flush.messages demands a
+// sync, the batch must also survive a power loss before it counts.
 void Stepper::advance_local_end() {
     const Offset before = state_.local_end;
     while (!state_.unwritten.empty()) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// The records of __remote_log_metadata, in Kafka's bytes (KIP-405). The key is null. The value is
-// three varints (1, the type, version 0), then a flexible message.
+// The records of __remote_log_metadata have the same bytes as in Kafka (KIP-405). The key is null.
+// The value is three varints (1, the type, version 0), then a flexible message.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -12,7 +12,7 @@
 
 namespace glasslog::replication {
 
-// A segment passes through them in this order; a failed copy skips `copied`.
+// A segment passes through these states in this order; a failed copy skips `copied`.
 enum class RemoteState : std::int8_t { copying = 0, copied = 1, deleting = 2, deleted = 3 };
 
 // One attempt to copy a segment.
@@ -44,7 +44,8 @@ struct RemoteSegmentId {
     friend bool operator==(const RemoteSegmentId&, const RemoteSegmentId&) = default;
 };
 
-// Written before the first object of a segment. Timestamps: milliseconds since 1970 UTC.
+// This record is written before the first object of a segment. Timestamps are in milliseconds since
+// 1970 UTC.
 struct RemoteSegment {
     static constexpr std::string_view message_name = "RemoteLogSegmentMetadataRecord";
     static constexpr protocol::MessageKind kind = protocol::MessageKind::data;
@@ -131,10 +132,10 @@ Bytes encode_remote_record(const RemoteRecord& record);
 // Errors: malformed bytes, another type or version, a segment with impossible offsets or epochs.
 Expected<RemoteRecord, DecodeError> decode_remote_record(ByteView value);
 
-// The partition of __remote_log_metadata that has the records of `partition`, as in Kafka.
+// Returns the partition of __remote_log_metadata that has the records of `partition`, as in Kafka.
 PartitionIndex metadata_partition_of(const PartitionId& partition, std::size_t partition_count);
 
-// "orders-0-TOPICID/00000000000000000042-SEGMENTID" and the suffix, such as ".log".
+// Returns "orders-0-TOPICID/00000000000000000042-SEGMENTID" and the suffix, such as ".log".
 std::string object_key(const RemoteSegmentId& id, Offset base, std::string_view suffix);
 
 inline constexpr std::string_view epochs_suffix = ".leader_epoch_checkpoint";

@@ -109,7 +109,8 @@ void MetadataTopic::fetch(PartitionIndex index) {
                               {{.partition = index,
                                 .fetch_offset = begun.position,
                                 .partition_max_bytes = metadata_fetch_bytes}}});
-    // Those that begin to wait later need a later Fetch.
+    // This Fetch serves only the callers that wait already. Later ones may need records that are
+    // committed after the leader has answered it.
     auto fetched = [this, index, count = begun.waiting.size()](const Fetched& answer) {
         Reading& reading = readings_.at(index);
         const Offset before = reading.position;
@@ -121,6 +122,8 @@ void MetadataTopic::fetch(PartitionIndex index) {
         reading.waiting.erase(first, last);
         if (!reading.waiting.empty()) fetch(index);
         for (Waiting& one : served) {
+            // A new leader can hide the caller's record behind a stale high watermark. Success
+            // would make the caller believe that it has seen all earlier records.
             const bool is_behind = outcome && before < one.upto;
             one.done(is_behind ? topic_error("its leader has changed") : outcome);
         }

@@ -1,7 +1,7 @@
 #pragma once
 
-// MetadataTopic: reads and writes __remote_log_metadata like a client, and keeps the RemoteLog of
-// each partition that belongs to this reactor, also of those on other brokers: so a new replica
+// MetadataTopic reads and writes __remote_log_metadata like a client, and keeps the RemoteLog of
+// each partition that belongs to this reactor, also of those on other brokers. So a new replica
 // does not need to read the topic again (KAFKA-16105). It reads only when it is asked to.
 
 #include "core/metadata/driver/broker_channel.hpp"
@@ -18,21 +18,22 @@ class MetadataTopic {
 public:
     using Done = runtime::IoDone<void>;
 
-    // listener: inter.broker.listener.name.
+    // `listener` is inter.broker.listener.name.
     MetadataTopic(const runtime::Runtime& runtime, const std::string& listener);
 
     void apply(metadata::ImagePtr image);
 
     bool exists() const { return topic_ != nullptr; }
 
-    // Reads the records of `partition` up to the high watermark. That of a new or a former leader
-    // can be too low: only append() proves that all earlier records were read.
+    // Reads the records of `partition` up to the high watermark. A new or a deposed leader of the
+    // topic can report one that is too low, so only append() proves that all earlier records were
+    // read.
     void refresh(const PartitionId& partition, Done done);
 
     // Succeeds when the record is committed, and replayed here. After an error it may be committed.
     void append(const RemoteRecord& record, Done done);
 
-    // Valid until the next task.
+    // The reference is valid until the next task.
     RemoteLog& log_of(const PartitionId& partition) { return logs_[partition]; }
 
 private:

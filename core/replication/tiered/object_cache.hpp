@@ -1,8 +1,8 @@
 #pragma once
 
-// ObjectCache: keeps recently read ranges of objects in memory. Objects never change, so an entry
-// is never outdated. Readers of the same range share one call to the store, and keep their bytes
-// after an eviction (KAFKA-17184).
+// ObjectCache keeps recently read ranges of objects in memory. Objects never change, so an entry is
+// never outdated. Readers of the same range share one call to the store, and keep their bytes after
+// an eviction (KAFKA-17184).
 
 #include "core/runtime/gate.hpp"
 #include "core/runtime/object_store.hpp"
@@ -18,7 +18,7 @@ namespace glasslog::replication {
 // failed.
 inline constexpr int store_attempt_count = 3;
 
-// For an index or a snapshot.
+// An index or a snapshot is read with this range.
 inline constexpr runtime::ByteRange whole_object{0, 64 << 20};
 
 class ObjectCache {

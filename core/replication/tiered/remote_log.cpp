@@ -9,6 +9,8 @@ namespace glasslog::replication {
 
 namespace {
 
+// States only advance, so that two leaders agree on who came first. A late `copied` must not revive
+// a segment whose objects are being removed, and a late abort must not delete a finished copy.
 bool is_next_state(RemoteState state, const RemoteSegmentUpdate& update) {
     const bool is_abort =
         update.custom_metadata && as_text(update.custom_metadata->view()) == only_if_copying;
@@ -16,7 +18,8 @@ bool is_next_state(RemoteState state, const RemoteSegmentUpdate& update) {
     return !is_abort && static_cast<int>(update.state) == static_cast<int>(state) + 1;
 }
 
-// matches: by their first offset. At each offset, takes the one that reaches farthest.
+// `matches` are sorted by their first offset. At each offset, this takes the one that reaches
+// farthest.
 std::vector<RemoteSpan> cover(
     const std::multimap<Offset, std::pair<Offset, const RemoteSegment*>>& matches, Offset from) {
     std::vector<RemoteSpan> spans;
@@ -35,7 +38,10 @@ std::vector<RemoteSpan> cover(
 
 }  // namespace
 
-// Two logs that have the same epoch at an offset have the same records up to there.
+// Two logs that have the same epoch at an offset have the same records up to there. Offsets alone
+// prove nothing. Suppose that A copies 0 to 9 in epoch 1, and B is elected uncleanly and writes
+// other records from 5 on. If B took A's segment for its own, it would delete the only copy of its
+// records, and serve A's instead.
 Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
     const Offset end = std::min(segment.end(), lineage.log_end);
     if (lineage.epochs.entries().empty()) return end;

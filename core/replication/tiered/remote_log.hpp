@@ -1,7 +1,7 @@
 #pragma once
 
-// RemoteLog: the segments of one partition in the store, as __remote_log_metadata describes them.
-// Values without I/O. Segments can overlap, because each replica rolls at its own offsets, and
+// RemoteLog holds the segments of one partition in the store, as __remote_log_metadata describes
+// them. It does no I/O. Segments can overlap, because each replica rolls at its own offsets, and
 // after an unclean election some have records that the leader has replaced. A Chain selects the
 // parts that belong to one replica's history:
 //
@@ -26,7 +26,7 @@ struct Lineage {
     Offset log_end;
 };
 
-// The offset at which a segment leaves the lineage; its end if it does not.
+// Returns the offset at which a segment leaves the lineage, or its end if it does not.
 Offset matching_end(const RemoteSegment& segment, const Lineage& lineage);
 
 // The records [from, upto) are read from this segment.
@@ -38,21 +38,23 @@ struct RemoteSpan {
 
 struct Chain {
     std::vector<RemoteSpan> spans;  // by offset, without overlaps; there can be holes
-    Offset whole_end{0};            // of the last segment that wholly matches the lineage
+    Offset whole_end{0};            // where the last segment that wholly matches the lineage ends
 
-    // The first span that ends above `offset`.
+    // Returns the index of the first span that ends above `offset`.
     std::size_t span_from(Offset offset) const;
 
     // The store has all records from `offset` up to the result.
     Offset covered_from(Offset offset) const;
 
-    // What retention judges: the spans below the local segments, then these. Each record counts
-    // once, so a span gets its share of the bytes of its segment.
+    // Returns what retention judges: the spans below the local segments, then these. Each record
+    // counts once, so a span gets its share of the bytes of its segment. If a copied segment
+    // counted on both tiers, retention.bytes would delete too early (KAFKA-20732).
     std::vector<storage::SegmentSummary> with_local(
         std::span<const storage::SegmentSummary> local) const;
 };
 
-// remote.copy.lag.ms and remote.copy.lag.bytes. 0: no lag. -1: as long as local retention allows.
+// Holds remote.copy.lag.ms and remote.copy.lag.bytes. 0 means no lag, and -1 as much as local
+// retention allows.
 struct CopyLag {
     std::int64_t ms = 0;
     std::int64_t bytes = -1;
@@ -65,7 +67,7 @@ bool is_copy_due(const CopyLag& lag,
                  std::span<const storage::SegmentSummary> segments,
                  WallTime now);
 
-// Reads keep it while the metadata changes.
+// A chain is immutable, so a read can keep it while the metadata changes.
 using ChainPtr = std::shared_ptr<const Chain>;
 
 class RemoteLog {
@@ -73,10 +75,11 @@ public:
     // Ignores a repeated record, and an update that does not lead to the segment's next state.
     void replay(RemoteRecord record);
 
-    // Has only segments whose copy has finished. The result is cached.
+    // The chain has only segments whose copy has finished. Otherwise a replica could delete its
+    // local segment during an upload that then fails. The result is cached.
     ChainPtr chain(const Lineage& lineage, TieringRule rule = TieringRule::correct);
 
-    // By segment id; without the deleted ones.
+    // Returns the segments that are not deleted, by their id.
     const std::map<Uuid, RemoteSegment>& segments() const { return segments_; }
 
     RemoteState state_of(const Uuid& segment) const;
@@ -84,7 +87,7 @@ public:
 private:
     std::map<Uuid, RemoteSegment> segments_;
     ChainPtr chain_;
-    Lineage lineage_;  // of chain_
+    Lineage lineage_;  // for which chain_ was computed
     Offset end_{0};    // no segment ends above it
 };
 

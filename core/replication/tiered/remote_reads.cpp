@@ -11,7 +11,7 @@ namespace glasslog::replication {
 
 namespace {
 
-constexpr std::int64_t cache_bytes_max = 128 << 20;  // of a broker
+constexpr std::int64_t cache_bytes_max = 128 << 20;  // for all reactors together
 constexpr Duration warning_interval = Duration::seconds(10);
 
 // Results that came after their deadline wait for the next Fetch, because the cache can be too
@@ -70,7 +70,8 @@ void RemoteReads::read(const Replica& replica,
             gate_.wrap([nothing, done = std::move(done)]() mutable { done(nothing); }));
     RemoteQuery query{request, replica.log().local_start()};
     query.read.upto = std::min(request.upto, query.local_start);
-    // Now, because retention can delete the local segment of a marker during the read.
+    // The local aborts are collected first, because retention can delete the segment of a marker
+    // during the read. Neither tier would then report the abort.
     if (isolation == IsolationLevel::read_committed)
         query.local_aborted = replica.find_aborted({query.local_start, query.local_start}).found;
     auto answer = [this, nothing, name = replica.name(), done = std::move(done)](
@@ -88,7 +89,7 @@ void RemoteReads::read(const Replica& replica,
         }
         done(std::move(result));
     };
-    // Long enough for a read from the cache.
+    // The deadline always leaves time for a read from the cache.
     deadline = std::max(deadline, now + Duration::milliseconds(2));
     const Source source{replica.id(), replica.state()->epochs.latest(), isolation};
     for (auto& [ticket, scan] : scans_) {
@@ -116,7 +117,7 @@ void RemoteReads::set_deadline(std::uint64_t ticket, Instant deadline) {
     }));
 }
 
-// IoCode::full: the deadline has passed, or too many scans are running.
+// Fails with IoCode::full if the deadline has passed, or if too many scans are running.
 void RemoteReads::start(const PartitionId& id,
                         RemoteQuery query,
                         Instant deadline,
@@ -151,7 +152,8 @@ bool RemoteReads::try_scan(std::uint64_t ticket, const PartitionId& id, const Re
     const Replica* const replica = find_(id);
     if (replica == nullptr || replica->state() == nullptr) return false;
     ChainPtr chain = metadata_.log_of(id).chain(replica->lineage(), rule_);
-    // Only a plain read is complete without the later segments.
+    // Only a plain read is complete without the later segments. A missing one could have the marker
+    // that aborts these records, or the first record with the wanted time.
     const bool needs_all = query.timestamp || query.local_aborted;
     const std::size_t first = chain->span_from(query.read.from);
     if (first == chain->spans.size() || chain->spans[first].from > query.read.from) return false;
@@ -333,6 +335,8 @@ void RemoteReads::read_producers(const RemoteSegment& segment,
         if (!bytes) return done(Unexpected{bytes.error()});
         auto producers = log::decode_snapshot(bytes->view());
         if (!producers) return done(store_error(producers.error().text()));
+        // Without the producers, this replica would as leader store a retry twice, and would not
+        // know the transactions that are open at the end of the segment.
         if (rule_ != TieringRule::skips_producers) history.producers = std::move(*producers);
         done(std::move(history));
     };

@@ -1,7 +1,7 @@
 #pragma once
 
-// RemoteReads: what the replicas of one reactor read from the store: records for a Fetch, offsets
-// by time, and the history for a follower. Each `done` is called once, after the call has returned.
+// RemoteReads reads from the store for the replicas of one reactor: records for a Fetch, offsets by
+// time, and the history for a follower. Each `done` is called once, after the call has returned.
 
 #include "core/replication/fetch/throttle.hpp"
 #include "core/replication/replica.hpp"
@@ -13,11 +13,12 @@
 
 namespace glasslog::replication {
 
-// From the ListOffsets of a leader that has returned OFFSET_MOVED_TO_TIERED_STORAGE.
+// A follower learns this by ListOffsets, after its leader has returned
+// OFFSET_MOVED_TO_TIERED_STORAGE.
 struct LeaderTiers {
     Offset local_start;
-    Offset last_copied;      // the last offset of a segment in the store …
-    LeaderEpoch last_epoch;  // … and its epoch
+    Offset last_copied;      // the last offset of a segment in the store
+    LeaderEpoch last_epoch;  // the epoch of that offset
 };
 
 class RemoteReads {
@@ -25,7 +26,7 @@ public:
     using FindReplica = UniqueFunction<Replica*(const PartitionId&)>;
     using ListLocal = UniqueFunction<void(const OffsetRequest&, Answer<ListOffsetReply>)>;
 
-    // Without runtime.store, every call fails. list_local: answers from the local log.
+    // Without runtime.store, every call fails. list_local answers from the local log.
     RemoteReads(const runtime::Runtime& runtime,
                 MetadataTopic& metadata,
                 TieringRule rule,
@@ -34,7 +35,7 @@ public:
 
     void configure(const metadata::ConfigLayers& layers);
 
-    // Until when a Fetch that begins now waits for the store: remote.fetch.max.wait.ms.
+    // Returns until when a Fetch that begins now waits for the store: remote.fetch.max.wait.ms.
     Instant fetch_deadline() const { return runtime_.clock.now() + fetch_wait_max_; }
 
     // request.from is below the local start. The result is empty at the deadline, above the limit
@@ -46,7 +47,7 @@ public:
               Instant deadline,
               runtime::IoDone<RemoteResult> done);
 
-    // For a timestamp >= 0, or for the largest one. Searches the store and the local log.
+    // Searches the store and the local log for a timestamp >= 0, or for the largest one.
     void list_offset(const OffsetRequest& request, Answer<ListOffsetReply> done);
 
     // Chooses the segment after which a follower continues, and reads its epochs and producers.
@@ -56,7 +57,8 @@ public:
                       runtime::IoDone<storage::History> done);
 
 private:
-    // After a truncation, other records come with another latest epoch.
+    // A Fetch takes over a late read only from the same source. If a truncation has replaced the
+    // records meanwhile, the latest epoch differs.
     struct Source {
         PartitionId partition;
         std::optional<LeaderEpoch> latest_epoch;
@@ -66,7 +68,7 @@ private:
     };
 
     struct Scan {
-        std::optional<Source> source;  // of a read; empty for a search
+        std::optional<Source> source;  // set for a read, empty for a search
         storage::ReadRequest read;
         runtime::IoDone<RemoteResult> done;  // empty after the deadline
         runtime::Timer deadline;
@@ -105,7 +107,7 @@ private:
     bool starts_after_last_copy_ = false;  // follower.fetch.last.tiered.offset.enable
     std::uint64_t last_ticket_ = 0;
     std::map<std::uint64_t, Scan> scans_;
-    std::map<std::uint64_t, RemoteResult> late_results_;  // of scans_ that have finished
+    std::map<std::uint64_t, RemoteResult> late_results_;  // for the scans_ that have finished
     Instant quiet_until_;                                 // no further warning before it
     runtime::Gate gate_;
 };

@@ -1,5 +1,6 @@
 #include "core/replication/tiered/remote_scan.hpp"
 
+#include "core/base/check.hpp"
 #include "core/storage/segment/batch_scan.hpp"
 
 #include <algorithm>
@@ -15,7 +16,8 @@ constexpr std::size_t block_bytes = 1 << 20;
 constexpr std::size_t blocks_ahead = 3;
 constexpr std::size_t remote_read_bytes_max = 4 << 20;  // unless one batch is larger
 
-// The last entry of an index whose leading number, a T, is at most `limit`; nullptr without one.
+// Returns the last entry of an index whose leading number, a T, is at most `limit`, or nullptr
+// without one.
 template <typename T>
 const std::uint8_t* last_entry(const Bytes& index, std::size_t entry_bytes, std::int64_t limit) {
     const std::uint8_t* found = nullptr;
@@ -32,7 +34,9 @@ const std::uint8_t* last_entry(const Bytes& index, std::size_t entry_bytes, std:
     return found;
 }
 
-// Checks the fields that the CRC does not cover. previous_end: of the batch before.
+// Checks the fields that the CRC does not cover. previous_end is the end of the batch before. A
+// damaged offset would make a consumer skip records, and a damaged epoch would look like a
+// truncation.
 bool belongs_to(const RemoteSegment& segment,
                 const protocol::BatchView& batch,
                 Offset previous_end) {
@@ -56,6 +60,9 @@ void RemoteScan::start(runtime::IoDone<RemoteResult> done) {
     done_ = std::move(done);
     storage::ReadRequest& read = query_.read;
     span_ = aborted_span_ = chain_->span_from(read.from);
+    CHECK(span_ < chain_->spans.size() && span().from <= read.from,
+          "the read would skip a hole at {}",
+          read.from);
     result_.read.next = read.from;
     if (query_.timestamp) {
         while (span().segment.max_timestamp < query_.timestamp->milliseconds() &&
@@ -73,6 +80,9 @@ void RemoteScan::get(const RemoteSpan& span,
                      SegmentFile file,
                      runtime::ByteRange range,
                      Step then) {
+    CHECK(span.segment.state == RemoteState::copied || rule_ == TieringRule::counts_started,
+          "the segment at {} is incomplete",
+          span.segment.base);
     object_ = object_key(span.segment.id, span.segment.base, storage::suffix(file));
     cache_.get({object_, range}, gate_.wrap([this, then](const Expected<Bytes, IoError>& bytes) {
         if (bytes) return (this->*then)(*bytes);
@@ -82,7 +92,9 @@ void RemoteScan::get(const RemoteSpan& span,
 
 // ---------------------------------------------------------------------------- aborted transactions
 
-// A transaction is listed in the segment of its marker, which can be any later one.
+// A transaction is listed in the segment of its marker, which can be any later one. If only the
+// index of the segment that is read counted, a transaction that is aborted after a roll would pass
+// for committed.
 void RemoteScan::find_aborted() {
     const std::vector<RemoteSpan>& spans = chain_->spans;
     for (; aborted_span_ < spans.size(); ++aborted_span_) {
@@ -100,6 +112,7 @@ void RemoteScan::add_aborted(const Bytes& index) {
     const RemoteSpan& later = chain_->spans[aborted_span_++];
     auto entries = log::decode_transaction_index(index.view(), later.segment.base);
     if (!entries) return fail(entries.error().text());
+    // A marker outside the span is reported by another segment, or belongs to another history.
     const Offset upto = std::min(later.upto, query_.local_start);
     std::erase_if(*entries, [&](const log::AbortedTransaction& one) {
         return one.last_offset < later.from || one.last_offset >= upto;
@@ -163,6 +176,7 @@ void RemoteScan::parse(const Bytes& block) {
         if (!belongs_to(span().segment, *batch, scanned_end_))
             return fail("a batch has a wrong offset or epoch");
         scanned_end_ = batch->next_offset();
+        // An index has no checksum. If it pointed too far, the records in between would be skipped.
         if (std::exchange(is_at_index_entry_, false) && batch->base_offset() > sought_)
             return fail("its index is wrong");
         if (batch->base_offset() >= std::min(query_.read.upto, span().upto)) return end_span();

@@ -1,7 +1,7 @@
 #pragma once
 
-// RemoteScan: one read or one search by time in the segments of a Chain. It checks the CRC of every
-// batch, and treats the indexes as untrusted. Destruction cancels it.
+// RemoteScan is one read or one search by time in the segments of a Chain. It checks the CRC of
+// every batch, and treats the indexes as untrusted. Destruction cancels it.
 
 #include "core/log/aborted_transactions.hpp"
 #include "core/protocol/batch/record_batch.hpp"
@@ -18,14 +18,15 @@ struct RemoteQuery {
     storage::ReadRequest read;  // `upto` is at most local_start
     Offset local_start;
     std::optional<WallTime> timestamp = {};  // searches by time instead of reading
-    // Set for read_committed: those transactions that the local log has the markers of.
+    // This is set for read_committed, to the aborted transactions whose markers are in the local
+    // log.
     std::optional<log::AbortedTransactions> local_aborted = {};
 };
 
 struct RemoteResult {
     storage::ReadResult read;  // without batches, `next` can be above a gap in the offsets
     log::AbortedTransactions aborted;
-    std::optional<storage::RecordPosition> found;  // of a search by time
+    std::optional<storage::RecordPosition> found;  // the result of a search by time
 };
 
 class RemoteScan {
@@ -65,9 +66,9 @@ private:
     std::size_t span_ = 0;
     std::size_t aborted_span_ = 0;
     log::AbortedSearch aborted_;
-    std::string object_;          // that was requested last
+    std::string object_;          // the key that was requested last
     Offset sought_;               // the scan of the segment begins at or before it
-    Offset scanned_end_;          // of the previous batch
+    Offset scanned_end_;          // where the previous batch ends
     std::uint64_t position_ = 0;  // in the segment, after `partial_`
     bool is_at_index_entry_ = false;
     Payload partial_;  // the start of a batch that continues in the next block

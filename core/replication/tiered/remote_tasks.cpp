@@ -1,7 +1,9 @@
-// RemoteTasks: which step a partition takes next. segment_changes.cpp has the steps.
+// This part of RemoteTasks decides which step a partition takes next. segment_changes.cpp has the
+// steps.
 
 #include "core/replication/tiered/remote_tasks.hpp"
 
+#include "core/base/check.hpp"
 #include "core/replication/log_settings.hpp"
 #include "core/trace/log.hpp"
 
@@ -112,7 +114,8 @@ void RemoteTasks::run_queued() {
     }
 }
 
-// Returns the replica; nullptr if it has no log, or is truncating it.
+// Lets the replica know what the store has, and returns it. Returns nullptr if it has no log or is
+// truncating it: its epochs then still describe records that are about to be replaced.
 Replica* RemoteTasks::report_copies(const PartitionId& id) {
     Replica* const replica = replicas_.find(id);
     if (replica == nullptr || replica->state() == nullptr || replica->has_failed() ||
@@ -136,6 +139,10 @@ void RemoteTasks::step(const PartitionId& id) {
     }
     const bool may_delete = (leads || task.is_topic_deleted) && !task.has_failed_deleting;
     if (const RemoteSegment* const segment = may_delete ? next_to_delete(id, task) : nullptr) {
+        CHECK(segment->state != RemoteState::copied || task.is_topic_deleted || task.disabled_at ||
+                  segment->end() <= replica->state()->log_start,
+              "the segment at {} is still needed",
+              segment->base);
         return delete_segment(*segment, [this, id](const Expected<void, IoError>& deleted) {
             tasks_.at(id).has_failed_deleting = !deleted;
             if (!deleted) warn(id, "delete a remote segment", deleted.error());
@@ -153,9 +160,12 @@ void RemoteTasks::step(const PartitionId& id) {
 // Moves the log start. Returns true if it has begun a step that must come first.
 //
 // The log start of a replica can be too low: it was saved before a crash, or the former leader has
-// deleted segments. A segment that is missing in the metadata may also not have been read yet.
+// deleted segments. It then moves to the first segment that exists. But a segment may also be
+// missing because its metadata has not been read yet. If a new leader moved the log start past it,
+// the next step would delete it. So the leader first proves that it has read everything.
 bool RemoteTasks::lead(Replica& replica, Task& task) {
     const storage::PartitionLog& log = replica.log();
+    // This planted mistake gives up all records that are only in the store (KAFKA-15351).
     if (rule_ == TieringRule::forgets_start && replica.state()->epoch_start >= log.local_start())
         replica.advance_log_start(log.local_start());
     const ChainPtr chain = metadata_.log_of(replica.id()).chain(replica.lineage(), rule_);
@@ -213,12 +223,15 @@ void RemoteTasks::apply_retention(Replica& replica, const Chain& chain) {
     if (count > 0) replica.advance_log_start(all[count - 1].end);
 }
 
-// The oldest first, so that no hole arises.
+// Selects the oldest segment first. If a crash left a hole instead, a leader with an older log
+// start would offer the records before it, and consumers would get stuck at the hole.
 const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Task& task) {
     const auto is_due = [&](const RemoteSegment& segment) {
         if (task.is_topic_deleted) return true;
         const State& state = *replicas_.find(id)->state();
-        // Then this broker is a former leader, and its log start may be of another history.
+        // A later epoch shows that this broker is deposed. Its log start may belong to a history
+        // that an unclean election has replaced, and says nothing about the segments of its
+        // successor.
         if (!segment.epochs.empty() && segment.epochs.back().epoch > state.leader_epoch)
             return false;
         return segment.state != RemoteState::copied || segment.end() <= state.log_start ||

@@ -1,13 +1,35 @@
 #pragma once
 
-// RemoteTasks: the periodic work for the tiered partitions of one reactor. Every
-// remote.log.manager.task.interval.ms, each replica learns which of its records are in the store. A
-// leader then applies retention, deletes remote segments and copies sealed ones, one segment at a
-// time and taking turns with other partitions, until nothing is left or a step fails.
+// RemoteTasks moves the old segments of tiered partitions to the store, and deletes them there.
+// Every remote.log.manager.task.interval.ms, each replica of this reactor learns which of its
+// records are in the store. A leader then applies retention, deletes remote segments and copies
+// sealed ones, one segment at a time and taking turns with other partitions, until nothing is left
+// or a step fails.
 //
-// Every step is derived from the log and the metadata, so any leader continues the work of another,
-// and a former leader that still works does no harm (docs/explanation/tiered-storage.md, "Two
-// leaders").
+// Each attempt to copy a segment has its own id and objects. Its states are records in
+// __remote_log_metadata, so all brokers see the same transitions in the same order:
+//
+//              objects are put          below the log start            objects are removed
+//   copying ------------------> copied ---------------------> deleting ------------------> deleted
+//      |                                                         ^
+//      +----------- abandoned, unless `copied` came first -------+
+//
+// Safety: every committed record from the log start on is on the replicas' disks or in the store,
+// and a read from the store returns what the leader's log had. Any leader must be able to continue
+// the work of another, and a deposed one that works on must do no harm. These rules ensure it:
+//
+// 1. Only stable, flushed segments are copied (copy_next). A copy counts when all of its objects
+//    exist, and its broker has led throughout (upload, RemoteLog::chain).
+// 2. A remote segment is used only as far as its epochs match the replica's (matching_end).
+// 3. A local segment is deleted only if such segments cover it (Replica::set_copies,
+//    PartitionLog::apply_retention).
+// 4. A finished copy is deleted only below the log start, or if the topic or its tiering has ended
+//    (next_to_delete). A broker reads its own record back before it acts (delete_segment).
+// 5. The log start skips a missing segment only when all metadata is known to be read (lead).
+// 6. A follower that skips to the store takes over its epochs and producers
+//    (RemoteReads::read_history), and a read finds every abort (RemoteScan::find_aborted).
+//
+// Sources: KIP-405; docs/explanation/tiered-storage.md.
 
 #include "core/replication/fetch/throttle.hpp"
 #include "core/replication/maintenance/retention_clock.hpp"
@@ -93,7 +115,7 @@ private:
     std::int64_t running_count_ = 0;
     Throttle throttle_;
     RetentionClock clock_;
-    WallTime retention_time_;  // of this round
+    WallTime retention_time_;  // the time by which this round judges ages
     std::map<PartitionId, Task> tasks_;
     std::deque<PartitionId> queue_;
     std::vector<PartitionId> throttled_;

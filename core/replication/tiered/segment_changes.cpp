@@ -1,6 +1,8 @@
-// RemoteTasks, continued: copying and deleting one segment. The metadata is written before and
-// after the objects, so work that stops in the middle leaves nothing that counts.
+// This part of RemoteTasks copies or deletes one segment. The metadata is written before and after
+// the objects. Without the first record, a crash would leave objects that nobody knows of; without
+// the second, readers would use a segment whose objects are incomplete.
 
+#include "core/base/check.hpp"
 #include "core/replication/tiered/object_cache.hpp"
 #include "core/replication/tiered/remote_tasks.hpp"
 #include "core/trace/event.hpp"
@@ -42,8 +44,9 @@ void trace_segment(runtime::Trace& sink, const RemoteSegment& segment) {
 
 }  // namespace
 
-// Returns false if no segment can be copied. A segment must be below the last stable offset, and
-// flushed: only then its index files and the snapshot at its end are complete.
+// Returns false if no segment can be copied. A segment must be below the last stable offset: above
+// it, records can still be truncated, and transactions are undecided. It must also be flushed,
+// because only then are its index files and the snapshot at its end complete.
 bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
     const storage::PartitionLog& log = replica.log();
     const std::vector<storage::SegmentSummary> local = log.segments();
@@ -77,6 +80,7 @@ bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
         .epochs = epochs_within(log.epochs(), *next),
         .size_bytes = static_cast<std::int32_t>(next->size_bytes),
         .has_no_txn_index = !log.has_aborted(next->base)};
+    CHECK(segment.end() <= replica.state()->high_watermark, "it would copy uncommitted records");
     auto started = [this,
                     segment,
                     objects = objects_of(segment, log),
@@ -126,12 +130,15 @@ std::vector<RemoteTasks::ObjectChange> RemoteTasks::objects_of(const RemoteSegme
     return objects;
 }
 
-// epoch: in which this broker leads. In a later one, a truncation may have replaced the files.
+// `epoch` is the one in which this broker led when it described the segment. If it has followed
+// another leader since, a truncation may have replaced the files during the upload. The objects
+// would then have other records than their metadata says, so the copy is given up.
 void RemoteTasks::upload(const RemoteSegment& segment,
                          std::vector<ObjectChange> objects,
                          LeaderEpoch epoch,
                          Done done) {
-    // Another leader may have removed the objects before they were all uploaded.
+    // Another leader may have abandoned this copy and removed its objects before they were all
+    // uploaded. Nobody else would remove the later ones.
     const auto give_up = [this, segment](const IoError& error, Done failed) {
         remove_objects(segment, [error, failed = std::move(failed)](const auto&) mutable {
             failed(Unexpected{error});
@@ -143,13 +150,14 @@ void RemoteTasks::upload(const RemoteSegment& segment,
                         const Expected<void, IoError>& outcome) mutable {
         const Replica* const replica = replicas_.find(segment.id.partition_id());
         if (!outcome) {
-            // Now, because the removal takes minutes if the store hangs.
+            // The warning comes first, because the removal takes minutes if the store hangs.
             warn(segment.id.partition_id(), "copy a segment to the store", outcome.error());
             return give_up(outcome.error(), std::move(done));
         }
         if (replica == nullptr || !replica->is_leader() || replica->leader_epoch() != epoch)
             return give_up(replaced, std::move(done));
         auto finished = [=, this, done = std::move(done)](Expected<void, IoError> written) mutable {
+            // After an error, `copied` may be committed all the same, so the objects must stay.
             if (!written) return done(std::move(written));
             if (state_of(segment.id) != RemoteState::copied)
                 return give_up(replaced, std::move(done));
@@ -163,6 +171,10 @@ void RemoteTasks::upload(const RemoteSegment& segment,
     change_objects(std::move(objects), 1, std::move(uploaded));
 }
 
+// The objects are removed only when `deleting` has been read back and has taken effect. Suppose
+// that B abandons an unfinished copy of A, but A's `copied` is committed first. Replicas may
+// already have deleted their local segments, so B's record has no effect (only_if_copying), and B
+// must leave the objects alone.
 void RemoteTasks::delete_segment(const RemoteSegment& segment, Done done) {
     auto marked = [this, segment, done = std::move(done)](Expected<void, IoError> written) mutable {
         if (!written || state_of(segment.id) != RemoteState::deleting)
@@ -195,7 +207,7 @@ void RemoteTasks::remove_objects(const RemoteSegment& segment, Done done) {
     change_objects(std::move(objects), 1, std::move(done));
 }
 
-// One after the other, from the last to the first.
+// Makes the changes one after the other, from the last to the first.
 void RemoteTasks::change_objects(std::vector<ObjectChange> changes, int attempt, Done done) {
     if (changes.empty()) return done({});
     const ObjectChange change = changes.back();

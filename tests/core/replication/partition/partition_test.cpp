@@ -76,5 +76,35 @@ TEST(PartitionTest, RejectsProducesAboveUnwrittenBytesMax) {
     EXPECT_EQ(partition.state().log_end, Offset(3));
 }
 
+// Broker 1 leads with ten records, of which seven are committed. Broker 2 has five.
+State leader_with_lagging_follower() {
+    State state;
+    state.role = Role::leader;
+    state.isr = {NodeId(1)};
+    state.followers = {{.node = NodeId(2), .log_end = Offset(5)}};
+    state.high_watermark = Offset(7);
+    state.log_end = Offset(10);
+    return state;
+}
+
+TEST(PartitionTest, NoticesACommitWithoutAMemberOfTheIsr) {
+    State state = leader_with_lagging_follower();
+    state.isr.push_back(NodeId(2));
+    const Mark before = mark(state);
+
+    state.high_watermark = Offset(8);
+
+    EXPECT_EQ(check_step(before, state), "the high watermark has passed a member of the ISR");
+}
+
+TEST(PartitionTest, NoticesAJoinWithoutTheCommittedRecords) {
+    State state = leader_with_lagging_follower();
+    const Mark before = mark(state);
+
+    state.proposed = ProposedIsr{{NodeId(1), NodeId(2)}};
+
+    EXPECT_EQ(check_step(before, state), "a follower joins the ISR without the committed records");
+}
+
 }  // namespace
 }  // namespace glasslog::replication::test
