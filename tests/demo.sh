@@ -41,14 +41,14 @@ wait_for() {
 
 search() {
     say "1/4 the simulator tests the broker's replication, and finds a mistake that we plant in it: 5 s"
-    local report rule=truncation=own_high_watermark
+    local report mistake=hw-truncation-loss
     note "Brokers crash, lose power and miss messages at random, while clients write."
-    report=$("$ours" sim partitions --seeds 1..100) || die "a property is violated: $report"
+    report=$("$ours" sim direct partitions --seeds 1..100) || die "a property is violated: $report"
     good "${report%%$'\n'*}"
     note "Now a restarted replica cuts its log at its high watermark, as in Kafka 0.10."
-    report=$("$ours" sim partitions --seeds 1..100 --rule $rule) && die "the mistake was not found"
+    report=$("$ours" sim direct partitions --seeds 1..100 --mistake $mistake) && die "the mistake was not found"
     grep -m 1 '^  seed [0-9]*: ' <<<"$report" | sed 's/^/ /' || die "the search failed: $report"
-    note "glasslog sim partitions --seed N --rule $rule --shrink prints the few steps that it needs."
+    note "glasslog sim direct partitions --seed N --mistake $mistake --shrink prints the few steps that it needs."
 }
 
 simulate() {

@@ -52,8 +52,6 @@ void add_exhibits_command(CLI::App& sim, Action& action);
 void add_play_command(CLI::App& sim, Action& action);
 void add_print_command(CLI::App& sim, Action& action);
 void add_direct_command(CLI::App& sim, Action& action);
-void add_partitions_command(CLI::App& sim, Action& action);
-void add_sim_zookeeper_command(CLI::App& sim, Action& action);
 void add_bench_command(CLI::App& sim, Action& action);
 void add_elections_command(CLI::App& sim, Action& action);
 void add_history_command(CLI::App& sim, Action& action);

@@ -1,83 +1,72 @@
-// glasslog sim direct: runs only the Raft state machines, and checks Raft's safety properties after
-// every event. Random runs, replays, shrinking, and exhaustive search of a small cluster.
+// glasslog sim direct MODEL: runs state machines alone, and checks their properties after every
+// step. Every model has random runs, replays and shrinking. Raft also has an exhaustive search.
 
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/messages.hpp"
-#include "cli/sim/machine_flags.hpp"
+#include "cli/sim/campaign.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/process.hpp"
+#include "sim/direct/partitions/model.hpp"
 #include "sim/direct/raft/exhaustive.hpp"
-#include "sim/direct/raft/shrink.hpp"
+#include "sim/direct/raft/model.hpp"
+#include "sim/direct/shrink.hpp"
+#include "sim/direct/zookeeper/model.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <memory>
-#include <optional>
-#include <string>
-#include <vector>
 
 namespace glasslog::cli {
 namespace {
 
 namespace direct = sim::direct;
 
-struct DirectFlags : MachineFlags {
+constexpr std::size_t script_bytes_max = 16 << 20;
+
+struct DirectFlags {
+    std::optional<std::uint64_t> seed;
+    std::string seeds = "1..1000";
+    int jobs = 2;
+    std::vector<std::string> mistakes;
+    std::vector<std::string> watched;
+    std::string strategy;
+    std::string file;
+    bool is_listed = false;
+    bool is_json = false;
+    bool is_traced = false;
+    bool is_shrunk = false;
+
+    // Only Raft has these.
     std::optional<int> voters;
     bool is_exhaustive = false;
-    bool begins_led = false;
-    int depth = 12;
-    std::uint64_t states_max = 2'000'000;
+    sim::kraft::ExhaustiveOptions exhaustive;
 };
 
-constexpr const char* direct_examples =
-    "Examples:\n"
-    "  glasslog sim direct --seeds 1..100000 --jobs 2\n"
-    "  glasslog sim direct --seed 7 --trace\n"
-    "  glasslog sim direct --seeds 1..1000 --rule commit=any_epoch\n"
-    "  glasslog sim direct --seed 1 --rule read=from_memory --shrink > stale-read.direct\n"
-    "  glasslog sim direct --replay stale-read.direct\n"
-    "  glasslog sim direct --exhaustive --depth 12\n"
-    "Exit codes: 0 all properties hold, 1 one is violated, 2 invalid input, 4 a fault had no "
-    "effect.";
-
-struct Request {
-    direct::ExploreOptions options;
-    std::vector<const sim::Mistake*> planted;
-};
-
-Expected<Request, InputError> request_of(const DirectFlags& flags) {
-    Request request;
-    request.options.voters = flags.voters;
-    for (const std::string& rule : flags.rules) {
-        const sim::Mistake* const mistake =
-            TRY(sim::find_mistake(rule, sim::Simulation::raft, "--rule"));
-        mistake->plant(request.options.rules);
-        request.planted.push_back(mistake);
-    }
-
-    for (const std::string& name : flags.watched) {
-        const auto property = sim::find_property(name, sim::Simulation::raft);
-        if (!property)
-            return Unexpected{InputError{"--watch",
-                                         "unknown property '" + name + "'",
-                                         "a name from docs/reference/properties.md",
-                                         {}}};
-        request.options.watched.watch(*property);
-    }
-    if (flags.strategy.empty()) return request;
-    request.options.strategy = direct::find_strategy(flags.strategy);
-    if (!request.options.strategy)
-        return Unexpected{InputError{"--strategy",
-                                     "unknown strategy '" + flags.strategy + "'",
-                                     "uniform, swarm, paired-crashes, state-triggered, wild, "
-                                     "reconfigure",
-                                     {}}};
-    return request;
+template <direct::Model M>
+std::string direct_path() {
+    return fmt::format("sim direct {}", M::name);
 }
 
-std::string verdict(const std::optional<sim::Finding>& finding) {
+template <direct::Model M>
+Expected<direct::ExploreOptions, InputError> explore_options(const DirectFlags& flags) {
+    direct::ExploreOptions options{.voters = flags.voters};
+    for (const std::string& name : flags.mistakes)
+        options.planted.push_back(TRY(sim::find_mistake(name, M::simulation, "--mistake")));
+    for (const std::string& name : flags.watched) {
+        const auto* const one = TRY(direct::find_checked_property(name, M::simulation, "--watch"));
+        options.watched.watch(*one);
+    }
+    if (flags.strategy.empty()) return options;
+    options.strategy =
+        TRY(direct::find_row(M::strategies, "strategy", flags.strategy, "--strategy"));
+    return options;
+}
+
+// --- output
+
+std::string direct_verdict(const std::optional<sim::Finding>& finding) {
     if (!finding) return "holds";
     return fmt::format("{} at event {}: {}",
                        finding->property->name,
@@ -85,153 +74,137 @@ std::string verdict(const std::optional<sim::Finding>& finding) {
                        finding->text);
 }
 
-Json json_of(const direct::RunReport& report) {
+// Returns the report in the form that run_campaign() reads.
+template <direct::Model M>
+std::string json_line_of(const direct::RandomRun<M>& run) {
     Json faults = Json::array();
-    bool is_bitten = true;
-    for (std::size_t i = 0; i < direct::bite_count; ++i) {
-        if ((report.requested & 1U << i) == 0) continue;
-        is_bitten &= report.bites[i] > 0;
-        faults.push_back(
-            {{"fault", direct::name_of(static_cast<direct::Bite>(i))}, {"bites", report.bites[i]}});
+    ExitCode code = ExitCode::done;
+    for (const direct::EffectCount& effect : run.effects) {
+        if (!effect.is_planned) continue;
+        if (effect.count == 0) code = ExitCode::false_green;
+        faults.push_back({{"fault", effect.name}, {"bites", effect.count}});
     }
-    const int code = report.finding ? 1 : is_bitten ? 0 : 4;
-    return {{"seed", report.seed},
-            {"strategy", direct::name_of(report.strategy)},
-            {"code", code},
-            {"verdict", verdict(report.finding)},
-            {"events", report.steps},
-            {"hash", fmt::format("{:016x}", report.digest)},
-            {"faults", faults}};
+    return to_line({{"seed", run.seed},
+                    {"strategy", run.strategy},
+                    {"code", static_cast<int>(run.finding ? ExitCode::failed : code)},
+                    {"verdict", direct_verdict(run.finding)},
+                    {"events", run.steps},
+                    {"hash", fmt::format("{:016x}", run.digest)},
+                    {"faults", faults}});
 }
 
-// Prints the state of each node.
-void print_nodes(const direct::World& world) {
-    for (const direct::Node& node : world.nodes()) {
-        if (!node.is_up()) {
-            fmt::print("    {}: down, log end {}\n", node.id, node.disk.log_end());
-            continue;
-        }
-        const raft::State& state = node.state();
-        fmt::print("    {}: {} of epoch {}, leader {}, log {}..{}, synced {}, committed {}\n",
-                   node.id,
-                   raft::role_name(state),
-                   state.epoch,
-                   state.leader,
-                   state.log_start,
-                   state.log_end,
-                   state.synced_end,
-                   state.high_watermark);
-    }
-}
-
-void print_trace(const direct::Script& script) {
-    direct::World world(script.world);
-    direct::Pacer pacer(world, script.pace);
-    for (const direct::Command& command : script.commands) {
+template <direct::Model M>
+void print_states(const direct::Script<M>& script) {
+    typename M::World world(script.world);
+    for (const auto& command : script.commands) {
         if (world.finding()) break;
-        const bool has_applied = pacer.apply(command);
-        fmt::print("{}{}\n", direct::text(command), has_applied ? "" : "  (not applicable)");
-        if (has_applied) print_nodes(world);
+        if (world.apply(command)) {
+            fmt::print("{}\n{}", text(command), M::describe(world));
+        } else {
+            fmt::print("{}  (not applicable)\n", text(command));
+        }
     }
 }
 
-// done: the run violates the expected property, or holds if none is expected.
-ExitCode judge(const direct::Script& script, const std::optional<sim::Finding>& finding) {
-    if (!script.is_expected || !script.expected) return finding ? ExitCode::failed : ExitCode::done;
-    const bool is_it = finding && finding->property == *script.expected;
-    return is_it ? ExitCode::done : ExitCode::failed;
-}
-
-void print_shrunk(const direct::Script& script) {
-    const direct::Shrunk shrunk = direct::shrink(script, replays_max);
-    fmt::print("{}", direct::text(shrunk.script));
+// Standard output gets only the script, so that it can be redirected to a file.
+template <direct::Model M>
+ExitCode print_shrunk(const direct::Outcome<M>& outcome) {
+    if (!outcome.finding) {
+        fmt::print(stderr,
+                   "glasslog {}: the run violates no property, so there is nothing to shrink\n",
+                   direct_path<M>());
+        return ExitCode::failed;
+    }
+    const direct::Shrunk<M> shrunk = direct::shrink(outcome.script);
+    fmt::print("{}", text(shrunk.script));
     fmt::print(stderr,
-               "reduced {1} commands to {0} in {2} replays; {3}\n",
+               "reduced {} commands to {} in {} replays; {}\n",
+               outcome.script.commands.size(),
                shrunk.script.commands.size(),
-               script.commands.size(),
                shrunk.replays,
                shrunk.is_minimal ? "removing any other command loses the violation"
                                  : "stopped at the limit of replays");
-}
-
-// Prints to standard error, because standard output is for the script.
-ExitCode nothing_to_shrink(const std::string& run) {
-    fmt::print(stderr,
-               "glasslog sim direct: {} violates no property, so there is nothing to shrink\n",
-               run);
     return ExitCode::failed;
 }
 
-ExitCode run_replay(const DirectFlags& flags) {
-    auto bytes = os::read_file(flags.file, script_bytes_max);
-    if (!bytes) return complain("sim direct", fmt::format("--replay: {}", bytes.error().text()));
-    auto script = direct::parse_script(as_text(bytes->view()), flags.file);
-    if (!script) return complain("sim direct", script.error());
-    if (flags.is_traced) print_trace(*script);
-    const direct::Replay result = direct::replay(script->world, script->pace, script->commands);
-    if (flags.is_shrunk && result.finding) {
-        script->is_expected = true;
-        script->expected = result.finding->property;
-        print_shrunk(*script);
-        return ExitCode::failed;
-    }
-    if (flags.is_shrunk) return nothing_to_shrink("this run");
-    const ExitCode code = judge(*script, result.finding);
-    const bool is_expected = result.finding && code == ExitCode::done;
-    fmt::print("{}{}\n", is_expected ? "as expected: " : "", verdict(result.finding));
-    return code;
+// --- what the flags ask for
+
+ExitCode list_mistakes(sim::Simulation simulation) {
+    for (const sim::Mistake* const mistake : sim::mistakes_of(simulation))
+        fmt::print("{:<31}{}\n", mistake->name, mistake->about);
+    return ExitCode::done;
 }
 
-ExitCode run_seed(const Request& request, const DirectFlags& flags) {
-    const direct::RunReport report = direct::explore(request.options, *flags.seed);
-    const direct::Script script = direct::script_of(report, request.planted);
-    if (flags.is_traced) print_trace(script);
-    if (flags.is_shrunk && !report.finding)
-        return nothing_to_shrink(fmt::format("seed {}", *flags.seed));
+// Succeeds if the run ends as its script expects.
+template <direct::Model M>
+ExitCode replay_script(const DirectFlags& flags) {
+    const auto bytes = os::read_file(flags.file, script_bytes_max);
+    if (!bytes) return complain(direct_path<M>(), "--replay: " + bytes.error().text());
+    const auto script = direct::parse_script<M>(as_text(bytes->view()), flags.file);
+    if (!script) return complain(direct_path<M>(), script.error());
+    if (flags.is_traced) print_states(*script);
+    const direct::Outcome<M> outcome = direct::replay(*script);
+    if (flags.is_shrunk) return print_shrunk(outcome);
+    const bool is_expected = outcome.script.expected == script->expected;
+    fmt::print("{}{}\n",
+               is_expected && outcome.finding ? "as expected: " : "",
+               direct_verdict(outcome.finding));
+    return is_expected ? ExitCode::done : ExitCode::failed;
+}
+
+template <direct::Model M>
+ExitCode explore_seed(const direct::ExploreOptions& options, const DirectFlags& flags) {
+    const direct::RandomRun<M> run = direct::explore<M>(options, *flags.seed);
+    if (flags.is_traced) print_states(run.script);
+    if (run.finding) fmt::print(stderr, "seed {}: {}\n", run.seed, direct_verdict(run.finding));
+    if (flags.is_shrunk) return print_shrunk<M>(run);
     if (flags.is_json) {
-        fmt::print("{}\n", json_of(report).dump());
-    } else if (!report.finding) {
-        fmt::print("seed {}: holds, {} events, hash {:016x}\n",
-                   report.seed,
-                   report.steps,
-                   report.digest);
+        fmt::print("{}\n", json_line_of(run));
+    } else if (run.finding) {
+        fmt::print("{}", text(run.script));
     } else {
-        fmt::print(stderr, "seed {}: {}\n", report.seed, verdict(report.finding));
-        if (flags.is_shrunk) {
-            print_shrunk(script);
-        } else {
-            fmt::print("{}", direct::text(script));
-        }
+        fmt::print("seed {}: holds, {} events, hash {:016x}\n", run.seed, run.steps, run.digest);
     }
-    return report.finding ? ExitCode::failed : ExitCode::done;
+    return run.finding ? ExitCode::failed : ExitCode::done;
 }
 
-// Why the search is incomplete.
-const char* limit_of(const direct::ExhaustiveReport& report) {
+template <direct::Model M>
+ExitCode explore_seeds(const direct::ExploreOptions& options, const DirectFlags& flags) {
+    const auto seeds = parse_seeds(flags.seeds);
+    if (!seeds) {
+        return complain(direct_path<M>(),
+                        fmt::format("--seeds: '{}' is not a range; expected A..B", flags.seeds));
+    }
+    const RunSeed run = [&](std::uint64_t seed) {
+        return json_line_of(direct::explore<M>(options, seed));
+    };
+    return run_campaign(run, *seeds, flags.jobs, flags.is_json ? Output::json : Output::text);
+}
+
+// Says why an exhaustive search is incomplete.
+const char* limit_of(const sim::kraft::ExhaustiveReport& report) {
     if (report.finding) return " (stopped at a violation)";
     return report.is_complete ? "" : " (stopped at the limit of states)";
 }
 
-ExitCode run_exhaustive(const Request& request, const DirectFlags& flags) {
-    direct::ExhaustiveOptions options;
-    options.rules = request.options.rules;
-    options.watched = request.options.watched;
-    options.voters = flags.voters.value_or(3);
-    options.depth = flags.depth;
-    options.begins_led = flags.begins_led;
-    options.states_max = flags.states_max;
+ExitCode explore_all_runs(const direct::ExploreOptions& options, const DirectFlags& flags) {
+    sim::kraft::ExhaustiveOptions search = flags.exhaustive;
+    for (const sim::Mistake* const mistake : options.planted)
+        mistake->plant(search.rules);
+    search.watched = options.watched;
+    search.voters = options.voters.value_or(search.voters);
     const os::OsClock clock;
     const Instant begin = clock.now();
-    const direct::ExhaustiveReport report = direct::explore_all(options);
+    const sim::kraft::ExhaustiveReport report = sim::kraft::explore_all(search);
     const Duration spent = clock.now() - begin;
-    Json row{{"depth", report.depth},
-             {"states", report.states},
-             {"steps", report.steps},
-             {"complete", report.is_complete},
-             {"milliseconds", spent.milliseconds()},
-             {"verdict", verdict(report.finding)}};
     if (flags.is_json) {
-        fmt::print("{}\n", row.dump());
+        fmt::print("{}\n",
+                   to_line({{"depth", report.depth},
+                            {"states", report.states},
+                            {"steps", report.steps},
+                            {"complete", report.is_complete},
+                            {"milliseconds", spent.milliseconds()},
+                            {"verdict", direct_verdict(report.finding)}}));
     } else {
         fmt::print("depth {}{}, {} states, {} steps, {}: {}\n",
                    report.depth,
@@ -239,48 +212,128 @@ ExitCode run_exhaustive(const Request& request, const DirectFlags& flags) {
                    report.states,
                    report.steps,
                    spent,
-                   verdict(report.finding));
-        for (const direct::Command& command : report.path)
-            fmt::print("{}\n", direct::text(command));
+                   direct_verdict(report.finding));
+        for (const sim::kraft::Command& command : report.path)
+            fmt::print("{}\n", text(command));
     }
     return report.finding ? ExitCode::failed : ExitCode::done;
 }
 
-ExitCode run_direct(const DirectFlags& flags) {
-    if (!flags.file.empty()) return run_replay(flags);
-    const auto request = request_of(flags);
-    if (!request) return complain("sim direct", request.error());
-    if (flags.is_exhaustive) return run_exhaustive(*request, flags);
-    if (flags.seed) return run_seed(*request, flags);
-    const RunSeed run = [&](std::uint64_t seed) {
-        return json_of(direct::explore(request->options, seed)).dump();
-    };
-    return run_seeds("sim direct", flags, run);
+template <direct::Model M>
+ExitCode run_model(const DirectFlags& flags) {
+    if (flags.is_listed) return list_mistakes(M::simulation);
+    if (!flags.file.empty()) return replay_script<M>(flags);
+    const auto options = explore_options<M>(flags);
+    if (!options) return complain(direct_path<M>(), options.error());
+    if (flags.is_exhaustive) return explore_all_runs(*options, flags);
+    return flags.seed ? explore_seed<M>(*options, flags) : explore_seeds<M>(*options, flags);
+}
+
+// --- the flags
+
+void add_model_flags(CLI::App& command, DirectFlags& flags) {
+    auto* const seed = command.add_option("--seed N",
+                                          flags.seed,
+                                          "Run one seed, and print its commands if it fails");
+    command.add_option("--seeds A..B", flags.seeds, "Run all seeds from A to B")
+        ->capture_default_str()
+        ->excludes(seed);
+    command.add_option("--jobs N", flags.jobs, "Parallel processes for --seeds")
+        ->capture_default_str()
+        ->check(CLI::Range(1, 256));
+    command.add_option("--mistake,--rule NAME",
+                       flags.mistakes,
+                       "Plant a known mistake, to see which property fails");
+    command.add_flag("--list", flags.is_listed, "List the mistakes that --mistake accepts");
+    command.add_option("--watch PROPERTY", flags.watched, "Check only this property");
+    command.add_option("--strategy NAME",
+                       flags.strategy,
+                       "Choose faults only by this strategy (default: all in turn)");
+    command.add_option("--replay FILE", flags.file, "Run the commands in FILE")->excludes(seed);
+    command.add_flag("--shrink",
+                     flags.is_shrunk,
+                     "Remove all commands that the violation does not need");
+    command.add_flag("--trace", flags.is_traced, "Print each command, and the state after it");
+    command.add_flag("--json", flags.is_json, "Print a JSON object for each run");
+}
+
+void add_raft_flags(CLI::App& command, DirectFlags& flags) {
+    command
+        .add_option("--voters N",
+                    flags.voters,
+                    "Number of voters (default: random; 3 with --exhaustive)")
+        ->check(CLI::Range(1, 9));
+    command.add_flag("--exhaustive", flags.is_exhaustive, "Search all runs of a small cluster");
+    command.add_flag("--led",
+                     flags.exhaustive.begins_led,
+                     "With --exhaustive: start with an elected leader");
+    command.add_option("--depth N", flags.exhaustive.depth, "With --exhaustive: commands in a run")
+        ->capture_default_str()
+        ->check(CLI::Range(1, 1'000));
+    command
+        .add_option("--states N",
+                    flags.exhaustive.states_max,
+                    "With --exhaustive: largest number of states")
+        ->capture_default_str();
+}
+
+struct ModelHelp {
+    const char* about;
+    const char* mistake;  // for the examples; seed 1 must find it
+};
+
+template <direct::Model M>
+std::string model_footer(const ModelHelp& help) {
+    std::string footer = "Strategies:\n";
+    for (const direct::StrategyKind& strategy : M::strategies)
+        footer += fmt::format("  {:<17}{}\n", strategy.name, strategy.about);
+    return footer +
+           fmt::format(
+               "Examples:\n"
+               "  glasslog {0} --seeds 1..100000\n"
+               "  glasslog {0} --mistake {1}\n"
+               "  glasslog {0} --mistake {1} --seed 1 --shrink > short.txt\n"
+               "  glasslog {0} --replay short.txt --trace\n"
+               "Exit codes: 0 all properties hold, 1 one is violated, 2 invalid input, 4 a fault\n"
+               "had no effect in any run.",
+               direct_path<M>(),
+               help.mistake);
+}
+
+template <direct::Model M>
+void add_model_command(CLI::App& parent, Action& action, const ModelHelp& help) {
+    CLI::App* const command = parent.add_subcommand(std::string(M::name), help.about);
+    auto flags = std::make_shared<DirectFlags>();
+    add_model_flags(*command, *flags);
+    if (M::simulation == sim::Simulation::raft) add_raft_flags(*command, *flags);
+    command->footer(model_footer<M>(help));
+    command->callback([flags, &action] { action = [flags] { return run_model<M>(*flags); }; });
 }
 
 }  // namespace
 
 void add_direct_command(CLI::App& sim, Action& action) {
-    CLI::App* verb =
+    CLI::App* const command =
         sim.add_subcommand("direct",
-                           "Run only the Raft state machines, and check their safety properties");
-    auto flags = std::make_shared<DirectFlags>();
-    add_machine_flags(*verb, *flags, {"direct", "R4", "nodes"});
-    verb->add_option("--voters N",
-                     flags->voters,
-                     "Number of voters (default: random; 3 with --exhaustive)")
-        ->check(CLI::Range(1, 9));
-    verb->add_flag("--exhaustive", flags->is_exhaustive, "Search all runs of a small cluster");
-    verb->add_flag("--led", flags->begins_led, "With --exhaustive: start with an elected leader");
-    verb->add_option("--depth N",
-                     flags->depth,
-                     "With --exhaustive: number of commands in a run (default: 12)")
-        ->check(CLI::Range(1, 1'000));
-    verb->add_option("--states N",
-                     flags->states_max,
-                     "With --exhaustive: largest number of states (default: 2000000)");
-    verb->footer(direct_examples);
-    verb->callback([flags, &action] { action = [flags] { return run_direct(*flags); }; });
+                           "Run state machines alone, and check their properties after every step");
+    command->require_subcommand(1);
+    add_model_command<sim::kraft::Model>(
+        *command,
+        action,
+        {"Run the machines of a Raft quorum", "stale-leader-read"});
+    add_model_command<sim::partitions::Model>(
+        *command,
+        action,
+        {"Run the machines of partitions, and the controller", "min-not-maximal-isr"});
+    add_model_command<sim::zk::Model>(
+        *command,
+        action,
+        {"Run the machines of a ZooKeeper ensemble, and its clients", "zk-local-expiry"});
+    command->footer(
+        "Examples:\n"
+        "  glasslog sim direct raft --exhaustive --depth 12\n"
+        "  glasslog sim direct partitions --seeds 1..100 --mistake hw-truncation-loss\n"
+        "  glasslog sim direct zookeeper --list");
 }
 
 }  // namespace glasslog::cli

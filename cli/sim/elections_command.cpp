@@ -16,11 +16,11 @@
 namespace glasslog::cli {
 namespace {
 
-using sim::direct::Election;
+using sim::kraft::Election;
 
-using sim::direct::ElectionOptions;
-using sim::direct::LeaderEnd;
-using sim::direct::LossyElections;
+using sim::kraft::ElectionOptions;
+using sim::kraft::LeaderEnd;
+using sim::kraft::LossyElections;
 
 struct ElectionFlags {
     int count = 10'000;

@@ -21,8 +21,6 @@ void add_sim_command(CLI::App& app, Action& action) {
     add_print_command(*command, action);
     add_message_command(*command, action);
     add_direct_command(*command, action);
-    add_partitions_command(*command, action);
-    add_sim_zookeeper_command(*command, action);
     add_bench_command(*command, action);
     add_elections_command(*command, action);
     add_history_command(*command, action);
@@ -31,7 +29,7 @@ void add_sim_command(CLI::App& app, Action& action) {
         "  glasslog sim run scenarios/lessons/power-loss.scenario --seed 7\n"
         "  glasslog sim explore scenarios/regressions --minutes 5\n"
         "  glasslog sim exhibits run unclean-election\n"
-        "  glasslog sim direct --seeds 1..1000");
+        "  glasslog sim direct raft --seeds 1..1000");
 }
 
 }  // namespace glasslog::cli

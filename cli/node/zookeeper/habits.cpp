@@ -38,6 +38,9 @@ constexpr Habit habits[] = {
     {"sim run",
      "--zookeeper|--coordination",
      "add this line to the scenario: change cluster coordination zookeeper"},
+    {"sim direct -*", "direct", "name the model first: glasslog sim direct raft [OPTIONS]"},
+    {"sim partitions", "partitions", "this command is: glasslog sim direct partitions"},
+    {"sim zookeeper", "zookeeper", "this command is: glasslog sim direct zookeeper"},
 };
 
 }  // namespace
@@ -45,7 +48,8 @@ constexpr Habit habits[] = {
 std::string_view advice_for_habit(std::span<char* const> words) {
     const std::string line = fmt::format("{} ", fmt::join(words, " "));
     const auto begins = [&](std::string_view command) {
-        return line.starts_with(fmt::format("{} ", command));
+        const std::string wanted = fmt::format("{} ", command);
+        return line.starts_with(wanted.substr(0, wanted.find('*')));
     };
     const auto has = [&](std::string_view word) {
         const std::string wanted = fmt::format(" {} ", word);

@@ -1,7 +1,7 @@
 #pragma once
 
 // Courses teach the scripts of ZooKeeper and of old Kafka releases, so people type their words
-// here.
+// here. Older versions of Glasslog also had other names for some commands.
 
 #include <span>
 #include <string_view>

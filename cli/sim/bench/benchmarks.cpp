@@ -8,7 +8,7 @@
 #include "core/timeline/snapshot/timeline.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/direct/raft/bench.hpp"
-#include "sim/direct/raft/explorer.hpp"
+#include "sim/direct/raft/model.hpp"
 #include "sim/properties/anomalies/checker.hpp"
 #include "sim/search/shrink.hpp"
 
@@ -57,11 +57,11 @@ Figure quantile(std::vector<std::int64_t> values, std::size_t percent) {
 // --- the direct depth
 
 std::int64_t direct_events(std::uint64_t /*seed*/) {
-    return static_cast<std::int64_t>(sim::direct::ElectionBench().run(200'000));
+    return static_cast<std::int64_t>(sim::kraft::ElectionBench().run(200'000));
 }
 
 std::int64_t lossy_elections(std::uint64_t seed) {
-    sim::direct::LossyElections world({.seed = seed});
+    sim::kraft::LossyElections world({.seed = seed});
     std::int64_t elections = 0;
     while (world.steps() < 20'000 && world.next())
         ++elections;
@@ -69,7 +69,7 @@ std::int64_t lossy_elections(std::uint64_t seed) {
 }
 
 std::int64_t direct_seed(std::uint64_t seed) {
-    sim::direct::explore({}, seed);
+    sim::direct::explore<sim::kraft::Model>({}, seed);
     return hour_on_two_cores;
 }
 

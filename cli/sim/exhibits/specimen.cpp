@@ -5,7 +5,7 @@
 #include "sim/checkers/parse.hpp"
 #include "sim/direct/exhibits/narration.hpp"
 #include "sim/direct/exhibits/script_trace.hpp"
-#include "sim/direct/raft/shrink.hpp"
+#include "sim/direct/shrink.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/story.hpp"
 
@@ -14,7 +14,6 @@
 namespace glasslog::cli {
 namespace {
 
-constexpr std::uint64_t exhibit_replays_max = 20'000;
 constexpr std::int64_t exhibit_shrink_runs_max = 150;
 
 // --- scenarios
@@ -118,77 +117,38 @@ std::string with_comments(const std::string& text, const auto& commands, const a
     return commented;
 }
 
-// The search for a mistake watches these properties, and else all. Options: the ExploreOptions of
-// its simulation.
-template <typename Options, std::size_t strategy_count>
-auto add_search(Specimen& specimen,
-                const auto& script,
-                const std::string& introduction,
-                auto watched) {
-    using Strategy = typename decltype(Options::strategy)::value_type;
-    specimen.strategies = {"portfolio"};
-    for (std::size_t i = 0; i < strategy_count; ++i)
-        specimen.strategies.emplace_back(name_of(static_cast<Strategy>(i)));
-    Options planted{.rules = script.world.rules};
-    if (!script.planted.empty()) planted.watched = watched;
-    const auto run = [planted, names = specimen.strategies](const Attempt& attempt) {
-        Options options = planted;
-        const auto at = std::ranges::find(names, attempt.strategy) - names.begin();
-        if (at > 0) options.strategy = static_cast<Strategy>(at - 1);
-        return explore(options, attempt.seed);
+// The search for a mistake watches the properties that the entry's search or else the script
+// watches. The search in the corrected variant watches all.
+template <sim::direct::Model M>
+Expected<Specimen, InputError> of_script(const Exhibit& exhibit, const std::string& text) {
+    namespace direct = sim::direct;
+    const direct::Script<M> script = TRY(direct::parse_script<M>(text, exhibit.file));
+    const direct::Script<M> searched =
+        TRY(direct::parse_script<M>(exhibit.search.empty() ? text : exhibit.search, exhibit.name));
+    direct::ExploreOptions options{.planted = script.planted};
+    if (!script.planted.empty()) options.watched = searched.world.watched;
+    const auto run = [options](const Attempt& attempt) {
+        direct::ExploreOptions chosen = options;
+        for (std::size_t at = 0; at < std::size(M::strategies); ++at) {
+            if (M::strategies[at].name == attempt.strategy) chosen.strategy = at;
+        }
+        return direct::explore<M>(chosen, attempt.seed);
     };
-    specimen.attempt = [run](const Attempt& attempt) { return text_of(run(attempt).finding); };
-    specimen.write_trace = [script, introduction](trace::Sink& sink) {
+
+    Specimen specimen{std::string(M::name), text};
+    specimen.narrated = with_comments(text, script.commands, [&](const auto& command) {
+        return sim::narration_of(command, script.world);
+    });
+    specimen.strategies = {"portfolio"};
+    for (const direct::StrategyKind& strategy : M::strategies)
+        specimen.strategies.emplace_back(strategy.name);
+    specimen.show = [script] { return showing_of(direct::replay(script).finding); };
+    specimen.write_trace = [script, introduction = exhibit.explanation](trace::Sink& sink) {
         return sim::write_trace(script, introduction, sink);
     };
-    return run;
-}
-
-Expected<Specimen, InputError> of_raft(const Exhibit& exhibit, const std::string& text) {
-    namespace direct = sim::direct;
-    const direct::Script script = TRY(direct::parse_script(text, exhibit.file));
-    const direct::Script searched =
-        TRY(direct::parse_script(exhibit.search.empty() ? text : exhibit.search, exhibit.name));
-    Specimen specimen{"raft", text};
-    specimen.narrated = with_comments(text, script.commands, [&](const direct::Command& command) {
-        return sim::narration_of(command, script.world.voters + script.world.spares);
-    });
-    const auto run =
-        add_search<direct::ExploreOptions, direct::strategy_count>(specimen,
-                                                                   script,
-                                                                   exhibit.explanation,
-                                                                   searched.world.watched);
-    specimen.show = [script] {
-        return showing_of(direct::replay(script.world, script.pace, script.commands).finding);
-    };
-    specimen.shrunk_length = [run, planted = script.planted](const Attempt& attempt) {
-        const direct::Script found = direct::script_of(run(attempt), planted);
-        return direct::shrink(found, exhibit_replays_max).script.commands.size();
-    };
-    return specimen;
-}
-
-Expected<Specimen, InputError> of_partitions(const Exhibit& exhibit, const std::string& text) {
-    namespace partitions = sim::partitions;
-    const partitions::Script script = TRY(partitions::parse_script(text, exhibit.file));
-    const partitions::Script searched =
-        TRY(partitions::parse_script(exhibit.search.empty() ? text : exhibit.search, exhibit.name));
-    Specimen specimen{"partitions", text};
-    specimen.narrated =
-        with_comments(text, script.commands, [](const partitions::Command& command) {
-            return sim::narration_of(command);
-        });
-    const auto run =
-        add_search<partitions::ExploreOptions, partitions::strategy_count>(specimen,
-                                                                           script,
-                                                                           exhibit.explanation,
-                                                                           searched.world.watched);
-    specimen.show = [script] {
-        return showing_of(partitions::replay(script.world, script.commands).finding);
-    };
-    specimen.shrunk_length = [run, planted = script.planted](const Attempt& attempt) {
-        const partitions::Script found = partitions::script_of(run(attempt), planted);
-        return partitions::shrink(found, exhibit_replays_max).script.commands.size();
+    specimen.attempt = [run](const Attempt& attempt) { return text_of(run(attempt).finding); };
+    specimen.shrunk_length = [run](const Attempt& attempt) {
+        return direct::shrink(run(attempt).script).script.commands.size();
     };
     return specimen;
 }
@@ -213,8 +173,9 @@ std::string corrected_text(const Exhibit& exhibit) {
 Expected<Specimen, InputError> specimen_of(const Exhibit& exhibit, Variant variant) {
     std::string text = exhibit.text;
     if (variant == Variant::corrected) text = corrected_text(exhibit);
-    if (exhibit.file.ends_with(".direct")) return of_raft(exhibit, text);
-    if (exhibit.file.ends_with(".partitions")) return of_partitions(exhibit, text);
+    if (exhibit.file.ends_with(".direct")) return of_script<sim::kraft::Model>(exhibit, text);
+    if (exhibit.file.ends_with(".partitions"))
+        return of_script<sim::partitions::Model>(exhibit, text);
     return of_scenario(exhibit, text, variant);
 }
 

@@ -17,9 +17,9 @@ constexpr std::int16_t alter_partition_key = 56;
 
 // --- Raft
 
-std::vector<StagedNode> staged(const direct::World& world) {
+std::vector<StagedNode> staged(const kraft::World& world) {
     std::vector<StagedNode> nodes;
-    for (const direct::Node& node : world.nodes()) {
+    for (const kraft::Node& node : world.nodes()) {
         const std::string name = fmt::format("{}{}", node.can_vote ? 'c' : 'b', node.id);
         const auto role = node.can_vote ? trace::NodeRole::controller : trace::NodeRole::broker;
         nodes.push_back({node.id, name, role, node.is_up(), node.is_paused});
@@ -42,24 +42,24 @@ std::vector<StagedNode> staged(const direct::World& world) {
     return nodes;
 }
 
-std::optional<StagedMessage> message_of(const direct::Command& command) {
+std::optional<StagedMessage> message_of(const kraft::Command& command) {
     // Vote, BeginQuorumEpoch, EndQuorumEpoch, Fetch, FetchSnapshot, and else AddRaftVoter.
     constexpr std::array<std::int16_t, 6> api_keys{52, 53, 54, fetch_key, 59, 80};
-    const direct::MessageName& name = command.message;
-    if (command.verb != direct::Verb::deliver || name.kind == direct::any_kind) return std::nullopt;
-    const std::size_t kind = name.kind % direct::first_answer_kind;
+    const kraft::MessageName& name = command.message;
+    if (command.verb != kraft::Verb::deliver || name.kind == kraft::any_kind) return std::nullopt;
+    const std::size_t kind = name.kind % kraft::first_answer_kind;
     return StagedMessage{NodeId(name.from),
                          NodeId(name.to),
                          api_keys.at(std::min(kind, api_keys.size() - 1)),
-                         name.kind >= direct::first_answer_kind};
+                         name.kind >= kraft::first_answer_kind};
 }
 
-bool is_routine(direct::Verb verb) {
-    using enum direct::Verb;
+bool is_routine(kraft::Verb verb) {
+    using enum kraft::Verb;
     return verb == deliver || verb == tick || verb == sync;
 }
 
-void show_links(Stage& stage, const direct::World& before, const direct::World& now) {
+void show_links(Stage& stage, const kraft::World& before, const kraft::World& now) {
     const std::size_t count = now.nodes().size();
     for (std::size_t link = 0; link < count * count; ++link) {
         const std::size_t from = link / count + 1;
@@ -123,33 +123,32 @@ bool is_routine(partitions::Verb verb) {
 
 }  // namespace
 
-Expected<void, IoError> write_trace(const direct::Script& script,
+Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
                                     const std::string& introduction,
                                     trace::Sink& sink) {
     Stage stage(sink, text(script));
-    direct::World world(script.world);
-    direct::Pacer pacer(world, script.pace);
+    kraft::World world(script.world);
+    kraft::Pacer pacer(world, script.world.pace);
     stage.show(staged(world));
     stage.emit(no_node, trace::kinds::Said{introduction, {}});
     stage.emit(no_node, trace::kinds::PanesShown{"map quorum"});
-    for (const direct::Command& command : script.commands) {
+    for (const kraft::Command& command : script.commands) {
         if (world.finding()) break;
-        const direct::World before = world;
+        const kraft::World before = world;
         if (!pacer.apply(command)) continue;
         stage.pass_time(message_of(command));
         show_links(stage, before, world);
         stage.show(staged(world), trace::CrashSort::power);
-        if (!is_routine(command.verb))
-            stage.say(narration_of(command, script.world.voters + script.world.spares));
+        if (!is_routine(command.verb)) stage.say(narration_of(command, script.world));
     }
     stage.judge(world.finding());
     return stage.finish();
 }
 
-Expected<void, IoError> write_trace(const partitions::Script& script,
+Expected<void, IoError> write_trace(const direct::Script<partitions::Model>& script,
                                     const std::string& introduction,
                                     trace::Sink& sink) {
-    Stage stage(sink, partitions::text(script));
+    Stage stage(sink, text(script));
     partitions::World world(script.world);
     stage.show(staged(world));
     stage.emit(no_node, trace::kinds::Said{introduction, {}});
@@ -162,7 +161,7 @@ Expected<void, IoError> write_trace(const partitions::Script& script,
         stage.show(staged(world),
                    command.verb == partitions::Verb::power ? trace::CrashSort::power
                                                            : trace::CrashSort::process);
-        if (!is_routine(command.verb)) stage.say(narration_of(command));
+        if (!is_routine(command.verb)) stage.say(narration_of(command, script.world));
     }
     stage.judge(world.finding());
     return stage.finish();

@@ -8,6 +8,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"
+#include "sim/direct/names.hpp"
 
 #include <cstdint>
 #include <string>
@@ -51,7 +52,84 @@ enum class Verb : std::uint8_t {
     settle,    // ends all faults, runs until all is quiet, and checks the liveness properties
 };
 
-inline constexpr std::size_t verb_count = 26;
+// The numbers after the name of a command. `replica` is a broker, a partition and a count. Zeros at
+// the end are omitted.
+enum class Operands : std::uint8_t { none, broker, broker_count, replica, partition_count };
+
+struct CommandKind {
+    Verb verb;
+    std::string_view name;
+    Operands operands = Operands::replica;
+    std::uint32_t weight = 0;    // how often random runs try it, relative to the others
+    bool is_fault = false;       // It disturbs replication, and a swarm run may omit it.
+    std::string_view narration;  // for the window; {0} is the broker
+};
+
+// Deliveries outweigh faults, so that records are committed between two faults. Random runs use
+// `settle` only at their end.
+// clang-format off
+inline constexpr CommandKind command_kinds[]{
+    {.verb = Verb::produce, .name = "produce", .weight = 30,
+     .narration = "a producer sends a batch to {0}"},
+    {.verb = Verb::retry, .name = "retry", .weight = 5, .is_fault = true,
+     .narration = "a producer sends its last batch to {0} again"},
+    {.verb = Verb::consume, .name = "consume", .weight = 6,
+     .narration = "a consumer reads from {0}"},
+    {.verb = Verb::list, .name = "list", .weight = 4,
+     .narration = "a client asks {0} for the end offset"},
+    {.verb = Verb::prune, .name = "prune", .weight = 1, .is_fault = true,
+     .narration = "an operator deletes old records on {0}"},
+    {.verb = Verb::fetch, .name = "fetch", .weight = 60,
+     .narration = "{0} sends a Fetch"},
+    {.verb = Verb::serve, .name = "serve", .weight = 60,
+     .narration = "the leader receives the Fetch of {0}"},
+    {.verb = Verb::take, .name = "take", .weight = 60,
+     .narration = "{0} receives the response"},
+    {.verb = Verb::lose, .name = "lose", .weight = 4, .is_fault = true,
+     .narration = "the connection of {0} to its leader ends"},
+    {.verb = Verb::late, .name = "late", .weight = 4, .is_fault = true,
+     .narration = "an old Fetch of {0} arrives"},
+    {.verb = Verb::write, .name = "write", .weight = 60,
+     .narration = "{0} writes to its log"},
+    {.verb = Verb::sync, .name = "sync", .weight = 20,
+     .narration = "{0} completes a sync"},
+    {.verb = Verb::tick, .name = "tick", .weight = 4, .is_fault = true,
+     .narration = "a timer of {0} expires"},
+    {.verb = Verb::save, .name = "save", .weight = 4, .is_fault = true,
+     .narration = "{0} saves its high watermark"},
+    {.verb = Verb::learn, .name = "learn", .operands = Operands::broker_count, .weight = 20,
+     .narration = "{0} receives new metadata"},
+    {.verb = Verb::alter, .name = "alter", .weight = 12,
+     .narration = "the controller receives the ISR change of {0}"},
+    {.verb = Verb::altered, .name = "altered", .weight = 12,
+     .narration = "{0} receives the response to its ISR change"},
+    {.verb = Verb::beat, .name = "beat", .operands = Operands::broker, .weight = 12,
+     .narration = "the controller receives a heartbeat of {0}"},
+    {.verb = Verb::fence, .name = "fence", .operands = Operands::broker_count, .weight = 2,
+     .is_fault = true, .narration = "the session of {0} expires, so the controller fences it"},
+    {.verb = Verb::elect, .name = "elect", .operands = Operands::partition_count, .weight = 2,
+     .is_fault = true, .narration = "an operator elects the preferred leader"},
+    {.verb = Verb::move, .name = "move", .operands = Operands::partition_count, .weight = 1,
+     .is_fault = true, .narration = "an operator changes the replicas"},
+    {.verb = Verb::kill, .name = "kill", .operands = Operands::broker, .weight = 2,
+     .is_fault = true, .narration = "{0} crashes"},
+    {.verb = Verb::power, .name = "power", .operands = Operands::broker_count, .weight = 1,
+     .is_fault = true, .narration = "{0} loses power"},
+    {.verb = Verb::shutdown, .name = "shutdown", .operands = Operands::broker, .weight = 1,
+     .is_fault = true, .narration = "{0} begins a controlled shutdown"},
+    {.verb = Verb::start, .name = "start", .operands = Operands::broker, .weight = 10,
+     .narration = "{0} starts again"},
+    {.verb = Verb::settle, .name = "settle", .operands = Operands::none,
+     .narration = "all faults end, and time passes"},
+};
+// clang-format on
+
+static_assert(std::size(command_kinds) == static_cast<std::size_t>(Verb::settle) + 1);
+static_assert(direct::is_indexed_by_verb(command_kinds));
+
+constexpr const CommandKind& kind_of(Verb verb) {
+    return command_kinds[static_cast<std::size_t>(verb)];
+}
 
 // Brokers are numbered from 1, partitions from 0.
 struct Command {
@@ -65,8 +143,6 @@ struct Command {
 
 // The brokers in the operand of `move`.
 std::vector<NodeId> brokers_of(std::uint32_t target);
-
-std::string_view word(Verb verb);
 
 // "fetch 2", "produce 1 0 1", "learn 3", "move 0 243".
 std::string text(const Command& command);

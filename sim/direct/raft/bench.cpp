@@ -1,6 +1,6 @@
 #include "sim/direct/raft/bench.hpp"
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 constexpr Duration proposal_every = Duration::milliseconds(10);
@@ -107,4 +107,4 @@ void LossyElections::end_leader(std::size_t leader) {
     world_.apply(command);
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 // Three voters without faults: they write records, and the leader resigns at regular times.
 class ElectionBench {
@@ -65,4 +65,4 @@ private:
     Election election_;  // of the current leader
 };
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

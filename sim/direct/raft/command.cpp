@@ -6,29 +6,8 @@
 #include <charconv>
 #include <utility>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
-
-// The operands of a command.
-enum class Shape : std::uint8_t { message, node, node_count, link, link_or_all, pair, count };
-
-struct Word {
-    std::string_view text;
-    Shape shape;
-};
-
-// Indexed by Verb.
-constexpr std::array<Word, 28> verb_words{
-    {{"deliver", Shape::message},   {"drop", Shape::message},       {"fail", Shape::message},
-     {"duplicate", Shape::message}, {"tick", Shape::node},          {"sync", Shape::node},
-     {"crash", Shape::node_count},  {"restart", Shape::node},       {"cut", Shape::link},
-     {"heal", Shape::link_or_all},  {"pause", Shape::node},         {"resume", Shape::node},
-     {"wipe", Shape::node},         {"unlist", Shape::node},        {"refused", Shape::pair},
-     {"reset", Shape::pair},        {"propose", Shape::node_count}, {"read", Shape::node},
-     {"snapshot", Shape::node},     {"add-voter", Shape::pair},     {"remove-voter", Shape::pair},
-     {"update-voter", Shape::pair}, {"upgrade", Shape::node},       {"resign", Shape::node},
-     {"run", Shape::count},         {"steady", Shape::count},       {"alone", Shape::node_count},
-     {"settle", Shape::count}}};
 
 constexpr std::array<std::string_view, 9> request_words{
     "vote", "begin", "end", "fetch", "fetch-snapshot", "add", "remove", "update", "probe"};
@@ -46,7 +25,7 @@ std::string_view kind_word(std::uint8_t kind) {
     return request_words.at(kind);
 }
 
-std::optional<std::uint8_t> kind_of(std::string_view word) {
+std::optional<std::uint8_t> message_kind_of(std::string_view word) {
     if (word == "any") return any_kind;
     for (std::size_t i = 0; i < request_words.size(); ++i) {
         if (request_words[i] == word) return static_cast<std::uint8_t>(i);
@@ -57,30 +36,30 @@ std::optional<std::uint8_t> kind_of(std::string_view word) {
     return std::nullopt;
 }
 
-std::string operands(const Command& command) {
+std::string operands_text(const Command& command) {
     const MessageName& name = command.message;
-    switch (verb_words.at(static_cast<std::size_t>(command.verb)).shape) {
-        case Shape::message: {
+    switch (kind_of(command.verb).operands) {
+        case Operands::message: {
             const std::string n = name.n == 0 ? "" : fmt::format("#{}", name.n);
             return fmt::format(" {}>{} {}{}", name.from, name.to, kind_word(name.kind), n);
         }
-        case Shape::node:
+        case Operands::node:
             return fmt::format(" {}", command.node);
-        case Shape::node_count:
+        case Operands::node_count:
             if (command.extra != 0)
                 return fmt::format(" {} {} {}", command.node, command.count, command.extra);
             if (command.count != 0) return fmt::format(" {} {}", command.node, command.count);
             return fmt::format(" {}", command.node);
-        case Shape::link:
+        case Operands::link:
             return fmt::format(" {}>{}", command.node, command.peer);
-        case Shape::link_or_all:
+        case Operands::link_or_all:
             return command.node == 0 ? "" : fmt::format(" {}>{}", command.node, command.peer);
-        case Shape::pair:
+        case Operands::pair:
             return fmt::format(" {} {}", command.node, command.peer);
-        case Shape::count:
+        case Operands::count:
             return fmt::format(" {}", command.count);
     }
-    UNREACHABLE("shape of {}", word(command.verb));
+    UNREACHABLE("operands of {}", kind_of(command.verb).name);
 }
 
 // Splits a line into words and numbers, and keeps the position for error messages.
@@ -121,8 +100,10 @@ public:
         return at_ == line_.size();
     }
 
+    std::string place() const { return fmt::format("{}:{}", where_, at_ + 1); }
+
     Unexpected<InputError> refuse(std::string what, std::string expected) const {
-        return Unexpected{InputError{.where = fmt::format("{}:{}", where_, at_ + 1),
+        return Unexpected{InputError{.where = place(),
                                      .what = std::move(what),
                                      .expected = std::move(expected),
                                      .hint = {}}};
@@ -148,33 +129,33 @@ bool take_message(LineReader& reader, MessageName& name) {
         if (!number.take_number(name.n)) return false;
         kind = kind.substr(0, mark);
     }
-    const auto known = kind_of(kind);
+    const auto known = message_kind_of(kind);
     name.kind = known.value_or(0);
     return known.has_value();
 }
 
-bool take_operands(LineReader& reader, Shape shape, Command& command) {
+bool take_operands(LineReader& reader, Operands shape, Command& command) {
     const auto take_next = [&](auto& out) {
         reader.skip_spaces();
         return reader.take_number(out);
     };
     switch (shape) {
-        case Shape::message:
+        case Operands::message:
             return take_message(reader, command.message);
-        case Shape::node:
+        case Operands::node:
             return take_next(command.node);
-        case Shape::node_count:
+        case Operands::node_count:
             if (!take_next(command.node)) return false;
             if (reader.is_at_end()) return true;
             if (!take_next(command.count)) return false;
             return reader.is_at_end() || take_next(command.extra);
-        case Shape::link:
+        case Operands::link:
             return take_link(reader, command.node, command.peer);
-        case Shape::link_or_all:
+        case Operands::link_or_all:
             return reader.is_at_end() || take_link(reader, command.node, command.peer);
-        case Shape::pair:
+        case Operands::pair:
             return take_next(command.node) && take_next(command.peer);
-        case Shape::count:
+        case Operands::count:
             return take_next(command.count);
     }
     return false;
@@ -182,18 +163,10 @@ bool take_operands(LineReader& reader, Shape shape, Command& command) {
 
 }  // namespace
 
-std::string_view word(Verb verb) {
-    return verb_words.at(static_cast<std::size_t>(verb)).text;
-}
-
-bool names_message(Verb verb) {
-    return verb_words.at(static_cast<std::size_t>(verb)).shape == Shape::message;
-}
-
 std::string text(const Command& command) {
     const std::string at =
         command.at == Instant{} ? "" : fmt::format("@{} ", command.at.nanoseconds());
-    return fmt::format("{}{}{}", at, word(command.verb), operands(command));
+    return fmt::format("{}{}{}", at, kind_of(command.verb).name, operands_text(command));
 }
 
 Expected<Command, InputError> parse_command(std::string_view line, std::string_view where) {
@@ -205,17 +178,13 @@ Expected<Command, InputError> parse_command(std::string_view line, std::string_v
         if (!reader.take_number(at)) return reader.refuse("missing time after '@'", "nanoseconds");
         command.at = Instant::from_nanoseconds(at);
     }
-    const std::string_view verb = reader.next_word();
-    for (std::size_t i = 0; i < verb_words.size(); ++i) {
-        if (verb_words[i].text != verb) continue;
-        command.verb = static_cast<Verb>(i);
-        if (take_operands(reader, verb_words[i].shape, command) && reader.is_at_end())
-            return command;
-        return reader.refuse(fmt::format("invalid operands for '{}'", verb),
-                             "for example: deliver 1>2 vote, tick 1, cut 1>2, crash 1 0 0");
-    }
-    return reader.refuse(fmt::format("unknown command '{}'", verb),
-                         "deliver, drop, tick, sync, crash, restart, …");
+    const std::string_view name = reader.next_word();
+    const std::size_t row = TRY(direct::find_row(command_kinds, "command", name, reader.place()));
+    command.verb = command_kinds[row].verb;
+    if (take_operands(reader, command_kinds[row].operands, command) && reader.is_at_end())
+        return command;
+    return reader.refuse(fmt::format("invalid operands for '{}'", name),
+                         "for example: deliver 1>2 vote, tick 1, cut 1>2, crash 1 0 0");
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

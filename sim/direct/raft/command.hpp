@@ -8,6 +8,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "sim/direct/names.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -15,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 enum class Verb : std::uint8_t {
     deliver,    // the message arrives
@@ -48,6 +49,61 @@ enum class Verb : std::uint8_t {
     settle,   // heals all links, starts all nodes, runs, checks the liveness properties
 };
 
+// What follows the name of a command: `1>2 vote`, `1`, `1 5`, `1>2`, `1 4` or `5000`.
+enum class Operands : std::uint8_t { message, node, node_count, link, link_or_all, pair, count };
+
+struct CommandKind {
+    Verb verb;
+    std::string_view name;
+    Operands operands;
+    std::string_view narration;  // for the window; {0}: node or sender, {1}: peer, {2}: count
+};
+
+// Commands have no weights here, because time orders them (plan.hpp).
+// clang-format off
+inline constexpr CommandKind command_kinds[]{
+    {Verb::deliver, "deliver", Operands::message, "{1} receives this message from {0}"},
+    {Verb::drop, "drop", Operands::message, "a message from {0} to {1} is lost"},
+    {Verb::fail, "fail", Operands::message, "a request between {0} and {1} fails"},
+    {Verb::duplicate, "duplicate", Operands::message, "a message from {0} to {1} is duplicated"},
+    {Verb::tick, "tick", Operands::node, "a timer of {0} expires"},
+    {Verb::sync, "sync", Operands::node, "{0} completes a sync"},
+    {Verb::crash, "crash", Operands::node_count, "{0} loses power"},
+    {Verb::restart, "restart", Operands::node, "{0} starts again"},
+    {Verb::cut, "cut", Operands::link, "the link from {0} to {1} is cut"},
+    {Verb::heal, "heal", Operands::link_or_all, "the link from {0} to {1} works again"},
+    {Verb::pause, "pause", Operands::node, "{0} is paused"},
+    {Verb::resume, "resume", Operands::node, "{0} continues"},
+    {Verb::wipe, "wipe", Operands::node, "{0} gets an empty disk"},
+    {Verb::unlist, "unlist", Operands::node, "{0} loses its list of voters"},
+    {Verb::refused, "refused", Operands::pair, "{0} cannot connect to {1}"},
+    {Verb::reset, "reset", Operands::pair, "the requests of {0} to {1} fail"},
+    {Verb::propose, "propose", Operands::node_count, "a client writes to {0}"},
+    {Verb::read, "read", Operands::node, "a client reads from {0}"},
+    {Verb::snapshot, "snapshot", Operands::node, "{0} takes a snapshot"},
+    {Verb::add_voter, "add-voter", Operands::pair, "{0} is asked to add the voter {1}"},
+    {Verb::remove_voter, "remove-voter", Operands::pair, "{0} is asked to remove the voter {1}"},
+    {Verb::update_voter, "update-voter", Operands::pair, "{0} is asked to update the voter {1}"},
+    {Verb::upgrade, "upgrade", Operands::node, "{0} is asked to upgrade kraft.version"},
+    {Verb::resign, "resign", Operands::node, "{0} resigns"},
+    {Verb::run, "run", Operands::count, "{2} ms pass"},
+    {Verb::steady, "steady", Operands::count, "{2} ms pass, in which the leader should stay"},
+    {Verb::alone, "alone", Operands::node_count, "{0} is cut off for {2} ms"},
+    {Verb::settle, "settle", Operands::count, "all faults end, and time passes"},
+};
+// clang-format on
+
+static_assert(std::size(command_kinds) == static_cast<std::size_t>(Verb::settle) + 1);
+static_assert(direct::is_indexed_by_verb(command_kinds));
+
+constexpr const CommandKind& kind_of(Verb verb) {
+    return command_kinds[static_cast<std::size_t>(verb)];
+}
+
+constexpr bool names_message(Verb verb) {
+    return kind_of(verb).operands == Operands::message;
+}
+
 // Identifies a message: number n of its kind on a link; n 0: the oldest in flight. kind: the index
 // in raft::Request, or 16 + the index in raft::Response.
 struct MessageName {
@@ -75,16 +131,10 @@ struct Command {
     friend bool operator==(const Command&, const Command&) = default;
 };
 
-// The name of the command, for example "deliver".
-std::string_view word(Verb verb);
-
-// True if the operand of the verb is a message.
-bool names_message(Verb verb);
-
 // "@12000000 deliver 1>2 vote#3", "crash 1 2 1", "cut 1>2", "heal", "add-voter 1 4".
 std::string text(const Command& command);
 
 // Parses one line of text().
 Expected<Command, InputError> parse_command(std::string_view line, std::string_view where);
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -2,26 +2,26 @@
 
 #include "core/base/check.hpp"
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
-constexpr std::array<std::string_view, bite_count> bite_names{{"drop",
-                                                               "failure",
-                                                               "duplicate",
-                                                               "reorder",
-                                                               "crash",
-                                                               "lost-unsynced",
-                                                               "restart",
-                                                               "cut",
-                                                               "pause",
-                                                               "wipe",
-                                                               "refused",
-                                                               "reset",
-                                                               "snapshot",
-                                                               "install",
-                                                               "voters-change",
-                                                               "upgrade",
-                                                               "resign"}};
+constexpr std::array<std::string_view, fault_effect_count> fault_effect_names{{"drop",
+                                                                               "failure",
+                                                                               "duplicate",
+                                                                               "reorder",
+                                                                               "crash",
+                                                                               "lost-unsynced",
+                                                                               "restart",
+                                                                               "cut",
+                                                                               "pause",
+                                                                               "wipe",
+                                                                               "refused",
+                                                                               "reset",
+                                                                               "snapshot",
+                                                                               "install",
+                                                                               "voters-change",
+                                                                               "upgrade",
+                                                                               "resign"}};
 
 constexpr std::array<std::string_view, visible_role_count> visible_role_names{{"unattached",
                                                                                "voted",
@@ -53,8 +53,8 @@ VisibleRole visible_role(const raft::State& state) {
 
 }  // namespace
 
-std::string_view name_of(Bite bite) {
-    return bite_names.at(static_cast<std::size_t>(bite));
+std::string_view name_of(FaultEffect effect) {
+    return fault_effect_names.at(static_cast<std::size_t>(effect));
 }
 
 std::string_view name_of(VisibleRole look) {
@@ -65,4 +65,4 @@ VisibleState visible_state(const raft::State& state) {
     return {visible_role(state), state.epoch, state.leader != no_node};
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

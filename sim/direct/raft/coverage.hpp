@@ -9,9 +9,9 @@
 #include <cstdint>
 #include <string_view>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
-enum class Bite : std::uint8_t {
+enum class FaultEffect : std::uint8_t {
     drop,
     failure,
     duplicate,
@@ -31,12 +31,12 @@ enum class Bite : std::uint8_t {
     resign,
 };
 
-inline constexpr std::size_t bite_count = 17;
+inline constexpr std::size_t fault_effect_count = 17;
 
 // How often each kind of fault had an effect.
-using Bites = std::array<std::uint64_t, bite_count>;
+using FaultEffects = std::array<std::uint64_t, fault_effect_count>;
 
-std::string_view name_of(Bite bite);
+std::string_view name_of(FaultEffect effect);
 
 // The roles that raft::role_name() distinguishes.
 enum class VisibleRole : std::uint8_t {
@@ -94,4 +94,4 @@ private:
     std::array<std::uint64_t, visible_role_count * visible_role_count * 4> counts_{};
 };
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 // Maps a fingerprint to the greatest remaining depth from which it was explored. A hash table with
@@ -159,4 +159,4 @@ ExhaustiveReport explore_all(const ExhaustiveOptions& options) {
     return Search(options).run();
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

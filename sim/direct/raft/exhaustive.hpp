@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 struct ExhaustiveOptions {
     int voters = 3;
@@ -36,4 +36,4 @@ struct ExhaustiveReport {
 // Increases the depth step by step, so that the path to a finding is as short as possible.
 ExhaustiveReport explore_all(const ExhaustiveOptions& options);
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

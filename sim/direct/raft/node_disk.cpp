@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 void NodeDisk::append(const LoggedBatch& batch) {
     changes_.push_back({++point_.changes, batch.base, false, {}});
@@ -82,4 +82,4 @@ Offset NodeDisk::durable_end() const {
     return end;
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

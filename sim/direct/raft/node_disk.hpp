@@ -13,7 +13,7 @@
 #include <span>
 #include <vector>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 class NodeDisk {
 public:
@@ -90,4 +90,4 @@ private:
     Point point_;
 };
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 constexpr Duration slice = Duration::milliseconds(250);
@@ -238,4 +238,4 @@ bool Pacer::settle(Duration duration) {
     return true;
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

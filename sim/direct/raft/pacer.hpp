@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 struct Pace {
     std::uint64_t seed = 1;
@@ -73,4 +73,4 @@ private:
     Instant now_;
 };
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -1,41 +1,20 @@
 #include "sim/direct/raft/plan.hpp"
 
+#include "sim/direct/raft/model.hpp"
+
 #include <span>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
-constexpr std::array<std::string_view, strategy_count> names{
-    {"uniform", "swarm", "paired-crashes", "state-triggered", "wild", "reconfigure"}};
-
-// Random numbers for a plan.
-class Dice {
-public:
-    explicit Dice(std::uint64_t seed) : seed_(seed) {}
-
-    std::uint64_t draw() { return StableHash().add(seed_).add(0x506C616E).add(++count_).value(); }
-
-    std::uint64_t upto(std::uint64_t bound) { return below(draw(), bound); }
-
-    bool holds(std::uint32_t parts, std::uint32_t whole) {
-        return Ratio{parts, whole}.holds(draw());
-    }
-
-    Duration between_ms(std::int64_t low, std::int64_t high) {
-        return Duration::milliseconds(between(draw(), low, high));
-    }
-
-private:
-    std::uint64_t seed_;
-    std::uint64_t count_ = 0;
-};
+using direct::Dice;
 
 int voters_of(Dice& dice) {
     constexpr std::array<int, 20> often{3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 4, 4, 2, 1};
     return often.at(below(dice.draw(), often.size()));
 }
 
-void plan_world(Plan& plan, Dice& dice, const ExploreOptions& options) {
+void plan_world(Plan& plan, Dice& dice, const direct::ExploreOptions& options) {
     WorldOptions& world = plan.world;
     const int drawn = voters_of(dice);
     world.voters = options.voters.value_or(drawn);
@@ -50,14 +29,11 @@ void plan_world(Plan& plan, Dice& dice, const ExploreOptions& options) {
     if (world.kraft_version == 0) world.spares = 0;
     const bool is_fast = dice.holds(1, 2);
     if (is_fast) world.timing.fast_election_delay_max = Duration::milliseconds(50);
-    world.timing.change_voter_timeout = Duration::milliseconds(3'000);
-    world.rules = options.rules;
-    world.watched = options.watched;
     world.seed = plan.seed;
 }
 
 void plan_pace(Plan& plan, Dice& dice) {
-    Pace& pace = plan.pace;
+    Pace& pace = plan.world.pace;
     pace.seed = plan.seed;
     pace.latency_max = dice.between_ms(1, 40);
     pace.sync_max = dice.between_ms(1, dice.holds(1, 4) ? 300 : 15);
@@ -78,7 +54,7 @@ void plan_uniform(Plan& plan, Dice& dice) {
     plan.drop = {1, 100};
     plan.fail = {1, 200};
     plan.duplicate = {1, 50};
-    plan.pace.slow = {1, 50};
+    plan.world.pace.slow = {1, 50};
 }
 
 void plan_swarm(Plan& plan, Dice& dice) {
@@ -87,16 +63,16 @@ void plan_swarm(Plan& plan, Dice& dice) {
         const Duration drawn = dice.between_ms(150, 4'000);
         if (every == Duration{} && is_on) every = drawn;
     }
-    for (Ratio* const ratio : {&plan.drop, &plan.fail, &plan.duplicate, &plan.pace.slow}) {
+    for (Ratio* const ratio : {&plan.drop, &plan.fail, &plan.duplicate, &plan.world.pace.slow}) {
         const bool is_on = dice.holds(1, 3);
-        const auto parts = static_cast<std::uint32_t>(dice.upto(25));
+        const auto parts = dice.upto(25);
         if (is_on) *ratio = {parts + 1, 100};
     }
 }
 
 void plan_crashes(Plan& plan, Dice& dice) {
     plan.every_of(Act::crash_pair) = dice.between_ms(200, 1'500);
-    plan.pace.slow = {1, 40};
+    plan.world.pace.slow = {1, 40};
     plan.duplicate = {1, 50};
     if (dice.holds(1, 3)) plan.every_of(Act::isolate) = dice.between_ms(800, 3'000);
 }
@@ -104,11 +80,11 @@ void plan_crashes(Plan& plan, Dice& dice) {
 void plan_triggers(Plan& plan, Dice& dice) {
     for (Ratio& ratio : plan.triggers) {
         const bool is_on = dice.holds(1, 2);
-        const auto rare = static_cast<std::uint32_t>(3 + dice.upto(40));
+        const auto rare = 3 + dice.upto(40);
         if (is_on) ratio = {1, rare};
     }
-    plan.triggers[static_cast<std::size_t>(dice.upto(trigger_count))] = {1, 5};
-    plan.pace.slow = {1, 60};
+    plan.triggers[dice.upto(trigger_count)] = {1, 5};
+    plan.world.pace.slow = {1, 60};
     if (dice.holds(1, 3)) plan.every_of(Act::isolate) = dice.between_ms(800, 3'000);
 }
 
@@ -119,13 +95,13 @@ void plan_changes(Plan& plan, Dice& dice) {
     if (dice.holds(1, 3)) plan.every_of(Act::snapshot) = dice.between_ms(400, 3'000);
     if (dice.holds(1, 3)) plan.every_of(Act::resign) = dice.between_ms(500, 3'000);
     if (dice.holds(1, 4)) plan.triggers[static_cast<std::size_t>(Trigger::lead)] = {1, 6};
-    plan.pace.slow = {1, 50};
+    plan.world.pace.slow = {1, 50};
 }
 
 // Rare settings. Drawn last, so that they do not change the other draws of the seed.
 void plan_extremes(Plan& plan, Dice& dice) {
     // Fetching a snapshot takes longer than the fetch timeout.
-    const auto chunks = static_cast<std::uint32_t>(50 + dice.upto(150));
+    const auto chunks = 50 + dice.upto(150);
     if (dice.holds(1, 6)) plan.world.snapshot_chunks = chunks;
     // Few writes, so that faults often occur when all records are committed.
     if (!dice.holds(1, 6)) return;
@@ -154,26 +130,15 @@ void plan_upgrade(Plan& plan, Dice& dice) {
 
 }  // namespace
 
-std::string_view name_of(Strategy strategy) {
-    return names.at(static_cast<std::size_t>(strategy));
-}
-
-std::optional<Strategy> find_strategy(std::string_view text) {
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        if (names[i] == text) return static_cast<Strategy>(i);
-    }
-    return std::nullopt;
-}
-
-Plan plan_of(const ExploreOptions& options, std::uint64_t seed) {
-    Dice dice(seed);
+Plan Model::plan(const direct::ExploreOptions& options, std::size_t strategy, std::uint64_t seed) {
+    constexpr std::uint64_t plan_key = 0x506C616E;  // It keeps these draws apart from the run's.
+    Dice dice(StableHash().add(seed).add(plan_key));
     Plan plan;
     plan.seed = seed;
-    plan.strategy = options.strategy.value_or(static_cast<Strategy>(seed % strategy_count));
+    plan.strategy = static_cast<Strategy>(strategy);
     plan_world(plan, dice, options);
     plan_pace(plan, dice);
     plan.epilogue = static_cast<Epilogue>(dice.upto(3));
-    if (!options.has_faults) return plan;
     switch (plan.strategy) {
         case Strategy::uniform:
         case Strategy::wild:
@@ -197,31 +162,31 @@ Plan plan_of(const ExploreOptions& options, std::uint64_t seed) {
     return plan;
 }
 
-std::uint32_t requested_bites(const Plan& plan) {
-    std::uint32_t bites = 0;
-    const auto request = [&](bool is_on, std::initializer_list<Bite> kinds) {
-        for (const Bite kind : kinds)
-            bites |= is_on ? 1U << static_cast<unsigned>(kind) : 0U;
+std::uint32_t planned_effects(const Plan& plan) {
+    std::uint32_t effects = 0;
+    const auto request = [&](bool is_on, std::initializer_list<FaultEffect> kinds) {
+        for (const FaultEffect kind : kinds)
+            effects |= is_on ? 1U << static_cast<unsigned>(kind) : 0U;
     };
-    const auto comes = [&](Act act) {
-        return plan.every[static_cast<std::size_t>(act)] > Duration{};
-    };
-    request(comes(Act::crash) || comes(Act::crash_pair),
-            {Bite::crash, Bite::lost_unsynced, Bite::restart, Bite::reset});
-    request(comes(Act::isolate) || comes(Act::one_way) || comes(Act::cut_incoming), {Bite::cut});
-    request(comes(Act::pause), {Bite::pause});
-    request(comes(Act::wipe), {Bite::wipe});
-    request(comes(Act::resign), {Bite::resign});
-    request(comes(Act::snapshot), {Bite::snapshot, Bite::install});
-    request(comes(Act::change_voters), {Bite::voters_change});
-    request(comes(Act::upgrade), {Bite::upgrade});
-    request(plan.drop.parts > 0, {Bite::drop});
-    request(plan.fail.parts > 0, {Bite::failure});
-    request(plan.duplicate.parts > 0, {Bite::duplicate});
-    request(plan.pace.slow.parts > 0, {Bite::reorder});
+    const auto comes = [&](Act act) { return plan.every_of(act) > Duration{}; };
+    request(
+        comes(Act::crash) || comes(Act::crash_pair),
+        {FaultEffect::crash, FaultEffect::lost_unsynced, FaultEffect::restart, FaultEffect::reset});
+    request(comes(Act::isolate) || comes(Act::one_way) || comes(Act::cut_incoming),
+            {FaultEffect::cut});
+    request(comes(Act::pause), {FaultEffect::pause});
+    request(comes(Act::wipe), {FaultEffect::wipe});
+    request(comes(Act::resign), {FaultEffect::resign});
+    request(comes(Act::snapshot), {FaultEffect::snapshot, FaultEffect::install});
+    request(comes(Act::change_voters), {FaultEffect::voters_change});
+    request(comes(Act::upgrade), {FaultEffect::upgrade});
+    request(plan.drop.parts > 0, {FaultEffect::drop});
+    request(plan.fail.parts > 0, {FaultEffect::failure});
+    request(plan.duplicate.parts > 0, {FaultEffect::duplicate});
+    request(plan.world.pace.slow.parts > 0, {FaultEffect::reorder});
     const bool is_fast = plan.world.timing.fast_election_delay_max > Duration{};
-    request(is_fast && comes(Act::crash), {Bite::refused});
-    return bites;
+    request(is_fast && comes(Act::crash), {FaultEffect::refused});
+    return effects;
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -8,24 +8,26 @@
 #include "sim/direct/raft/world.hpp"
 
 #include <array>
-#include <optional>
-#include <string_view>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
+// Model::strategies describes them.
 enum class Strategy : std::uint8_t {
-    uniform,          // all kinds of faults, each rarely
-    swarm,            // some kinds of faults, each at a random rate
-    paired_crashes,   // two nodes crash shortly after each other and restart at once
-    state_triggered,  // a fault directly after a node votes, is elected, commits or appends
-    wild,             // without time: random order of messages, syncs and timers
-    reconfigure,      // frequent voter changes
+    uniform,
+    swarm,
+    paired_crashes,
+    state_triggered,
+    wild,
+    reconfigure
 };
 
-inline constexpr std::size_t strategy_count = 6;
+// The header of a script: a world, and the times of its messages and syncs.
+struct PacedOptions : WorldOptions {
+    // With the usual timeout of 30 s, a voter change that hangs would outlast a run.
+    PacedOptions() { timing.change_voter_timeout = Duration::seconds(3); }
 
-std::string_view name_of(Strategy strategy);
-std::optional<Strategy> find_strategy(std::string_view text);
+    Pace pace;
+};
 
 // Faults and client requests that occur at random times.
 enum class Act : std::uint8_t {
@@ -56,8 +58,7 @@ enum class Epilogue : std::uint8_t { none, rejoin, alone };
 
 struct Plan {
     Strategy strategy = Strategy::uniform;
-    WorldOptions world;
-    Pace pace;
+    PacedOptions world;
     Duration length;
     std::uint64_t seed = 1;
     std::array<Duration, act_count> every{};  // average interval; zero: never
@@ -68,19 +69,11 @@ struct Plan {
     Epilogue epilogue = Epilogue::none;
 
     Duration& every_of(Act act) { return every[static_cast<std::size_t>(act)]; }
+
+    Duration every_of(Act act) const { return every[static_cast<std::size_t>(act)]; }
 };
 
-struct ExploreOptions {
-    std::optional<int> voters;
-    std::optional<Strategy> strategy;
-    PlantedRules rules;
-    PropertySet watched;
-    bool has_faults = true;
-};
+// The faults that a run with this plan should contain. Bit i: FaultEffect i.
+std::uint32_t planned_effects(const Plan& plan);
 
-Plan plan_of(const ExploreOptions& options, std::uint64_t seed);
-
-// The faults that a run with this plan should contain. Bit i: Bite i.
-std::uint32_t requested_bites(const Plan& plan);
-
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 inline constexpr std::uint8_t client_number = 15;
 
@@ -46,4 +46,4 @@ inline Token client_token(std::uint64_t operation) {
             .copy = 0};
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 constexpr std::size_t snapshots_max = 2;
@@ -28,8 +28,8 @@ raft::Voter voter_of(const Node& node, const WorldOptions& options) {
     return voter;
 }
 
-void count(Bites& bites, Bite bite) {
-    ++bites[static_cast<std::size_t>(bite)];
+void count(FaultEffects& effects, FaultEffect effect) {
+    ++effects[static_cast<std::size_t>(effect)];
 }
 
 }  // namespace
@@ -114,12 +114,12 @@ bool World::apply_to_message(const Command& command) {
     const Flight flight = flights_[*at];
     if (command.verb == Verb::duplicate) {
         put(flight, bodies_[flight.body]);
-        count(bites_, Bite::duplicate);
+        count(fault_effects_, FaultEffect::duplicate);
         return true;
     }
     const bool is_answer = flight.name.kind >= first_answer_kind;
     const Body body = take(*at);
-    count(bites_, command.verb == Verb::drop ? Bite::drop : Bite::failure);
+    count(fault_effects_, command.verb == Verb::drop ? FaultEffect::drop : FaultEffect::failure);
     if (command.verb == Verb::drop) return true;
     Node& asker = node(is_answer ? flight.name.to : flight.name.from);
     const std::uint32_t life = is_answer ? flight.target_life : flight.sender_life;
@@ -136,12 +136,12 @@ bool World::deliver(std::size_t flight, Instant at) {
     for (std::size_t i = 0; i < flight; ++i) {
         const MessageName& older = flights_[i].name;
         if (older.from != message.name.from || older.to != message.name.to) continue;
-        count(bites_, Bite::reorder);
+        count(fault_effects_, FaultEffect::reorder);
         break;
     }
     Body body = take(flight);
     if (is_cut(message.name.from, message.name.to)) {
-        count(bites_, Bite::cut);
+        count(fault_effects_, FaultEffect::cut);
         return true;
     }
     if (!receiver.is_up()) return true;
@@ -215,7 +215,7 @@ bool World::apply_to_node(Node& node, const Command& command) {
             step(node, raft::UpgradeKraftVersion{pack(client_token(++operations_)), 1, false});
             return true;
         case Verb::resign:
-            if (node.state().role == raft::Role::leader) count(bites_, Bite::resign);
+            if (node.state().role == raft::Role::leader) count(fault_effects_, FaultEffect::resign);
             step(node, raft::Resign{});
             return true;
         default:
@@ -258,8 +258,8 @@ bool World::complete_sync(Node& node, Instant at) {
 
 bool World::crash(Node& node, NodeDisk::Kept kept) {
     if (!node.is_up()) return false;
-    count(bites_, Bite::crash);
-    if (node.disk.crash(kept)) count(bites_, Bite::lost_unsynced);
+    count(fault_effects_, FaultEffect::crash);
+    if (node.disk.crash(kept)) count(fault_effects_, FaultEffect::lost_unsynced);
     node.machine.reset();
     node.is_paused = false;
     node.pending.clear();
@@ -269,7 +269,7 @@ bool World::crash(Node& node, NodeDisk::Kept kept) {
 
 bool World::wipe(Node& node) {
     if (node.is_up()) return false;
-    count(bites_, Bite::wipe);
+    count(fault_effects_, FaultEffect::wipe);
     node.lost_disk = std::exchange(node.disk, {});
     node.lost_directory = node.key.directory;
     node.snapshots.clear();
@@ -306,7 +306,7 @@ raft::Opened World::open(const Node& node) const {
 
 bool World::start(Node& node, Instant at) {
     ++node.life;
-    if (node.life > 1) count(bites_, Bite::restart);
+    if (node.life > 1) count(fault_effects_, FaultEffect::restart);
     node.clock = std::max(node.clock, at);
     node.wake_at = Instant::never();
     node.partial = 0;
@@ -336,7 +336,7 @@ bool World::refuse(Node& node, const Command& command) {
     if (command.peer == 0 || command.peer > nodes_.size()) return false;
     const Node& peer = this->node(command.peer);
     if (peer.is_up() || options_.timing.fast_election_delay_max <= Duration{}) return false;
-    count(bites_, Bite::refused);
+    count(fault_effects_, FaultEffect::refused);
     step(node, raft::Refused{peer.id});
     return true;
 }
@@ -350,7 +350,7 @@ bool World::reset(Node& node, const Command& command) {
         });
         if (to_peer == asked.end() || !node.can_run() || is_asking) return is_asking;
         is_asking = true;
-        count(bites_, Bite::reset);
+        count(fault_effects_, FaultEffect::reset);
         step(node, raft::Failed{to_peer->id});
     }
 }
@@ -390,7 +390,7 @@ bool World::take_snapshot(Node& node) {
     }
     note(property::snapshot_prefix,
          snapshot_prefix(node.id, {end, last->epoch, node.fold}, committed_));
-    count(bites_, Bite::snapshot);
+    count(fault_effects_, FaultEffect::snapshot);
     const raft::SnapshotId id = snapshot.id;
     node.snapshots.push_back(std::move(snapshot));
     if (node.snapshots.size() > snapshots_max) node.snapshots.erase(node.snapshots.begin());
@@ -398,4 +398,4 @@ bool World::take_snapshot(Node& node) {
     return true;
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 
 inline constexpr std::size_t nodes_max = 12;
 
@@ -143,9 +143,9 @@ public:
 
     std::uint64_t steps() const { return steps_; }
 
-    const Bites& bites() const { return bites_; }
+    const FaultEffects& fault_effects() const { return fault_effects_; }
 
-    Bites& bites() { return bites_; }
+    FaultEffects& fault_effects() { return fault_effects_; }
 
     const Coverage& coverage() const { return coverage_; }
 
@@ -237,9 +237,9 @@ private:
     VoteOnce votes_;
     LogMatching logs_;
     EpochOffsetUnique sent_batches_;
-    Bites bites_{};
+    FaultEffects fault_effects_{};
     Coverage coverage_;
     StableHash digest_;
 };
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 // True if the disk durably has the same records below `end` as the leader, whose hash is `chain`.
@@ -117,7 +117,7 @@ void World::check_added_voter(const Node& leader, const raft::Voter& voter) {
 
 // After a leader has appended new voters.
 void World::check_voters(const Node& node) {
-    ++bites_[static_cast<std::size_t>(Bite::voters_change)];
+    ++fault_effects_[static_cast<std::size_t>(FaultEffect::voters_change)];
     const auto& history = node.state().voter_history;
     if (history.size() > 1) {
         note(property::config_overlap,
@@ -127,7 +127,7 @@ void World::check_voters(const Node& node) {
         const raft::VoterSet& before = history[history.size() - 2].voters;
         const std::int16_t level_before = history[history.size() - 2].kraft_version;
         if (history.back().kraft_version > level_before)
-            ++bites_[static_cast<std::size_t>(Bite::upgrade)];
+            ++fault_effects_[static_cast<std::size_t>(FaultEffect::upgrade)];
         for (const raft::Voter& voter : node.state().voters().all()) {
             if (!before.contains(raft::key_of(voter))) check_added_voter(node, voter);
         }
@@ -170,4 +170,4 @@ void World::check_step(Node& node, const raft::Mark& before, const raft::Effects
     digest_.add(node.disk.last_chain() ^ static_cast<std::uint64_t>(state.high_watermark.value()));
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

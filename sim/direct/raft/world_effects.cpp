@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 constexpr std::size_t batches_per_answer_max = 3;
@@ -299,7 +299,7 @@ void World::install(Node& node, const Snapshot& snapshot) {
     node.snapshots.assign(1, snapshot);
     node.applied = end;
     node.fold = snapshot.fold;
-    ++bites_[static_cast<std::size_t>(Bite::install)];
+    ++fault_effects_[static_cast<std::size_t>(FaultEffect::install)];
     step(node, raft::SnapshotInstalled{snapshot.id, snapshot.voters});
 }
 
@@ -316,4 +316,4 @@ void World::apply_records(Node& node, Offset upto) {
          replica_determinism(node.id, node.applied, node.fold, committed_));
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -8,7 +8,7 @@
 
 #include <algorithm>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 // Adds values of the Raft types to a hash.
@@ -174,4 +174,4 @@ std::uint64_t World::fingerprint() const {
     return words.add(in_flight).add(committed_.end()).value();
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

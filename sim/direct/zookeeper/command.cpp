@@ -5,18 +5,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 
 namespace glasslog::sim::zk {
 namespace {
-
-// Indexed by Verb.
-constexpr std::array<std::string_view, verb_count> verb_words{
-    "create",  "delete",  "set",        "set-acl",   "multi",   "get",      "exists",  "ls",
-    "reads",   "count",   "ephemerals", "watch-all", "unwatch", "sync",     "ping",    "close",
-    "lock",    "act",     "unlock",     "elect",     "control", "direct",   "connect", "serve",
-    "late",    "take",    "cut",        "forward",   "drop",    "resubmit", "apply",   "snapshot",
-    "install", "restart", "look",       "lead",      "stall",   "wait",     "deliver", "settle"};
 
 bool has_who(Verb verb) {
     return is_of_client(verb) || is_of_server(verb);
@@ -42,12 +33,8 @@ std::optional<Command> with_operands(Verb verb, const std::vector<std::string_vi
 
 }  // namespace
 
-std::string_view word(Verb verb) {
-    return verb_words.at(static_cast<std::size_t>(verb));
-}
-
 std::string text(const Command& command) {
-    std::string out(word(command.verb));
+    std::string out(kind_of(command.verb).name);
     if (has_who(command.verb)) out += fmt::format(" {}", command.who);
     if (has_path(command.verb)) out += fmt::format(" {}", paths.at(command.path));
     if (command.count != 0) out += fmt::format(" {}", command.count);
@@ -55,19 +42,16 @@ std::string text(const Command& command) {
 }
 
 Expected<Command, InputError> parse_command(std::string_view line, std::string_view where) {
-    const auto refuse = [&](std::string what, std::string expected) {
-        return Unexpected{InputError{std::string(where), std::move(what), std::move(expected), {}}};
-    };
     const std::vector<std::string_view> words = split_list(line, ' ');
-    const std::string_view first = words.empty() ? "" : words.front();
-    const auto verb = index_of(verb_words, first);
-    if (!verb)
-        return refuse(fmt::format("unknown command '{}'", first),
-                      "connect, create, get, serve, forward, apply, take, deliver, wait, …");
-    if (const auto command = with_operands(static_cast<Verb>(*verb), words)) return *command;
-    return refuse(fmt::format("invalid operands for '{}'", first),
-                  "the number of a client or server, for a request one of the paths /a, /a/b, "
-                  "/a/b/b, /b, / or last, then a count; for example: get 1 /a 1");
+    const std::string_view name = words.empty() ? "" : words.front();
+    const std::size_t row = TRY(direct::find_row(command_kinds, "command", name, where));
+    if (const auto command = with_operands(command_kinds[row].verb, words)) return *command;
+    return Unexpected{InputError{
+        .where = std::string(where),
+        .what = fmt::format("invalid operands for '{}'", name),
+        .expected = "the number of a client or server, for a request one of the paths /a, /a/b, "
+                    "/a/b/b, /b, / or last, then a count; for example: get 1 /a 1",
+        .hint = {}}};
 }
 
 }  // namespace glasslog::sim::zk

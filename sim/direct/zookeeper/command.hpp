@@ -6,6 +6,7 @@
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
+#include "sim/direct/names.hpp"
 
 #include <array>
 #include <cstdint>
@@ -63,7 +64,66 @@ enum class Verb : std::uint8_t {
     settle,   // ends all faults, and checks liveness
 };
 
-inline constexpr std::size_t verb_count = 40;
+struct CommandKind {
+    Verb verb;
+    std::string_view name;
+    std::uint32_t weight = 0;   // how often random runs try it, relative to the others
+    bool is_essential = false;  // Nothing would happen without it, so no strategy disables it.
+};
+
+// A request needs `serve`, `forward`, `apply` and `take` to complete, so these outweigh all others.
+// Random runs use `settle` only at their end.
+// clang-format off
+inline constexpr CommandKind command_kinds[]{
+    {.verb = Verb::create, .name = "create", .weight = 14, .is_essential = true},
+    {.verb = Verb::remove, .name = "delete", .weight = 8},
+    {.verb = Verb::set, .name = "set", .weight = 10},
+    {.verb = Verb::set_acl, .name = "set-acl", .weight = 1},
+    {.verb = Verb::multi, .name = "multi", .weight = 8},
+    {.verb = Verb::get, .name = "get", .weight = 6},
+    {.verb = Verb::exists, .name = "exists", .weight = 6},
+    {.verb = Verb::ls, .name = "ls", .weight = 6},
+    {.verb = Verb::reads, .name = "reads", .weight = 2},
+    {.verb = Verb::count, .name = "count", .weight = 1},
+    {.verb = Verb::ephemerals, .name = "ephemerals", .weight = 1},
+    {.verb = Verb::watch, .name = "watch-all", .weight = 2},
+    {.verb = Verb::unwatch, .name = "unwatch", .weight = 1},
+    {.verb = Verb::sync, .name = "sync", .weight = 2},
+    {.verb = Verb::ping, .name = "ping", .weight = 4},
+    {.verb = Verb::close, .name = "close", .weight = 1},
+    {.verb = Verb::lock, .name = "lock", .weight = 3},
+    {.verb = Verb::act, .name = "act", .weight = 4},
+    {.verb = Verb::unlock, .name = "unlock", .weight = 2},
+    {.verb = Verb::elect, .name = "elect", .weight = 2},
+    {.verb = Verb::control, .name = "control", .weight = 2},
+    {.verb = Verb::direct, .name = "direct", .weight = 2},
+    {.verb = Verb::connect, .name = "connect", .weight = 3, .is_essential = true},
+    {.verb = Verb::serve, .name = "serve", .weight = 90, .is_essential = true},
+    {.verb = Verb::late, .name = "late", .weight = 10},
+    {.verb = Verb::take, .name = "take", .weight = 90, .is_essential = true},
+    {.verb = Verb::cut, .name = "cut", .weight = 2},
+    {.verb = Verb::forward, .name = "forward", .weight = 70, .is_essential = true},
+    {.verb = Verb::drop, .name = "drop", .weight = 2},
+    {.verb = Verb::resubmit, .name = "resubmit", .weight = 6},
+    {.verb = Verb::apply, .name = "apply", .weight = 80, .is_essential = true},
+    {.verb = Verb::snapshot, .name = "snapshot", .weight = 3},
+    {.verb = Verb::install, .name = "install", .weight = 2},
+    {.verb = Verb::restart, .name = "restart", .weight = 1},
+    {.verb = Verb::look, .name = "look", .weight = 1},
+    {.verb = Verb::lead, .name = "lead", .weight = 2, .is_essential = true},
+    {.verb = Verb::stall, .name = "stall", .weight = 1},
+    {.verb = Verb::wait, .name = "wait", .weight = 5},
+    {.verb = Verb::deliver, .name = "deliver", .weight = 6},
+    {.verb = Verb::settle, .name = "settle"},
+};
+// clang-format on
+
+static_assert(std::size(command_kinds) == static_cast<std::size_t>(Verb::settle) + 1);
+static_assert(direct::is_indexed_by_verb(command_kinds));
+
+constexpr const CommandKind& kind_of(Verb verb) {
+    return command_kinds[static_cast<std::size_t>(verb)];
+}
 
 // "last": the znode that the client has created last, which may have a sequence number.
 inline constexpr std::array<std::string_view, 6> paths{"/a", "/a/b", "/a/b/b", "/b", "/", "last"};
@@ -89,8 +149,6 @@ constexpr bool is_of_client(Verb verb) {
 constexpr bool is_of_server(Verb verb) {
     return Verb::cut < verb && verb < Verb::wait;
 }
-
-std::string_view word(Verb verb);
 
 // "connect 1 2", "get 1 /a 1", "apply 3", "deliver". A count of 0 is omitted.
 std::string text(const Command& command);

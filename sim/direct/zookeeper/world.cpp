@@ -10,7 +10,6 @@
 namespace glasslog::sim::zk {
 namespace {
 
-using zookeeper::CommandKind;
 using zookeeper::Role;
 
 constexpr std::size_t outbox_count_max = 24;   // `resubmit` does not apply beyond it
@@ -18,7 +17,7 @@ constexpr std::uint32_t timer_count_max = 40;  // of one `wait` or `stall`
 
 // Only the leader makes these, for its own epoch.
 bool is_proposal(const Forwarded& message) {
-    return message.command && message.command->kind > CommandKind::request;
+    return message.command && message.command->kind > zookeeper::CommandKind::request;
 }
 
 }  // namespace
@@ -48,7 +47,7 @@ zookeeper::Member World::new_member(NodeId id) const {
 
 void World::create_recipe_znodes() {
     zookeeper::Command command;
-    command.kind = CommandKind::open_session;
+    command.kind = zookeeper::CommandKind::open_session;
     command.server = leader_;
     command.connection = zookeeper::ConnectionId(last_link_.value());
     command.payload = Bytes::copy_of(as_bytes(std::string(zookeeper::password_bytes, 's')));
@@ -58,13 +57,13 @@ void World::create_recipe_znodes() {
                                         zookeeper::create(controller_epoch_path, "0"),
                                         zookeeper::create(partition_state_path, "0")});
     request.xid = 1;
-    command.kind = CommandKind::request;
+    command.kind = zookeeper::CommandKind::request;
     command.session = history_.state().sessions.begin()->first;
     command.attached_at = log_.back().stamp.offset;
     command.payload = encode(request);
     append(command);
 
-    command.kind = CommandKind::expire_session;
+    command.kind = zookeeper::CommandKind::expire_session;
     append(command);
 }
 
@@ -140,7 +139,7 @@ void World::execute(Server& server, zookeeper::MemberEffects effects) {
     // The log rejects what a former leader proposes.
     if (server.id != leader_) return;
     for (zookeeper::Command& command : effects.propose) {
-        if (command.kind == CommandKind::expire_session)
+        if (command.kind == zookeeper::CommandKind::expire_session)
             checks_.report(property::no_early_expiry,
                            no_early_expiry_.see_expiry(command.session, now_, session_timeout));
         server.outbox.push_back({std::move(command), {}});

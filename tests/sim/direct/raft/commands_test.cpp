@@ -1,6 +1,6 @@
 // Commands in any order break no safety property. RapidCheck generates and shrinks them.
 
-#include "sim/direct/raft/script.hpp"
+#include "sim/direct/raft/world.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
@@ -10,7 +10,7 @@
 #include <tuple>
 #include <vector>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 // Random numbers for a command: verb, node, and peer or message.
@@ -66,4 +66,4 @@ TEST(CommandsTest, RandomCommandsBreakNoProperty) {
 }
 
 }  // namespace
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -1,24 +1,21 @@
 // Properties that were added for the mutants in tests/planted/planted.py raft: each is violated
 // exactly by its own condition, and is checked in a direct world.
 
-#include "sim/direct/raft/explorer.hpp"
+#include "sim/direct/raft/model.hpp"
 #include "sim/direct/raft/pacer.hpp"
-#include "sim/direct/raft/script.hpp"
 #include "sim/mistakes/mistakes.hpp"
 #include "sim/properties/quorum.hpp"
 
 #include <gtest/gtest.h>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
 // The first of 3,000 seeds that violates `property` with this mistake; 3,001 if no seed does.
 std::uint64_t first_seed(std::string_view mistake, const Property& property) {
-    ExploreOptions options;
-    options.rules = rules_with(mistake);
-    options.watched = {&property};
+    const direct::ExploreOptions options{{mistake_named(mistake)}, {&property}};
     std::uint64_t seed = 1;
-    while (seed <= 3'000 && !explore(options, seed).finding)
+    while (seed <= 3'000 && !direct::explore<Model>(options, seed).finding)
         ++seed;
     return seed;
 }
@@ -78,7 +75,7 @@ TEST(PropertiesTest, SomePlansHaveFewWritesOrLongSnapshots) {
     std::size_t idle = 0;
     std::size_t longest = 0;
     for (std::uint64_t seed = 1; seed <= 600; ++seed) {
-        Plan plan = plan_of({}, seed);
+        const Plan plan = Model::plan({}, seed % std::size(Model::strategies), seed);
         idle += plan.every_of(Act::propose) >= Duration::milliseconds(1'000) ? 1U : 0U;
         longest += plan.world.snapshot_chunks >= 50 ? 1U : 0U;
     }
@@ -91,7 +88,7 @@ TEST(PropertiesTest, SomePlansHaveFewWritesOrLongSnapshots) {
 // observer. It votes while a snapshot that replaces this record is being installed, and is a voter
 // again afterwards. Seed 159606.
 TEST(PropertiesTest, AVoterByAnInstalledSnapshotHasATimeout) {
-    const auto script = parse_script(
+    const auto script = direct::parse_script<Model>(
         "nodes 3 0 0\nseed 159606\nfast 50\nlatency 38000000\nsync-time 230000000\n"
         "tick 3\ndeliver 3>2 vote\ndeliver 2>3 vote-answer\ndeliver 3>1 vote\nsync 3\n"
         "deliver 3>1 vote\nsync 1\ndeliver 1>3 vote-answer#2\nsync 3\ndeliver 3>2 begin\n"
@@ -104,7 +101,7 @@ TEST(PropertiesTest, AVoterByAnInstalledSnapshotHasATimeout) {
         "x");
     ASSERT_TRUE(script);
 
-    const Replay result = replay(script->world, script->pace, script->commands);
+    const auto result = direct::replay(*script);
 
     EXPECT_FALSE(result.finding) << result.finding->text;
 }
@@ -128,22 +125,14 @@ TEST(PropertiesTest, AFormerVoterByAnInstalledSnapshotStartsNoElection) {
         "@16100000000 tick 3\ndeliver 3>1 vote\ndeliver 1>3 vote-answer\n"
         "deliver 3>2 vote\ndeliver 2>3 vote-answer\nrun 3000\n";
     for (const char* const text : {denied, granted}) {
-        const auto script = parse_script(text, "x");
+        const auto script = direct::parse_script<Model>(text, "x");
         ASSERT_TRUE(script);
 
-        const Replay result = replay(script->world, script->pace, script->commands);
+        const auto result = direct::replay(*script);
 
         EXPECT_FALSE(result.finding) << result.finding->text;
     }
 }
 
-TEST(PropertiesTest, ScriptsContainTheNumberOfSnapshotChunks) {
-    const auto script = parse_script("nodes 3 0 0\nchunks 70\nsettle 1000\n", "x");
-
-    ASSERT_TRUE(script);
-    EXPECT_EQ(script->world.snapshot_chunks, 70U);
-    EXPECT_NE(text(*script).find("chunks 70\n"), std::string::npos);
-}
-
 }  // namespace
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

@@ -1,56 +1,17 @@
-// Random and exhaustive runs of the correct protocol: all properties hold, runs are reproducible,
-// and they cover all faults and role transitions.
+// What only the model of Raft has: the exhaustive search, and the coverage of role transitions.
 
 #include "sim/direct/raft/exhaustive.hpp"
-#include "sim/direct/raft/explorer.hpp"
-#include "sim/direct/raft/script.hpp"
+#include "sim/direct/raft/model.hpp"
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <fstream>
-#include <map>
 #include <set>
 #include <sstream>
 #include <string>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
-
-// GLASSLOG_DIRECT_SEEDS=N sets another number of runs.
-std::uint64_t seed_count(std::uint64_t usually) {
-    const char* const wanted = std::getenv("GLASSLOG_DIRECT_SEEDS");
-    return wanted == nullptr ? usually : std::strtoull(wanted, nullptr, 10);
-}
-
-TEST(RunsTest, RandomRunsHoldAndEveryKindOfFaultOccurs) {
-    Bites bites{};
-    for (std::uint64_t seed = 1; seed <= seed_count(1'200); ++seed) {
-        const RunReport report = explore({}, seed);
-        ASSERT_FALSE(report.finding) << "seed " << seed << ": " << report.finding->text;
-        for (std::size_t i = 0; i < bite_count; ++i)
-            bites[i] += report.bites[i];
-    }
-
-    for (std::size_t i = 0; i < bite_count; ++i)
-        EXPECT_GT(bites[i], 0U) << name_of(static_cast<Bite>(i)) << " never had an effect";
-}
-
-TEST(RunsTest, ASeedReproducesItsRun) {
-    for (std::uint64_t seed = 1; seed <= 30; ++seed)
-        EXPECT_EQ(explore({}, seed).digest, explore({}, seed).digest) << seed;
-}
-
-TEST(RunsTest, TheCommandsReproduceTheRun) {
-    for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-        const RunReport report = explore({}, seed);
-
-        const Replay again = replay(report.world, report.pace, report.commands);
-
-        EXPECT_EQ(again.digest, report.digest) << seed;
-        EXPECT_EQ(again.steps, report.steps) << seed;
-    }
-}
 
 TEST(RunsTest, AllRunsOfThreeVotersHoldToASmallDepth) {
     for (const bool begins_led : {false, true}) {
@@ -108,10 +69,12 @@ TEST(RunsTest, TheTransitionTableMatchesTheRuns) {
     ASSERT_GT(documented.size(), 15U);
     Coverage coverage;
     for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-        ExploreOptions options;
-        options.voters = seed % 10 == 0 ? 1 : 3;
-        options.strategy = seed % 2 == 0 ? Strategy::paired_crashes : Strategy::state_triggered;
-        coverage.add(explore(options, seed).coverage);
+        const auto strategy = seed % 2 == 0 ? Strategy::paired_crashes : Strategy::state_triggered;
+        const direct::ExploreOptions options{.strategy = static_cast<std::size_t>(strategy),
+                                             .voters = seed % 10 == 0 ? 1 : 3};
+        direct::Explorer<Model> explorer(options, seed);
+        explorer.run();
+        coverage.add(explorer.world().machines().coverage());
     }
 
     std::set<std::pair<std::string, std::string>> seen;
@@ -132,4 +95,4 @@ TEST(RunsTest, TheTransitionTableMatchesTheRuns) {
 }
 
 }  // namespace
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft

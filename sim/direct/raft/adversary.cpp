@@ -1,13 +1,14 @@
-#include "sim/direct/raft/explorer.hpp"
+// Chooses the commands of a random run of Raft: first with the faults of a plan (plan.hpp), then
+// without faults, to check liveness.
+
+#include "sim/direct/raft/model.hpp"
 
 #include <algorithm>
-#include <bit>
-#include <utility>
 
-namespace glasslog::sim::direct {
+namespace glasslog::sim::kraft {
 namespace {
 
-constexpr std::uint64_t steps_max = 20'000;
+constexpr std::uint64_t run_steps_max = 20'000;
 
 // The state of a node after its last step, to detect triggers.
 struct Seen {
@@ -17,27 +18,93 @@ struct Seen {
     Offset log_end;
 };
 
-class Explorer {
-public:
-    explicit Explorer(const Plan& plan)
-        : plan_(plan), world_(plan.world), pacer_(world_, plan.pace) {}
+// Each purpose has a sequence of random numbers of its own, so that one more draw changes no other
+// choice. The values are keys of these sequences. The interval of an Act uses the Act's value.
+enum class Purpose : std::uint8_t {
+    duplicate = 20,
+    drop,
+    fail,
+    first_trigger = 30,  // One follows for each further Trigger.
+    triggered_fault = 35,
+    kept_changes = 40,
+    kept_saves,
+    noticed_crash,
+    unlist,
+    voter_change = 50,
+    snapshot_after_change,
+    wild_length = 60,
+    link_priority,
+    wild_move,
+    reordered_link,
+    delivered_message,
+    ignore_priority,
+    disturbed_message,
+    wild_kept_changes,
+    wild_kept_saves,
+    isolated_follower = 70,
+    one_way_isolation,
+    duration = 90,
+    node,
+    other_than_leader,
+};
 
-    RunReport run() {
+constexpr std::size_t purposes_end = static_cast<std::size_t>(Purpose::other_than_leader) + 1;
+
+// What the strategy `wild` does next.
+enum class WildMove : std::uint8_t {
+    deliver,
+    sync,
+    tick,
+    propose,
+    restart,
+    read,
+    reorder_links,
+    duplicate,
+    drop,
+    fail,
+    crash,
+    snapshot,
+    resign,
+    change_voters,
+    cut,
+    heal,
+};
+
+struct WildMoveKind {
+    WildMove verb;
+    std::uint32_t weight;
+};
+
+// The weights are per thousand. Messages and syncs must outweigh timers, or no election would end.
+constexpr WildMoveKind wild_moves[]{
+    {WildMove::deliver, 560},
+    {WildMove::sync, 220},
+    {WildMove::tick, 70},
+    {WildMove::propose, 70},
+    {WildMove::restart, 20},
+    {WildMove::read, 10},
+    {WildMove::reorder_links, 10},
+    {WildMove::duplicate, 8},
+    {WildMove::drop, 4},
+    {WildMove::fail, 2},
+    {WildMove::crash, 12},
+    {WildMove::snapshot, 3},
+    {WildMove::resign, 2},
+    {WildMove::change_voters, 2},
+    {WildMove::cut, 3},
+    {WildMove::heal, 4},
+};
+
+static_assert(direct::is_indexed_by_verb(wild_moves));
+
+class Adversary {
+public:
+    Adversary(const Plan& plan, direct::Explorer<Model>& run)
+        : plan_(plan), run_(run), world_(run.world().machines()), pacer_(run.world().pacer()) {}
+
+    void drive() {
         plan_.strategy == Strategy::wild ? run_wild() : run_timed();
         run_epilogue();
-        RunReport report;
-        report.seed = plan_.seed;
-        report.strategy = plan_.strategy;
-        report.world = plan_.world;
-        report.pace = plan_.pace;
-        report.commands = std::move(commands_);
-        report.finding = world_.finding();
-        report.steps = world_.steps();
-        report.digest = world_.digest();
-        report.bites = world_.bites();
-        report.requested = requested_bites(plan_);
-        report.coverage = world_.coverage();
-        return report;
     }
 
 private:
@@ -48,36 +115,36 @@ private:
         Command undo;
     };
 
-    bool is_over() const { return world_.finding() || world_.steps() > steps_max; }
+    bool is_over() const { return world_.finding() || world_.steps() > run_steps_max; }
 
-    std::uint64_t draw(std::uint64_t what) {
-        return StableHash().add(plan_.seed).add(what).add(++draws_[what % draws_.size()]).value();
+    std::uint64_t draw(Purpose what) {
+        const auto key = static_cast<std::size_t>(what);
+        return StableHash().add(plan_.seed).add(key).add(++draws_.at(key)).value();
     }
 
-    bool holds(Ratio ratio, std::uint64_t what) {
-        return ratio.parts > 0 && ratio.holds(draw(what));
-    }
+    bool holds(Ratio ratio, Purpose what) { return ratio.parts > 0 && ratio.holds(draw(what)); }
 
     Duration between_ms(std::int64_t low, std::int64_t high) {
-        return Duration::milliseconds(between(draw(90), low, high));
+        return Duration::milliseconds(between(draw(Purpose::duration), low, high));
     }
 
     std::size_t node_count() const { return world_.nodes().size(); }
 
-    std::uint8_t any_node() { return static_cast<std::uint8_t>(1 + below(draw(91), node_count())); }
+    std::uint8_t any_node() {
+        return static_cast<std::uint8_t>(1 + below(draw(Purpose::node), node_count()));
+    }
 
     // The leader in four of five cases, otherwise any node.
     std::uint8_t likely_leader() {
         const std::size_t leader = world_.leader();
-        const bool is_other = holds({1, 5}, 92);
+        const bool is_other = holds({1, 5}, Purpose::other_than_leader);
         return leader == 0 || is_other ? any_node() : static_cast<std::uint8_t>(leader);
     }
 
-    bool apply(Command command) {
+    void apply(Command command) {
         if (plan_.strategy != Strategy::wild && command.verb < Verb::run && command.node != 0)
             command.at = pacer_.now();
-        commands_.push_back(command);
-        return pacer_.apply(command);
+        run_.apply(command);
     }
 
     void schedule(Duration delay, Command undo) {
@@ -108,8 +175,8 @@ private:
     }
 
     void plan_next(Act act) {
-        const std::int64_t every = plan_.every[static_cast<std::size_t>(act)].nanoseconds();
-        const std::uint64_t drawn = draw(static_cast<std::uint64_t>(act));
+        const std::int64_t every = plan_.every_of(act).nanoseconds();
+        const std::uint64_t drawn = draw(static_cast<Purpose>(act));
         const Duration wait = Duration::nanoseconds(between(drawn, every / 4, every * 7 / 4));
         planned_.push_back({pacer_.now() + wait, act, {}});
     }
@@ -131,26 +198,25 @@ private:
             number = command.message.to;
             if (lose_or_duplicate(command)) return;
         }
-        commands_.push_back(command);
+        run_.record(command);
         pacer_.perform(due);
-        if (plan_.strategy == Strategy::state_triggered || plan_.triggers[1].parts > 0)
+        const Ratio on_election = plan_.triggers[static_cast<std::size_t>(Trigger::lead)];
+        if (plan_.strategy == Strategy::state_triggered || on_election.parts > 0)
             fire_triggers(number);
     }
 
     // Returns true if the message is lost.
     bool lose_or_duplicate(Command command) {
-        if (holds(plan_.duplicate, 20)) {
+        if (holds(plan_.duplicate, Purpose::duplicate)) {
             Command copy = command;
             copy.verb = Verb::duplicate;
-            commands_.push_back(copy);
-            world_.apply(copy);
+            run_.apply(copy);
         }
-        const bool is_dropped = holds(plan_.drop, 21);
-        const bool is_failed = !is_dropped && holds(plan_.fail, 22);
+        const bool is_dropped = holds(plan_.drop, Purpose::drop);
+        const bool is_failed = !is_dropped && holds(plan_.fail, Purpose::fail);
         if (!is_dropped && !is_failed) return false;
         command.verb = is_dropped ? Verb::drop : Verb::fail;
-        commands_.push_back(command);
-        pacer_.apply(command);
+        run_.apply(command);
         return true;
     }
 
@@ -167,8 +233,9 @@ private:
             now.log_end > seen.log_end};
         seen = now;
         for (std::size_t i = 0; i < trigger_count; ++i) {
-            if (!pulled[i] || !holds(plan_.triggers[i], 30 + i)) continue;
-            const bool is_crash = holds({3, 4}, 35);
+            const auto purpose = static_cast<std::size_t>(Purpose::first_trigger) + i;
+            if (!pulled[i] || !holds(plan_.triggers[i], static_cast<Purpose>(purpose))) continue;
+            const bool is_crash = holds({3, 4}, Purpose::triggered_fault);
             if (is_crash) return crash(static_cast<std::uint8_t>(number), between_ms(1, 400));
             return isolate(static_cast<std::uint8_t>(number), between_ms(500, 3'000));
         }
@@ -178,8 +245,7 @@ private:
     void perform(Act act) {
         switch (act) {
             case Act::propose:
-                apply({.verb = Verb::propose, .node = likely_leader(), .count = 1});
-                return;
+                return apply({.verb = Verb::propose, .node = likely_leader(), .count = 1});
             case Act::read:
                 return read();
             case Act::crash:
@@ -189,7 +255,7 @@ private:
             case Act::isolate:
                 return isolate(any_node(), between_ms(200, 4'000));
             case Act::one_way:
-                return cut_one_way(any_node(), any_node());
+                return cut_one_way(any_node());
             case Act::cut_incoming:
                 return cut_incoming(any_node(), between_ms(200, 4'000));
             case Act::pause:
@@ -197,16 +263,13 @@ private:
             case Act::wipe:
                 return wipe(any_node());
             case Act::resign:
-                apply({.verb = Verb::resign, .node = likely_leader()});
-                return;
+                return apply({.verb = Verb::resign, .node = likely_leader()});
             case Act::snapshot:
-                apply({.verb = Verb::snapshot, .node = any_node()});
-                return;
+                return apply({.verb = Verb::snapshot, .node = any_node()});
             case Act::change_voters:
                 return change_voters();
             case Act::upgrade:
-                apply({.verb = Verb::upgrade, .node = likely_leader()});
-                return;
+                return apply({.verb = Verb::upgrade, .node = likely_leader()});
         }
     }
 
@@ -225,18 +288,19 @@ private:
         const std::uint64_t changes = node.disk.unsynced_changes();
         const std::uint64_t saves = node.disk.unsynced_saves();
         Command command{.verb = Verb::crash, .node = number};
-        const std::uint64_t kept = draw(40);
+        const std::uint64_t kept = draw(Purpose::kept_changes);
         command.count = static_cast<std::uint32_t>(below(kept, changes + 1));
-        command.extra = static_cast<std::uint32_t>(below(draw(41), saves + 1));
+        command.extra = static_cast<std::uint32_t>(below(draw(Purpose::kept_saves), saves + 1));
         const bool is_raised = plan_.every_of(Act::upgrade) > Duration{} && has_dynamic_voters();
         apply(command);
         // After the upgrade, controller.quorum.voters can be removed from the configuration.
-        if (is_raised && holds({1, 2}, 43)) apply({.verb = Verb::unlist, .node = number});
+        if (is_raised && holds({1, 2}, Purpose::unlist))
+            apply({.verb = Verb::unlist, .node = number});
         seen_[number - std::size_t{1}] = {};
         schedule(down, {.verb = Verb::restart, .node = number});
         const Duration soon = between_ms(1, 20);
         for (std::uint8_t other = 1; other <= node_count(); ++other) {
-            if (other == number || holds({1, 4}, 42)) continue;
+            if (other == number || holds({1, 4}, Purpose::noticed_crash)) continue;
             const bool is_refused = plan_.world.timing.fast_election_delay_max > Duration{};
             schedule(soon, {.verb = Verb::reset, .node = other, .peer = number});
             if (is_refused) schedule(soon, {.verb = Verb::refused, .node = other, .peer = number});
@@ -270,13 +334,15 @@ private:
         }
     }
 
-    void cut_one_way(std::uint8_t from, std::uint8_t to) {
+    void cut_one_way(std::uint8_t from) {
+        const std::uint8_t to = any_node();
         if (from != to) cut_link(from, to, between_ms(200, 4'000));
     }
 
     void pause(std::uint8_t number, Duration length) {
-        if (!apply({.verb = Verb::pause, .node = number})) return;
-        ++world_.bites()[static_cast<std::size_t>(Bite::pause)];
+        if (!world_.node(number).can_run()) return;
+        apply({.verb = Verb::pause, .node = number});
+        ++world_.fault_effects()[static_cast<std::size_t>(FaultEffect::pause)];
         schedule(length, {.verb = Verb::resume, .node = number});
     }
 
@@ -305,7 +371,7 @@ private:
         const std::uint8_t peer = any_node();
         const Node& subject = world_.node(peer);
         if (!subject.can_vote) return;
-        const std::uint64_t kind = below(draw(50), 10);
+        const std::uint64_t kind = below(draw(Purpose::voter_change), 10);
         if (kind == 0) {
             apply({.verb = Verb::update_voter, .node = leader, .peer = peer});
         } else if (kind < 6) {
@@ -315,45 +381,71 @@ private:
             apply({.verb = Verb::remove_voter, .node = leader, .peer = peer});
         }
         // If all other records are committed, the snapshot ends directly below the new voters.
-        if (plan_.every_of(Act::snapshot) > Duration{} && holds({1, 4}, 51))
+        if (plan_.every_of(Act::snapshot) > Duration{} &&
+            holds({1, 4}, Purpose::snapshot_after_change))
             apply({.verb = Verb::snapshot, .node = leader});
     }
 
-    // --- strategy `wild`, without virtual time
+    // --- the strategy `wild`, without virtual time
     void run_wild() {
-        const std::uint64_t length = 150 + below(draw(60), 1'200);
+        const std::uint64_t length = 150 + below(draw(Purpose::wild_length), 1'200);
         for (std::size_t i = 0; i < links_.size(); ++i)
-            links_[i] = draw(61);
-        for (std::uint64_t i = 0; i < length && !is_over(); ++i)
-            perform_wild();
+            links_[i] = draw(Purpose::link_priority);
+        const direct::Weights<WildMove> weights(wild_moves);
+        for (std::uint64_t i = 0; i < length && !is_over(); ++i) {
+            const WildMove move = weights.pick(draw(Purpose::wild_move));
+            perform(move, any_node());
+        }
     }
 
-    void perform_wild() {
-        const std::uint64_t kind = below(draw(62), 1'000);
-        const std::uint8_t number = any_node();
-        if (kind < 560) return deliver_some();
-        if (kind < 780) return sync_some(number);
-        if (kind < 850) {
-            apply({.verb = Verb::tick, .node = number});
-        } else if (kind < 920) {
-            apply({.verb = Verb::propose, .node = likely_leader(), .count = 1});
-        } else if (kind < 940) {
-            apply({.verb = Verb::restart, .node = number});
-        } else if (kind < 950) {
-            read();
-        } else if (kind < 960) {
-            links_[below(draw(63), links_.size())] = draw(61);
-        } else {
-            disturb(kind - 960, number);
+    void perform(WildMove move, std::uint8_t number) {
+        switch (move) {
+            case WildMove::deliver:
+                return deliver_some();
+            case WildMove::sync:
+                return sync_some(number);
+            case WildMove::tick:
+                return apply({.verb = Verb::tick, .node = number});
+            case WildMove::propose:
+                return perform(Act::propose);
+            case WildMove::restart:
+                return apply({.verb = Verb::restart, .node = number});
+            case WildMove::read:
+                return read();
+            case WildMove::reorder_links:
+                return reorder_links();
+            case WildMove::duplicate:
+                return disturb_message(Verb::duplicate, number);
+            case WildMove::drop:
+                return disturb_message(Verb::drop, number);
+            case WildMove::fail:
+                return disturb_message(Verb::fail, number);
+            case WildMove::crash:
+                return crash_wildly(number);
+            case WildMove::snapshot:
+                return apply({.verb = Verb::snapshot, .node = number});
+            case WildMove::resign:
+                return apply({.verb = Verb::resign, .node = number});
+            case WildMove::change_voters:
+                return awaits_upgrade() ? perform(Act::upgrade) : change_voters();
+            case WildMove::cut:
+                return cut_to_any(number);
+            case WildMove::heal:
+                return apply({.verb = Verb::heal});
         }
+    }
+
+    void reorder_links() {
+        const std::uint64_t priority = draw(Purpose::link_priority);
+        links_[below(draw(Purpose::reordered_link), links_.size())] = priority;
     }
 
     // In three of four cases by the priority of the link, otherwise any message.
     void deliver_some() {
         const auto& flights = world_.flights();
         if (flights.empty()) return;
-        std::size_t chosen = below(draw(64), flights.size());
-        const bool is_random = holds({1, 4}, 65);
+        std::size_t chosen = below(draw(Purpose::delivered_message), flights.size());
+        const bool is_random = holds({1, 4}, Purpose::ignore_priority);
         for (std::size_t i = 0; i < flights.size() && !is_random; ++i) {
             if (priority(flights[i].name) > priority(flights[chosen].name)) chosen = i;
         }
@@ -368,36 +460,32 @@ private:
         for (std::size_t i = 0; i < node_count(); ++i) {
             const std::size_t at = (number + i) % node_count() + 1;
             if (world_.node(at).pending.empty()) continue;
-            apply({.verb = Verb::sync, .node = static_cast<std::uint8_t>(at)});
-            return;
+            return apply({.verb = Verb::sync, .node = static_cast<std::uint8_t>(at)});
         }
     }
 
-    void disturb(std::uint64_t kind, std::uint8_t number) {
+    // Without a message in flight, the node crashes instead.
+    void disturb_message(Verb verb, std::uint8_t number) {
         const auto& flights = world_.flights();
-        if (kind < 14 && !flights.empty()) {
-            const Verb verb = kind < 8 ? Verb::duplicate : kind < 12 ? Verb::drop : Verb::fail;
-            const std::size_t chosen = below(draw(66), flights.size());
-            apply({.verb = verb, .message = flights[chosen].name});
-        } else if (kind < 26) {
-            Command command{.verb = Verb::crash, .node = number};
-            command.count = static_cast<std::uint32_t>(below(draw(67), 4));
-            command.extra = static_cast<std::uint32_t>(below(draw(68), 3));
-            apply(command);
-        } else if (kind < 29) {
-            apply({.verb = Verb::snapshot, .node = number});
-        } else if (kind < 31) {
-            apply({.verb = Verb::resign, .node = number});
-        } else if (kind < 33) {
-            const bool is_raised =
-                has_dynamic_voters() || plan_.every_of(Act::upgrade) == Duration{};
-            is_raised ? change_voters() : perform(Act::upgrade);
-        } else if (kind < 36) {
-            const std::uint8_t to = any_node();
-            if (to != number) apply({.verb = Verb::cut, .node = number, .peer = to});
-        } else {
-            apply({.verb = Verb::heal});
-        }
+        if (flights.empty()) return crash_wildly(number);
+        const std::size_t chosen = below(draw(Purpose::disturbed_message), flights.size());
+        apply({.verb = verb, .message = flights[chosen].name});
+    }
+
+    void crash_wildly(std::uint8_t number) {
+        Command command{.verb = Verb::crash, .node = number};
+        command.count = below(draw(Purpose::wild_kept_changes), 4U);
+        command.extra = below(draw(Purpose::wild_kept_saves), 3U);
+        apply(command);
+    }
+
+    bool awaits_upgrade() const {
+        return !has_dynamic_voters() && plan_.every_of(Act::upgrade) > Duration{};
+    }
+
+    void cut_to_any(std::uint8_t from) {
+        const std::uint8_t to = any_node();
+        if (to != from) apply({.verb = Verb::cut, .node = from, .peer = to});
     }
 
     // --- after the faults
@@ -422,10 +510,12 @@ private:
         for (std::uint8_t number = 1; number <= node_count(); ++number) {
             const Node& node = world_.node(number);
             const bool is_voter = node.is_up() && node.state().is_voter();
-            if (is_voter && number != leader && (away == 0 || holds({1, 2}, 70))) away = number;
+            if (is_voter && number != leader &&
+                (away == 0 || holds({1, 2}, Purpose::isolated_follower)))
+                away = number;
         }
         if (away == 0 || world_.node(leader).state().voters().size() < 3) return;
-        const bool is_incoming_only = holds({1, 3}, 71);
+        const bool is_incoming_only = holds({1, 3}, Purpose::one_way_isolation);
         for (std::uint8_t other = 1; other <= node_count(); ++other) {
             if (other == away) continue;
             apply({.verb = Verb::cut, .node = other, .peer = away});
@@ -436,22 +526,30 @@ private:
         apply({.verb = Verb::steady, .count = 5'000});
     }
 
-    Plan plan_;
-    World world_;
-    Pacer pacer_;
-    std::vector<Command> commands_;
+    const Plan& plan_;
+    direct::Explorer<Model>& run_;
+    World& world_;
+    Pacer& pacer_;
     std::vector<Planned> planned_;
     std::array<Seen, nodes_max> seen_{};
-    std::array<std::uint64_t, 101> draws_{};  // by what is drawn
-    std::array<std::uint64_t, 64> links_{};   // priorities
+    std::array<std::uint64_t, purposes_end> draws_{};  // how many numbers each Purpose has drawn
+    std::array<std::uint64_t, 64> links_{};            // priorities
     std::uint8_t wiped_ = 0;
     bool has_removed_ = false;
 };
 
 }  // namespace
 
-RunReport explore(const ExploreOptions& options, std::uint64_t seed) {
-    return Explorer(plan_of(options, seed)).run();
+std::vector<direct::EffectCount> Model::drive(const Plan& plan, direct::Explorer<Model>& run) {
+    Adversary(plan, run).drive();
+    const std::uint32_t planned = planned_effects(plan);
+    std::vector<direct::EffectCount> effects;
+    for (std::size_t i = 0; i < fault_effect_count; ++i) {
+        effects.push_back({.name = name_of(static_cast<FaultEffect>(i)),
+                           .count = run.world().machines().fault_effects()[i],
+                           .is_planned = (planned >> i & 1U) != 0});
+    }
+    return effects;
 }
 
-}  // namespace glasslog::sim::direct
+}  // namespace glasslog::sim::kraft
