@@ -53,7 +53,7 @@ TEST_F(GreedyClientTest, AShardKeepsNoTextsOfAWaitingJoinOrSync) {
     coordinator::Surroundings surroundings{lab.reactor().runtime(),
                                            {},
                                            std::make_shared<const metadata::Image>()};
-    coordinator::GroupShard shard(surroundings, {});
+    coordinator::GroupShard shard(surroundings);
     const std::string text(30'000, 't');
     Request join{text, {text}, protocol::JoinGroupRequest{text, 10'000, 10'000, text}};
     Request sync{text, {text}, protocol::SyncGroupRequest{text, 1, text}};

@@ -11,7 +11,7 @@ glasslog_test(share_test LABEL fast
     DEPENDS core_coordinator rapidcheck)
 
 glasslog_test(log_loader_test LABEL fast
-    SOURCES log_loader_test.cpp ../replication/replica_lab.cpp
+    SOURCES host_test.cpp log_loader_test.cpp ../replication/replica_lab.cpp
     DEPENDS core_coordinator sim_world)
 
 glasslog_test(transaction_test LABEL fast

@@ -52,14 +52,23 @@ std::optional<std::string> log_line_of(const GroupEvent& event) {
 
 }  // namespace
 
-GroupShard::GroupShard(Surroundings& surroundings, StoredGroups loaded)
-    : surroundings_(surroundings), loaded_(std::move(loaded)), coordinator_(surroundings.options) {}
+shard::ShardOptions GroupShard::shard_options(const Surroundings& surroundings) {
+    return {.waiting_requests_max = 100'000,
+            .commit_timeout = surroundings.options.offsets.commit_timeout};
+}
 
-GroupShard::Decision GroupShard::begin(Instant now) {
-    for (auto& [id, stored] : std::exchange(loaded_, {})) {
+GroupShard::GroupShard(Surroundings& surroundings)
+    : surroundings_(surroundings), coordinator_(surroundings.options) {}
+
+void GroupShard::end_load(Offset) {
+    const Instant now = surroundings_.runtime.clock.now();
+    for (auto& [id, stored] : std::exchange(loaded_, {}).take_groups()) {
         events_ = coordinator_.load(id, std::move(stored), context(now)).events;
         emit_events();
     }
+}
+
+GroupShard::Decision GroupShard::begin(Instant) {
     return {.wake_at = coordinator_.wake_at()};
 }
 

@@ -3,6 +3,7 @@
 // GroupShard: the Coordinator as core/shard runs it. It supplies the context of each step, encodes
 // the records, and writes the events to the trace once the log has accepted the records.
 
+#include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/group/machine/coordinator.hpp"
 #include "core/coordinator/group/machine/log_format.hpp"
 #include "core/replication/maintenance/retention_clock.hpp"
@@ -24,14 +25,23 @@ struct Surroundings {
 
 class GroupShard {
 public:
+    using Surroundings = coordinator::Surroundings;
     using Request = coordinator::Request;
     using Response = coordinator::Response;
     using Reply = coordinator::Reply;
     using Batch = replication::ShardBatch;
     using Decision = shard::Decision<GroupShard>;
 
-    GroupShard(Surroundings& surroundings, StoredGroups loaded);
+    static constexpr std::string_view topic = offsets_topic;
+    static shard::ShardOptions shard_options(const Surroundings& surroundings);
 
+    explicit GroupShard(Surroundings& surroundings);
+
+    Expected<void, DecodeError> load(const protocol::BatchView& batch) {
+        return loaded_.add(batch);
+    }
+
+    void end_load(Offset log_end);
     Decision begin(Instant now);
 
     // Empties a JoinGroup or SyncGroup, because the shard keeps the request while it waits.
@@ -50,7 +60,7 @@ private:
     void report_memory();
 
     Surroundings& surroundings_;
-    StoredGroups loaded_;  // until begin()
+    LogReplay loaded_;  // until end_load()
     Coordinator coordinator_;
     std::vector<GroupEvent> events_;         // of the last step, until its records are appended
     std::optional<CompleteOffsets> marker_;  // the same

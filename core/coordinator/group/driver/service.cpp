@@ -1,8 +1,7 @@
 #include "core/coordinator/group/driver/service.hpp"
 
 #include "core/coordinator/group/driver/group_shard.hpp"
-#include "core/coordinator/group/machine/log_format.hpp"
-#include "core/coordinator/log_loader.hpp"
+#include "core/coordinator/host.hpp"
 #include "core/replication/partition/partition.hpp"
 #include "core/replication/replica_manager.hpp"
 
@@ -97,85 +96,23 @@ PartitionIndex partition_of(std::string_view group, std::size_t partition_count)
     return PartitionIndex(static_cast<std::int32_t>(magnitude % partition_count));
 }
 
-// One partition of __consumer_offsets, while the metadata names this broker as its leader.
-class Service::Host final : public replication::ShardLogListener {
-public:
-    Host(Surroundings& surroundings,
-         replication::ReplicaManager& replicas,
-         const replication::PartitionId& id)
-        : surroundings_(surroundings),
-          replicas_(replicas),
-          id_(id),
-          log_(replicas.shard_log(id, this)),
-          shard_(surroundings.runtime.clock,
-                 surroundings.runtime.executor,
-                 *log_,
-                 {.waiting_requests_max = 100'000,
-                  .commit_timeout = surroundings.options.offsets.commit_timeout}) {}
-
-    ~Host() override { replicas_.shard_log(id_, nullptr); }
-
-    void on_leader(LeaderEpoch epoch) override {
-        shard_.begin_load(epoch);
-        loaded_ = {};
-        loader_.emplace(
-            surroundings_.runtime,
-            LogLoader::Source{replicas_, *log_, offsets_topic, id_, shard_.epoch()},
-            [this](const protocol::BatchView& batch) { return loaded_.add(batch); },
-            [this] {
-                shard_.finish_load(
-                    shard_.epoch(),
-                    GroupShard(surroundings_, std::exchange(loaded_, {}).take_groups()));
-            });
-    }
-
-    void on_resigned(LeaderEpoch epoch) override {
-        loader_.reset();
-        loaded_ = {};
-        shard_.unload(epoch);
-    }
-
-    void on_committed(Offset end) override { shard_.commit(end); }
-
-    void on_topics_deleted() {
-        if (!shard_.is_active()) return;
-        shard_.machine()->coordinator().on_topics_deleted(surroundings_.runtime.clock.now());
-        shard_.wake_now();
-    }
-
-    const replication::PartitionId& id() const { return id_; }
-
-    // Only while the shard is active.
-    const State& state() { return shard_.machine()->coordinator().state(); }
-
-    shard::Shard<GroupShard>& shard() { return shard_; }
-
-private:
-    Surroundings& surroundings_;
-    replication::ReplicaManager& replicas_;
-    replication::PartitionId id_;
-    std::unique_ptr<replication::ShardLog> log_;
-    shard::Shard<GroupShard> shard_;
-    LogReplay loaded_;
-    std::optional<LogLoader> loader_;
-};
-
 Service::Service(const runtime::Runtime& runtime,
                  NodeId node,
                  replication::ReplicaManager& replicas,
                  Options options)
-    : node_(node),
-      replicas_(replicas),
+    : replicas_(replicas),
       surroundings_(std::make_unique<Surroundings>(
-          Surroundings{runtime, std::move(options), std::make_shared<const metadata::Image>()})) {}
+          Surroundings{runtime, std::move(options), std::make_shared<const metadata::Image>()})),
+      hosts_(runtime, node, [this](const replication::PartitionId& id) {
+          return std::make_unique<Host<GroupShard>>(*surroundings_, replicas_, id);
+      }) {}
 
 Service::~Service() = default;
 
 void Service::apply(metadata::ImagePtr image) {
     const metadata::ImagePtr before = std::exchange(surroundings_->image, image);
-    const metadata::Topic* topic = image->find_topic(offsets_topic);
-    if (topic != before->find_topic(offsets_topic) && !is_stopped_) update_hosts(topic);
-    if (hosts_.empty()) return;
+    hosts_.apply(*before, *image);
+    if (hosts_.is_empty()) return;
     bool has_deletions = false;
     decltype(image->topics_by_id)::for_each_change(
         before->topics_by_id,
@@ -187,63 +124,47 @@ void Service::apply(metadata::ImagePtr image) {
                 ++surroundings_->topics_version;
         });
     if (!has_deletions) return;
-    for (const auto& [index, host] : hosts_)
-        host->on_topics_deleted();
+    hosts_.for_each_active([this](Host<GroupShard>& host) {
+        host.machine().coordinator().on_topics_deleted(surroundings_->runtime.clock.now());
+        host.shard().wake_now();
+    });
 }
 
-void Service::update_hosts(const metadata::Topic* topic) {
-    const auto make = [this](replication::PartitionId id) {
-        return std::make_unique<Host>(*surroundings_, replicas_, id);
-    };
-    coordinator::update_hosts(hosts_, topic, node_, surroundings_->runtime, make);
-}
-
-// A shard refuses in a later task, in which its host may no longer exist.
 void Service::ask(PartitionIndex partition, Request request, UniqueFunction<void(Response)> done) {
-    const auto host = hosts_.find(partition);
-    auto why = host == hosts_.end() ? shard::Refusal::not_leader : host->second->shard().refusal();
+    const auto routed = hosts_.route(partition);
+    if (!routed) return hosts_.refuse(request, routed.error(), std::move(done));
+    Host<GroupShard>& host = **routed;
     const std::int64_t bytes =
-        why ? 0 : bytes_to_copy(host->second->state(), request, surroundings_->options);
+        bytes_to_copy(host.machine().coordinator().state(), request, surroundings_->options);
     if (bytes > small_copy_bytes_max && copied_bytes_ > copied_bytes_max)
-        why = shard::Refusal::overloaded;
-    const WireError error =
-        why ? WireError::none : producer_error(*replicas_.find(host->second->id()), request);
-    if (!why && error == WireError::none) {
-        surroundings_->is_full = memory_bytes() / 4 >= surroundings_->options.memory_bytes_max;
-        copied_bytes_ += bytes;
-        auto release = [this, bytes, done = std::move(done)](Response response) mutable {
-            copied_bytes_ -= bytes;
-            done(std::move(response));
-        };
-        return host->second->shard().ask(std::move(request), std::move(release));
-    }
-    if (host != hosts_.end() && host->second->shard().epoch() == no_leader_epoch)
-        why = shard::Refusal::loading;  // the log is being opened
-    Response refusal = why ? GroupShard::refuse(request, *why) : Failure{error};
-    surroundings_->runtime.executor.post(
-        gate_.wrap([done = std::move(done), response = std::move(refusal)]() mutable {
-            done(std::move(response));
-        }));
+        return hosts_.refuse(request, shard::Refusal::overloaded, std::move(done));
+    const WireError error = producer_error(*replicas_.find(host.id()), request);
+    if (error != WireError::none) return hosts_.answer(Response(Failure{error}), std::move(done));
+    surroundings_->is_full = memory_bytes() / 4 >= surroundings_->options.memory_bytes_max;
+    copied_bytes_ += bytes;
+    auto release = [this, bytes, done = std::move(done)](Response response) mutable {
+        copied_bytes_ -= bytes;
+        done(std::move(response));
+    };
+    host.shard().ask(std::move(request), std::move(release));
 }
 
 std::int64_t Service::memory_bytes() const {
     std::int64_t bytes = 0;
-    for (const auto& [index, host] : hosts_) {
-        if (host->shard().is_active()) bytes += host->state().memory_bytes;
-    }
+    hosts_.for_each_active([&](Host<GroupShard>& host) {
+        bytes += host.machine().coordinator().state().memory_bytes;
+    });
     return bytes;
 }
 
 void Service::stop() {
-    is_stopped_ = true;
-    update_hosts(nullptr);
+    hosts_.stop();
 }
 
 std::vector<const State*> Service::states() const {
     std::vector<const State*> all;
-    for (const auto& [index, host] : hosts_) {
-        if (host->shard().is_active()) all.push_back(&host->state());
-    }
+    hosts_.for_each_active(
+        [&](Host<GroupShard>& host) { all.push_back(&host.machine().coordinator().state()); });
     return all;
 }
 

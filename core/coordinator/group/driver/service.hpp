@@ -8,10 +8,8 @@
 #include "core/coordinator/group/machine/requests.hpp"
 #include "core/coordinator/hosts.hpp"
 #include "core/metadata/image/image.hpp"
-#include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 
-#include <map>
 #include <memory>
 #include <string_view>
 
@@ -30,6 +28,7 @@ inline constexpr std::size_t groups_per_request_max = 50'000;
 // the number of partitions.
 PartitionIndex partition_of(std::string_view group, std::size_t partition_count);
 
+class GroupShard;
 struct State;
 struct Surroundings;
 
@@ -57,18 +56,12 @@ public:
     std::vector<const State*> states() const;
 
 private:
-    class Host;
-
-    void update_hosts(const metadata::Topic* topic);
     std::int64_t memory_bytes() const;
 
-    NodeId node_;
     replication::ReplicaManager& replicas_;
     std::unique_ptr<Surroundings> surroundings_;
-    Hosts<Host> hosts_;
+    Hosts<Host<GroupShard>> hosts_;
     std::int64_t copied_bytes_ = 0;  // estimated, in the responses that wait
-    bool is_stopped_ = false;
-    runtime::Gate gate_;
 };
 
 }  // namespace glasslog::coordinator

@@ -7,7 +7,6 @@
 #include "core/coordinator/group/machine/options.hpp"
 #include "core/coordinator/hosts.hpp"
 #include "core/coordinator/share/machine/state_coordinator.hpp"
-#include "core/runtime/gate.hpp"
 
 namespace glasslog::replication {
 class ReplicaManager;
@@ -22,6 +21,9 @@ struct StateHome {
 };
 
 std::optional<StateHome> find_state_home(const metadata::Image& image, const ShareKey& key);
+
+class StateHost;
+struct StateSurroundings;
 
 class StateService {
 public:
@@ -43,18 +45,8 @@ public:
     void stop();
 
 private:
-    class Host;
-
-    void update_hosts(const metadata::Topic* topic);
-
-    runtime::Runtime runtime_;
-    NodeId node_;
-    replication::ReplicaManager& replicas_;
-    const Options& options_;
-    metadata::ImagePtr image_ = std::make_shared<const metadata::Image>();
-    Hosts<Host> hosts_;
-    bool is_stopped_ = false;
-    runtime::Gate gate_;
+    std::unique_ptr<StateSurroundings> surroundings_;
+    Hosts<StateHost> hosts_;
 };
 
 }  // namespace glasslog::coordinator::share

@@ -9,10 +9,8 @@
 #include "core/coordinator/transaction/machine/options.hpp"
 #include "core/coordinator/transaction/machine/requests.hpp"
 #include "core/metadata/image/image.hpp"
-#include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 
-#include <map>
 #include <memory>
 
 namespace glasslog::replication {
@@ -21,11 +19,8 @@ class ReplicaManager;
 
 namespace glasslog::coordinator {
 
-namespace transaction {
-struct State;
-}
-
 class MarkerSender;
+class TransactionHost;
 struct TransactionSurroundings;
 
 class TransactionService {
@@ -51,18 +46,10 @@ public:
     void stop();
 
 private:
-    class Host;
-
-    void update_hosts(const metadata::Topic* topic);
-
-    NodeId node_;
-    replication::ReplicaManager& replicas_;
     std::unique_ptr<TransactionSurroundings> surroundings_;
     std::unique_ptr<MarkerSender> markers_;
-    Hosts<Host> hosts_;
+    Hosts<TransactionHost> hosts_;
     std::int64_t copied_bytes_ = 0;  // estimated, in the responses that wait
-    bool is_stopped_ = false;
-    runtime::Gate gate_;
 };
 
 }  // namespace glasslog::coordinator

@@ -56,12 +56,21 @@ std::string_view shortened(std::string_view id) {
 
 }  // namespace
 
-TransactionShard::TransactionShard(TransactionSurroundings& surroundings,
-                                   transaction::Transactions loaded,
-                                   Offset log_end)
-    : surroundings_(surroundings), coordinator_(surroundings.options) {
+// A client whose record is not committed within the timeout gets an error, and retries.
+shard::ShardOptions TransactionShard::shard_options(const Surroundings&) {
+    return {.commit_timeout = Duration::seconds(5)};
+}
+
+TransactionShard::TransactionShard(Surroundings& surroundings)
+    : surroundings_(surroundings), coordinator_(surroundings.options) {}
+
+Expected<void, DecodeError> TransactionShard::load(const protocol::BatchView& batch) {
+    return transaction::apply_batch(batch, loaded_);
+}
+
+void TransactionShard::end_load(Offset log_end) {
     const transaction::Context input = context();
-    for (auto& [id, stored] : loaded) {
+    for (auto& [id, stored] : std::exchange(loaded_, {})) {
         const transaction::Record record{.id = id,
                                          .value = std::move(stored),
                                          .reason = trace::kinds::TransactionChanged::loaded};
@@ -127,10 +136,10 @@ TransactionShard::Response TransactionShard::refuse(const Request&, shard::Refus
 
 void TransactionShard::on_marked(const std::string& id, const transaction::Partitions& partitions) {
     coordinator_.on_marked(id, partitions, surroundings_.runtime.clock.now());
-    for (const auto& [topic, indexes] : partitions) {
+    for (const auto& [name, indexes] : partitions) {
         for (const PartitionIndex index : indexes)
             trace::emit(surroundings_.runtime.trace,
-                        trace::kinds::MarkerConfirmed{id, topic, index});
+                        trace::kinds::MarkerConfirmed{id, name, index});
     }
 }
 

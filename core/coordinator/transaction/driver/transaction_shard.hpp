@@ -3,6 +3,7 @@
 // TransactionShard: the transaction Coordinator as core/shard runs it. It supplies the context of
 // each step, encodes the records, and writes the trace.
 
+#include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/coordinator/transaction/machine/coordinator.hpp"
 #include "core/coordinator/transaction/machine/log_format.hpp"
 #include "core/replication/maintenance/retention_clock.hpp"
@@ -22,6 +23,7 @@ struct TransactionSurroundings {
 
 class TransactionShard {
 public:
+    using Surroundings = TransactionSurroundings;
     using Request = transaction::Request;
     using Response = transaction::Response;
     using Token = Strong<struct TransactionTokenTag, std::uint64_t>;
@@ -33,11 +35,13 @@ public:
         Response response;
     };
 
-    // log_end: of the log that `loaded` was read from.
-    TransactionShard(TransactionSurroundings& surroundings,
-                     transaction::Transactions loaded,
-                     Offset log_end);
+    static constexpr std::string_view topic = transaction_topic;
+    static shard::ShardOptions shard_options(const Surroundings& surroundings);
 
+    explicit TransactionShard(Surroundings& surroundings);
+
+    Expected<void, DecodeError> load(const protocol::BatchView& batch);
+    void end_load(Offset log_end);
     Decision begin(Instant now);
     Decision handle(const Request& request, Token token, Instant now, Offset log_end);
     Decision on_timer(Instant now, Offset log_end);
@@ -54,7 +58,8 @@ private:
     Decision decide(std::optional<transaction::Record> record, const transaction::Context& context);
     void report(const Request& request, protocol::WireError error);
 
-    TransactionSurroundings& surroundings_;
+    Surroundings& surroundings_;
+    transaction::Transactions loaded_;  // until end_load()
     transaction::Coordinator coordinator_;
     transaction::Record proposed_;  // of the last decision with a batch
     bool is_full_ = false;
