@@ -7,7 +7,7 @@ set_target_properties(coordinator_test PROPERTIES UNITY_BUILD_BATCH_SIZE 10)
 
 glasslog_test(share_test LABEL fast
     SOURCES share/machine/dead_letters_test.cpp share/machine/log_read_test.cpp share/machine/share_partition_test.cpp
-        share/machine/state_coordinator_test.cpp
+        share/machine/state_check_test.cpp share/machine/state_coordinator_test.cpp
     DEPENDS core_coordinator rapidcheck)
 
 glasslog_test(log_loader_test LABEL fast

@@ -82,6 +82,7 @@ void ShareLeader::choose_start() {
 
 void ShareLeader::begin(const Progress& stored) {
     partition_.emplace(stored, settings().limits);
+    check_ = StateCheck(state_epoch_, surroundings_.options.rules.share);
     if (surroundings_.options.on_share_step) observed_ = partition_->state();
     const metadata::Topic* const topic = surroundings_.image->find_topic(key_.topic);
     trace::emit(
@@ -97,24 +98,14 @@ void ShareLeader::acquire(Demand demand, UniqueFunction<void(Fetched)> done) {
     // An older fetch of the session may still wait. It must not cause one check after another.
     if (is_new || demand.revision > session->second.revision) {
         session->second.revision = demand.revision;
-        check_stored(session->second);
+        if (partition_ && check_.hold(demand.session)) send_check();
     }
     readers_.push_back({std::move(demand), std::move(done)});
     read();
 }
 
-// The session of a former member can keep this leader while an operator changes or deletes the
-// offsets of the group; so can dead letters. A member that joins afterwards must not get records of
-// the former state, so it gets none until a check that began after its arrival succeeds.
-void ShareLeader::check_stored(Session& session) {
-    if (!partition_) return;
-    const bool is_checking = awaited_check_ > passed_check_;
-    session.awaited_check = awaited_check_ = sent_check_ + 1;
-    if (!is_checking) send_check();
-}
-
 void ShareLeader::send_check() {
-    ++sent_check_;
+    check_.on_sent();
     surroundings_.channel.send({StateRequest::Kind::summary, key_},
                                gate_.wrap([this](const StateResult& stored) { checked(stored); }));
 }
@@ -122,14 +113,9 @@ void ShareLeader::send_check() {
 void ShareLeader::checked(const StateResult& stored) {
     if (!partition_) return;
     if (stored.error != WireError::none) return check_later(stored.error);
-    // A group that was deleted and created again can have the same epoch, but has no start yet.
-    const bool has_lost_start = stored.progress.start == no_offset &&
-                                surroundings_.options.rules.share != ShareMistake::start_unwritten;
-    if (stored.state_epoch != state_epoch_ || has_lost_start)
-        return fail(WireError::not_leader_or_follower);
-    passed_check_ = sent_check_;
+    if (!check_.on_summary(stored)) return fail(WireError::not_leader_or_follower);
     has_warned_ = false;
-    if (awaited_check_ > passed_check_) send_check();
+    if (check_.is_due()) send_check();
     surroundings_.on_change(key_);
 }
 
@@ -152,8 +138,7 @@ void ShareLeader::check_later(WireError error) {
 }
 
 bool ShareLeader::is_checking_for(SessionId session) const {
-    const auto found = sessions_.find(session);
-    return partition_ && found != sessions_.end() && found->second.awaited_check > passed_check_;
+    return partition_ && check_.is_held(session);
 }
 
 std::optional<Offset> ShareLeader::next_offset() const {
@@ -265,6 +250,7 @@ void ShareLeader::acknowledge(SessionId session,
 
 void ShareLeader::end_session(SessionId session) {
     if (sessions_.erase(session) == 0) return;
+    check_.end_session(session);
     if (partition_) {
         partition_->set_limits(settings().limits);
         partition_->end_session(session);

@@ -8,6 +8,7 @@
 #include "core/coordinator/share/driver/letter_writer.hpp"
 #include "core/coordinator/share/driver/state_channel.hpp"
 #include "core/coordinator/share/machine/share_partition.hpp"
+#include "core/coordinator/share/machine/state_check.hpp"
 #include "core/replication/requests.hpp"
 
 #include <deque>
@@ -99,12 +100,10 @@ private:
     struct Session {
         std::string member;
         std::uint64_t revision = 0;
-        std::uint64_t awaited_check = 0;  // the first check that begins after its arrival
     };
 
     void choose_start();
     void begin(const Progress& stored);
-    void check_stored(Session& session);
     void send_check();
     void checked(const StateResult& stored);
     void check_later(protocol::WireError error);
@@ -128,10 +127,8 @@ private:
     std::optional<SharePartition> partition_;
     SharePartition::State observed_;  // after the last step, if there is an observer
     std::map<SessionId, Session> sessions_;
-    std::deque<Reader> readers_;    // one for each request that is being handled
-    std::uint64_t sent_check_ = 0;  // these three are numbers of checks, counted from 1
-    std::uint64_t passed_check_ = 0;
-    std::uint64_t awaited_check_ = 0;
+    std::deque<Reader> readers_;  // one for each request that is being handled
+    StateCheck check_;
     bool has_warned_ = false;  // since the last check that passed
     runtime::Timer check_timer_;
     bool is_reading_ = false;

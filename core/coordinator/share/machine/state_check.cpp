@@ -1,0 +1,30 @@
+#include "core/coordinator/share/machine/state_check.hpp"
+
+#include "core/base/check.hpp"
+
+namespace glasslog::coordinator::share {
+
+// A query that is already in flight proves nothing for this session: the coordinator may have
+// answered it just before the reset.
+bool StateCheck::hold(SessionId session) {
+    const bool was_due = is_due();
+    awaited_by_[session] = awaited_ = sent_ + 1;
+    return !was_due;
+}
+
+bool StateCheck::on_summary(const StateResult& stored) {
+    CHECK(sent_ > passed_);
+    // A group that was deleted and created again can have the same epoch, but has no start yet.
+    const bool has_lost_start =
+        stored.progress.start == no_offset && mistake_ != ShareMistake::start_unwritten;
+    if (stored.state_epoch != state_epoch_ || has_lost_start) return false;
+    passed_ = sent_;
+    return true;
+}
+
+bool StateCheck::is_held(SessionId session) const {
+    const auto found = awaited_by_.find(session);
+    return found != awaited_by_.end() && found->second > passed_;
+}
+
+}  // namespace glasslog::coordinator::share
