@@ -39,7 +39,8 @@ void LogLoader::read() {
                            }));
 }
 
-// A read returns nothing while the last records of the follower are still being written.
+// A read returns nothing while the last records that this broker fetched as a follower are still
+// being written.
 void LogLoader::replay(const replication::ReadResult& result) {
     const Bytes batches = result.records.flatten();
     const Offset before = next_;

@@ -1,7 +1,11 @@
 #pragma once
 
-// LogLoader: reads the partition of a coordinator for its new leader. It reads to the log end,
-// because the leader will commit these records, or resign; replies wait for that.
+// LogLoader: reads the partition of a coordinator for its new leader.
+//
+// It reads to the end of the log, not to the high watermark, which can be stale on a new leader.
+// Suppose that the previous leader confirmed the record at offset 9, and this one has a high
+// watermark of 7. Stopping there would lose a confirmed change. Reading too much is harmless: this
+// leader either commits those records or resigns, and all replies wait for the commit.
 
 #include "core/base/errors.hpp"
 #include "core/base/unique_function.hpp"
@@ -19,7 +23,7 @@ namespace glasslog::coordinator {
 
 class LogLoader {
 public:
-    // topic: its name, a constant.
+    // `topic` is the name for log messages, and must outlive the loader.
     struct Source {
         replication::ReplicaManager& replicas;
         const replication::ShardLog& log;
@@ -28,11 +32,14 @@ public:
         LeaderEpoch epoch;
     };
 
-    // A batch with an error is logged and skipped.
+    // A batch for which this fails is logged and skipped. That keeps the partition's other keys
+    // available, at the price that those in the batch continue from an older state.
     using Apply = UniqueFunction<Expected<void, DecodeError>(const protocol::BatchView&)>;
 
-    // `done` is not called if the leader epoch ends before. For an empty log it is called at once.
-    // A part of the log that cannot be read is logged once, and read again every second.
+    // Starts reading. `done` is not called if the leader epoch ends first; for an empty log it is
+    // called at once. A part of the log that cannot be read is logged once, and tried again every
+    // second. It is never skipped, because the error may pass, or another replica may have that
+    // part.
     LogLoader(const runtime::Runtime& runtime, Source source, Apply apply, runtime::Task done);
 
 private:
@@ -46,7 +53,7 @@ private:
     Apply apply_;
     runtime::Task done_;
     Offset next_{0};
-    Offset unreadable_ = no_offset;  // already reported
+    Offset unreadable_ = no_offset;  // the offset that was last reported as unreadable
     runtime::Timer timer_;
     runtime::Gate gate_;
 };

@@ -15,6 +15,7 @@ inline constexpr std::size_t batch_content_bytes_max = 32 << 20;
 
 inline constexpr std::size_t prefix_bytes = sizeof(std::int16_t);
 
+// Returns `prefix` as a big-endian int16, followed by the message in this version.
 template <typename Message>
 Bytes prefixed(std::int16_t prefix, const Message& message, std::int16_t version) {
     std::vector<std::uint8_t> head;
@@ -24,12 +25,14 @@ Bytes prefixed(std::int16_t prefix, const Message& message, std::int16_t version
     return whole.flatten();
 }
 
+// Returns the record type of a key, or the version of a value.
 inline Expected<std::int16_t, DecodeError> prefix_of(ByteView bytes) {
     if (bytes.size() >= prefix_bytes) return load_be<std::int16_t>(bytes.data());
     return Unexpected{DecodeError{.what = "a key or value is shorter than two bytes"}};
 }
 
-// Later versions of a value only add tagged fields (KIP-915).
+// Decodes the message of bytes for which prefix_of() has succeeded. An unknown version is read as
+// the latest known one, because later versions only add tagged fields (KIP-915).
 template <typename Message>
 Expected<Message, DecodeError> after_prefix(ByteView bytes, std::int16_t version) {
     const protocol::Version known(std::min(version, Message::versions.last));

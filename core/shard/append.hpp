@@ -11,8 +11,9 @@
 
 namespace glasslog::shard {
 
-// The machine replays each batch that the log has accepted. If one batch is too large, none is
-// appended.
+// Appends the batches of a decision, and returns why the log has refused one, if it has. If any
+// batch is too large, the log stays unchanged. The machine replays only what the log has accepted;
+// otherwise it would act on a record that its successor will never find.
 template <typename Machine>
 std::optional<Refusal> append(const Decision<Machine>& decision,
                               Machine& machine,

@@ -23,9 +23,9 @@
 
 namespace glasslog::shard {
 
-// batches: appended in this order. If the log refuses a batch, the earlier ones remain in the log,
-// so a machine whose decisions have several batches must detect incomplete decisions. wake_at: the
-// time of the next on_timer; it replaces the time of earlier decisions.
+// The batches are appended in order. If the log refuses one, the earlier ones remain in the log, so
+// a machine whose decisions have several batches must detect incomplete decisions. `wake_at` is the
+// time of the next on_timer, and replaces that of earlier decisions.
 template <typename Machine>
 struct Decision {
     std::vector<typename Machine::Batch> batches;

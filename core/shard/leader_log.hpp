@@ -29,7 +29,7 @@ struct Appended {
     LeaderEpoch epoch;
 };
 
-// Batch: the records that the log appends atomically.
+// A Batch holds records that the log appends atomically.
 template <typename Batch>
 class LeaderLog {
 public:

@@ -2,12 +2,20 @@
 
 // Shard: runs a state machine on one log partition, on the node that leads the partition. For each
 // request the machine returns a decision: records and replies. The shard appends the records and
-// replays them in the machine immediately, so that the next decision is based on them. It sends the
-// replies when all records up to this point of the log are committed.
+// replays them in the machine immediately, so that the next decision is based on them.
 //
-//   leadership gained ──> begin_load ──> finish_load(machine) ──> ask … ──> unload <── lost
+//               begin_load             finish_load
+//   unloaded ───────────────> loading ─────────────> active: ask, on_timer
+//       ^─────── unload ─────────┴──────────────────────┘
 //
-// Like Kafka's CoordinatorRuntime (KIP-848). Details: docs/explanation/controller.md, "Shards".
+// The machine is thus ahead of what is committed, and an election can discard its latest records.
+// No client may ever learn of such a record. Three rules ensure this:
+// - A reply waits until the log is committed up to the end that it had at the decision (carry_out).
+// - The machine and its waiting replies are dropped when the leader epoch ends (unload).
+// - A machine decides only in the epoch in which it has read the whole log (finish_load,
+//   is_active).
+//
+// Source: Kafka's CoordinatorRuntime (KIP-848); docs/explanation/controller.md, "Shards".
 
 #include "core/shard/append.hpp"
 #include "core/shard/waiting_requests.hpp"
@@ -29,16 +37,16 @@ public:
           ShardOptions options)
         : clock_(clock), executor_(executor), log_(log), options_(options) {}
 
-    // This node leads the partition in `epoch`. No event of the log has an effect if its epoch is
-    // older than epoch().
+    // This node leads the partition in `epoch`. News of an older epoch than epoch() is ignored,
+    // here and in unload(), because it would discard the machine of the current one.
     void begin_load(LeaderEpoch epoch) {
         if (epoch <= epoch_) return;
         unload(epoch);
         is_loading_ = true;
     }
 
-    // machine: has replayed all records of the log. Returns false, without effect, if this node is
-    // no longer the leader of `epoch`.
+    // Takes a machine that has replayed the whole log. Returns false, without effect, if this node
+    // is no longer the leader of `epoch`: the machine may then lack the records of another leader.
     bool finish_load(LeaderEpoch epoch, Machine machine) {
         if (!is_loading_ || epoch != epoch_ || log_.leader_epoch() != epoch) return false;
         is_loading_ = false;
@@ -47,8 +55,11 @@ public:
         return true;
     }
 
-    // This node is no longer the leader. epoch: the epoch in which it was leader, or a later one.
-    // All waiting requests are refused, although their records may still be committed.
+    // This node is no longer the leader. `epoch` is the one in which it led, or a later one.
+    //
+    // All waiting requests are refused, although their records may still be committed. Suppose that
+    // a reply kept waiting for offset 7. The next leader overwrites offset 7 and commits it, and
+    // the client would receive a success for a record that no longer exists.
     void unload(LeaderEpoch epoch) {
         if (epoch < epoch_) return;
         epoch_ = epoch;
@@ -58,7 +69,7 @@ public:
         waiting_.refuse_all(Refusal::not_leader);
     }
 
-    // The high watermark can decrease after an unclean election, before begin_load().
+    // The log is committed below `end`. After an unclean election, `end` can decrease.
     void commit(Offset end) { waiting_.commit(end); }
 
     // `done` is called exactly once, unless the shard is destroyed before, and never from inside
@@ -83,10 +94,10 @@ public:
         wake_timer_.cancel();
     }
 
-    // Calls on_timer soon. For a change of the machine from outside.
+    // Schedules on_timer. The owner calls this after it has changed the machine directly.
     void wake_now() { wake(clock_.now()); }
 
-    // Why ask() would refuse a request now.
+    // Returns why ask() would refuse a request now, or nullopt if it would accept one.
     std::optional<Refusal> refusal() const {
         if (is_stopped_) return Refusal::stopping;
         if (is_loading_) return Refusal::loading;
@@ -95,16 +106,20 @@ public:
         return std::nullopt;
     }
 
+    // The log is asked directly, because unload() is called only in a later task. Until then, a
+    // deposed leader would answer from a state that its successor is already changing.
     bool is_active() const { return machine_.has_value() && log_.leader_epoch() == epoch_; }
 
     // The epoch of the last begin_load() or unload().
     LeaderEpoch epoch() const { return epoch_; }
 
-    // nullptr unless this node is leader and has loaded the log.
+    // Returns nullptr unless this node is the leader and has loaded the log.
     Machine* machine() { return machine_ ? &*machine_ : nullptr; }
 
 private:
     void carry_out(Decision<Machine> decision) {
+        // roll_back() undoes a whole decision, which is wrong if a part of it is in the log.
+        if constexpr (requires { &Machine::roll_back; }) CHECK(decision.batches.size() <= 1);
         if (const auto why = append(decision, *machine_, log_, options_, epoch_)) {
             // Ignore wake_at of the decision, because its records were not appended.
             wake(clock_.now() + options_.retry_backoff);
@@ -112,6 +127,8 @@ private:
                 carry_out(machine_->roll_back(clock_.now()));
             return waiting_.refuse_replies(std::move(decision.replies), *why);
         }
+        // A reply without records of its own waits too. Otherwise a client could read an offset
+        // that another has just written, and an election could then take that offset back.
         if (!decision.replies.empty()) waiting_.park(std::move(decision.replies), log_.end());
         wake(decision.wake_at);
     }

@@ -50,6 +50,7 @@ public:
         }));
     }
 
+    // Sends the replies that waited for `end` or less, in the order of their decisions.
     void commit(Offset end) {
         committed_end_ = end;
         answer_committed();
@@ -63,7 +64,7 @@ public:
             }));
     }
 
-    // The records of these replies are not in the log.
+    // Replaces replies by errors, because the log has refused their records.
     void refuse_replies(std::vector<Reply> replies, Refusal why) {
         if (replies.empty()) return;
         executor_.post(gate_.wrap([this, why, replies = std::move(replies)]() mutable {
@@ -72,6 +73,7 @@ public:
         }));
     }
 
+    // Answers every request now, including those for which the machine has no reply yet.
     void refuse_all(Refusal why) {
         parked_.clear();
         commit_timer_.cancel();
@@ -146,7 +148,7 @@ private:
     Offset committed_end_{0};
     std::uint64_t last_token_ = 0;
     std::map<Token, Waiting> waiting_;
-    std::deque<Parked> parked_;  // by end, and by deadline
+    std::deque<Parked> parked_;  // ascending by `end`, and so also by deadline
     runtime::Timer commit_timer_;
     bool is_answering_ = false;
     runtime::Gate gate_;
