@@ -16,7 +16,7 @@ constexpr Duration marker_retry = Duration::milliseconds(100);
 // A request takes no further transaction when it has this many partitions.
 constexpr std::size_t partitions_per_request = 1'000;
 
-// The names point into the response.
+// The names of the topics point into the response.
 using MarkerResults =
     std::map<std::tuple<ProducerId, std::string_view, PartitionIndex>, protocol::WireError>;
 
@@ -31,11 +31,15 @@ MarkerResults results_of(const WriteTxnMarkersResponse& response) {
     return results;
 }
 
+// A partition that the response does not mention has failed.
 protocol::WireError result_of(const MarkerResults& results, const MarkerResults::key_type& key) {
     const auto found = results.find(key);
     return found == results.end() ? protocol::WireError::network_exception : found->second;
 }
 
+// The coordinator's epoch lets a partition reject the markers of a deposed coordinator. Such a
+// marker can arrive after the successor has written its own and the producer has begun its next
+// transaction, which it would end by mistake.
 WriteTxnMarkersRequest::Marker to_wire(const transaction::Markers& markers, LeaderEpoch epoch) {
     WriteTxnMarkersRequest::Marker wire{
         .producer_id = markers.producer.id,
@@ -147,8 +151,10 @@ void MarkerSender::finish(NodeId broker, const WriteTxnMarkersResponse& response
     flush(broker);
 }
 
-// A partition that has a later epoch of the producer will never accept the marker. After
-// TRANSACTION_COORDINATOR_FENCED the retries end when this coordinator resigns.
+// Almost every error leads to a retry. If NOT_LEADER_OR_FOLLOWER counted as done, for example, the
+// transaction would stay open in that partition forever. The exception is a partition that has a
+// later epoch of the producer, because it will never accept the marker. After
+// TRANSACTION_COORDINATOR_FENCED, the retries end when this coordinator resigns.
 bool MarkerSender::is_settled(const Job& job,
                               const std::string& topic,
                               protocol::WireError error) const {

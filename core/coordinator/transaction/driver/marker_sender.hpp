@@ -23,13 +23,15 @@ public:
     };
 
     struct Callbacks {
-        // If false, the markers of this coordinator are dropped.
+        // If this returns false, the markers of the coordinator are dropped. Its successor sends
+        // them.
         UniqueFunction<bool(const Origin&)> is_active;
-        // Only for an active coordinator. Can be called from inside send().
+        // Reports partitions that are done, and only to an active coordinator. It can be called
+        // from inside send().
         UniqueFunction<void(const Origin&, const transaction::Markers&)> on_marked;
     };
 
-    // listener: inter.broker.listener.name.
+    // `listener` is inter.broker.listener.name.
     MarkerSender(const runtime::Runtime& runtime, std::string listener, Callbacks callbacks);
 
     void apply(metadata::ImagePtr image);

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::int64_t described_bytes_max = 256 << 20;
 
-// An estimate of what the response copies, for the requests that only read.
+// Estimates how much of the state a response copies. This is 0 unless the request only reads.
 std::int64_t bytes_to_describe(const transaction::State& state,
                                const transaction::Request& request) {
     if (std::holds_alternative<transaction::List>(request.body)) return state.memory_bytes / 3;

@@ -25,7 +25,8 @@ struct TransactionSurroundings;
 
 class TransactionService {
 public:
-    // replicas: of the same reactor; must outlive the service. listener: for markers.
+    // `replicas` belongs to the same reactor, and must outlive the service. Markers are sent to the
+    // listener with the name `listener`.
     TransactionService(const runtime::Runtime& runtime,
                        NodeId node,
                        replication::ReplicaManager& replicas,
@@ -49,7 +50,7 @@ private:
     std::unique_ptr<TransactionSurroundings> surroundings_;
     std::unique_ptr<MarkerSender> markers_;
     Hosts<TransactionHost> hosts_;
-    std::int64_t copied_bytes_ = 0;  // estimated, in the responses that wait
+    std::int64_t copied_bytes_ = 0;  // an estimate for all responses that wait
 };
 
 }  // namespace glasslog::coordinator

@@ -49,7 +49,7 @@ std::optional<Producer> producer_of(const transaction::Request& request) {
         request.body);
 }
 
-// Clients choose the length of an id.
+// Clients choose the length of an id, so it is cut before it is logged.
 std::string_view shortened(std::string_view id) {
     return id.substr(0, 300);
 }
@@ -68,6 +68,7 @@ Expected<void, DecodeError> TransactionShard::load(const protocol::BatchView& ba
     return transaction::apply_batch(batch, loaded_);
 }
 
+// A loaded decision may not be committed yet. Its markers wait until the whole log is.
 void TransactionShard::end_load(Offset log_end) {
     const transaction::Context input = context();
     for (auto& [id, stored] : std::exchange(loaded_, {})) {

@@ -1,7 +1,8 @@
 #pragma once
 
-// TransactionShard: the transaction Coordinator as core/shard runs it. It supplies the context of
-// each step, encodes the records, and writes the trace.
+// TransactionShard: the transaction Coordinator in the form that a Host runs
+// (core/coordinator/host.hpp). It supplies the context of each step, encodes the records, and
+// writes the trace.
 
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/coordinator/transaction/machine/coordinator.hpp"
@@ -48,7 +49,7 @@ public:
     void replay(const Batch& batch, const shard::Appended& appended);
     static Response refuse(const Request& request, shard::Refusal why);
 
-    // See transaction::Coordinator. The shard must be woken afterwards.
+    // Calls Coordinator::on_marked(). The caller must wake the shard afterwards.
     void on_marked(const std::string& id, const transaction::Partitions& partitions);
 
     transaction::Coordinator& coordinator() { return coordinator_; }
@@ -61,7 +62,7 @@ private:
     Surroundings& surroundings_;
     transaction::Transactions loaded_;  // until end_load()
     transaction::Coordinator coordinator_;
-    transaction::Record proposed_;  // of the last decision with a batch
+    transaction::Record proposed_;  // the record that the next replay() applies
     bool is_full_ = false;
 };
 

@@ -17,7 +17,7 @@ struct TransactionHome {
     NodeId leader = no_node;  // no_node while the partition has no leader
 };
 
-// Empty while the topic does not exist.
+// Returns nullopt while the topic does not exist.
 std::optional<TransactionHome> find_transaction_home(const metadata::Image& image,
                                                      std::string_view transactional_id);
 

@@ -10,10 +10,12 @@
 namespace glasslog::coordinator::transaction {
 namespace {
 
-// After the log has refused the record of a timer. Until then the timers of other ids can fire.
+// A timer whose record the log has refused fires again after this time. Meanwhile, the timers of
+// other ids can fire.
 constexpr Duration timer_retry = Duration::seconds(1);
 
-// When `period` has passed. `since` is from the log, and possibly from the clock of another node.
+// Returns the instant at which `period` has passed. `since` is from the log, and possibly from the
+// clock of another node. If that clock was ahead, the wait is still at most one period.
 Instant deadline(WallTime since, Duration period, const Context& context) {
     const std::int64_t passed_ms = context.wall.milliseconds() - since.milliseconds();
     return context.now +
@@ -41,7 +43,7 @@ Listing list(const State& state, WallTime wall) {
 
 }  // namespace
 
-// An id is also in the two indexes of the timers.
+// The id counts three times, because the two indexes of the timers also hold it.
 std::int64_t bytes_of(const std::string& id, const Transaction& stored) {
     std::int64_t bytes = 400 + 3 * std::ssize(id);
     for (const auto& [topic, indexes] : stored.partitions)
@@ -54,9 +56,14 @@ std::int16_t feature_level(const metadata::Image& image) {
     return level == image.features.end() ? std::int16_t{0} : level->second;
 }
 
+// A loaded decision is treated like a new one: it waits for the commit, and then all its markers
+// are sent. The log does not say which of them the previous coordinator had written before it
+// failed. A second marker is harmless, but a missing one leaves the transaction open in that
+// partition, and blocks its read_committed consumers forever.
 void Coordinator::load(const Record& record, Offset position, const Context& context) {
     replay(record, position, context);
     if (options_.rules.resumption == Resumption::send_markers) return;
+    // The rest is a planted mistake.
     if (!is_prepared(record.value->phase)) return;
     state_.uncommitted.pop_back();
     state_.entries.at(record.id).unmarked.emplace();
@@ -96,15 +103,22 @@ void Coordinator::replay(const Record& record, Offset position, const Context& c
     state_.memory_bytes += bytes_of(record.id, stored);
     if (is_prepared(stored.phase)) {
         state_.timers.cancel(record.id);
+        // on_committed() relies on this order.
+        CHECK(state_.uncommitted.empty() || state_.uncommitted.back().first <= position);
         state_.uncommitted.emplace_back(position, record.id);
     } else if (stored.phase != Phase::ongoing) {
         state_.timers.set(record.id, deadline(stored.updated, options_.id_expiration, context));
     } else if (!was_ongoing) {
+        // This also runs for a loaded transaction. Its producer may have died, and then only the
+        // timeout can end it.
         const Duration timeout = Duration::milliseconds(stored.timeout_ms);
         state_.timers.set(record.id, deadline(stored.started, timeout, context));
     }
 }
 
+// Suppose that markers were sent as soon as prepare_commit is appended. Partition A gets its commit
+// marker, the coordinator crashes, and the record is lost. The next coordinator finds the
+// transaction ongoing, aborts it at its timeout, and partition B gets an abort marker.
 std::vector<Markers> Coordinator::on_committed(Offset end, Instant now) {
     if (options_.rules.marker_start == MarkerStart::after_append) end = Offset(INT64_MAX);
     std::vector<Markers> due;
@@ -113,6 +127,7 @@ std::vector<Markers> Coordinator::on_committed(Offset end, Instant now) {
         state_.uncommitted.pop_front();
         Entry& entry = state_.entries.at(id);
         const Transaction& stored = entry.stored;
+        CHECK(is_prepared(stored.phase));
         entry.unmarked = stored.partitions;
         if (stored.partitions.empty()) {
             state_.timers.set(id, now);
@@ -124,6 +139,8 @@ std::vector<Markers> Coordinator::on_committed(Offset end, Instant now) {
     return due;
 }
 
+// The completion erases the list of partitions from the log. If it were written after the first
+// marker and the coordinator then crashed, its successor would never send the other markers.
 void Coordinator::on_marked(const std::string& id, const Partitions& partitions, Instant now) {
     const auto entry = state_.entries.find(id);
     const bool is_hasty = options_.rules.completion == Completion::first_marker;

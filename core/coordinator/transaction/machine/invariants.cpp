@@ -16,22 +16,6 @@ bool includes(const Partitions& all, const Partitions& some) {
     });
 }
 
-bool may_follow(Phase before, Phase after) {
-    switch (before) {
-        case Phase::ongoing:
-            return after == Phase::ongoing || is_prepared(after);
-        case Phase::prepare_commit:
-            return after == Phase::complete_commit;
-        case Phase::prepare_abort:
-            return after == Phase::complete_abort;
-        case Phase::empty:
-        case Phase::complete_commit:
-        case Phase::complete_abort:
-            break;
-    }
-    return after == Phase::empty || after == Phase::ongoing || after == Phase::prepare_abort;
-}
-
 Violation check_entry(const Entry& entry, bool is_uncommitted, bool has_timer) {
     const Transaction& stored = entry.stored;
     const bool is_open = stored.phase == Phase::ongoing || is_prepared(stored.phase);

@@ -32,7 +32,7 @@ Bytes value_bytes(const Transaction& stored, std::int16_t feature_level) {
     return prefixed(1, value, 1);
 }
 
-// Differences of such times cannot overflow.
+// Limits a time from the log, so that differences of such times cannot overflow.
 WallTime time_from(std::int64_t ms) {
     return WallTime::from_milliseconds(std::clamp<std::int64_t>(ms, -1, INT64_MAX / 2));
 }

@@ -10,10 +10,10 @@
 
 namespace glasslog::coordinator::transaction {
 
-// By transactional id.
+// The latest record of each transactional id.
 using Transactions = std::map<std::string, Transaction>;
 
-// A batch of one record, with the base offset 0. feature_level: of transaction.version; from 1 on,
+// Returns a batch of one record, with the base offset 0. From level 1 of transaction.version on,
 // values have version 1, with tagged fields.
 Bytes encode_batch(const Record& record, std::int16_t feature_level, WallTime timestamp);
 

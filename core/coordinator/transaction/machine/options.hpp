@@ -11,16 +11,16 @@
 
 namespace glasslog::coordinator::transaction {
 
-// kept: the previous producer can continue to write.
+// With `kept`, the previous producer can continue to write.
 enum class EpochRule : std::uint8_t { bumped, kept };
 
-// after_append: the next coordinator may not have the decision, and decide the opposite.
+// With `after_append`, the next coordinator may lack the decision, and decide the opposite.
 enum class MarkerStart : std::uint8_t { after_commit, after_append };
 
-// first_marker: if the coordinator fails then, the other partitions never get their markers.
+// With `first_marker`, a crash of the coordinator leaves the other partitions without markers.
 enum class Completion : std::uint8_t { all_markers, first_marker };
 
-// assume_written: a new coordinator completes decided transactions without sending markers.
+// With `assume_written`, a new coordinator completes decided transactions without sending markers.
 enum class Resumption : std::uint8_t { send_markers, assume_written };
 
 struct Rules {
@@ -34,10 +34,10 @@ struct Rules {
 
 struct State;
 
-// For the simulator's checks. Called after a load, and after each record.
+// Lets the simulator check the invariants. It is called after a load, and after each record.
 using StepObserver = std::function<void(const State&)>;
 
-// For the creation of __transaction_state.
+// The settings with which __transaction_state is created.
 struct TopicOptions {
     std::int64_t partition_count = 50;
     std::int64_t replication_factor = 3;
@@ -49,8 +49,8 @@ struct Options {
     TopicOptions topic;
     Duration timeout_max = Duration::seconds(900);
     Duration id_expiration = Duration::seconds(604'800);
-    // For one partition of __transaction_state; an estimate. At the limit, new transactional ids
-    // are refused; at twice the limit, also further partitions in transactions.
+    // Limits the estimated memory of one partition of __transaction_state. At the limit, new
+    // transactional ids are refused; at twice the limit, so are further partitions in transactions.
     std::int64_t memory_bytes_max = 16 << 20;
     Rules rules;
     StepObserver on_step;  // may be empty

@@ -13,7 +13,8 @@ namespace glasslog::coordinator::transaction {
 
 using protocol::WireError;
 
-// Returns the Producer. current: of a producer that wants a new epoch for itself (KIP-360).
+// Returns the Producer. A running producer that wants a new epoch for itself sends its id and epoch
+// as `current` (KIP-360).
 struct InitProducer {
     std::int32_t timeout_ms = 0;
     std::optional<Producer> current;
@@ -24,7 +25,7 @@ enum class Addition : std::uint8_t {
     by_producer,  // AddPartitionsToTxn up to version 3
     for_offsets,  // AddOffsetsToTxn; __consumer_offsets need not exist yet
     by_leader,    // for the first write to a partition (KIP-890)
-    verify_only,  // the same, for a producer that adds its partitions itself
+    verify_only,  // by the leader, if the producer adds its partitions itself
 };
 
 // Returns a WireError for all partitions, which is `none` on success, or PartitionErrors.
@@ -34,7 +35,7 @@ struct AddPartitions {
     Addition addition = Addition::by_producer;
 };
 
-// Returns the Producer for the next transaction. bumps_epoch: from version 5 of EndTxn on.
+// Returns the Producer for the next transaction. `bumps_epoch` is set from version 5 of EndTxn on.
 struct EndTransaction {
     Producer producer;
     bool commits = false;
@@ -50,16 +51,16 @@ struct List {};
 struct Request {
     std::string id;
     std::variant<InitProducer, AddPartitions, EndTransaction, Describe, List> body;
-    std::optional<ProducerId> unused_id;  // after NeedsProducerId
+    std::optional<ProducerId> unused_id;  // is set when repeating after NeedsProducerId
 };
 
 // Nothing has changed. The request must be repeated with a newly allocated producer id.
 struct NeedsProducerId {};
 
-// For each partition of the request.
+// The result for each partition of the request, by topic.
 using PartitionErrors = std::map<std::string, std::map<PartitionIndex, WireError>>;
 
-// age_ms: since the start of the current or last transaction.
+// `age_ms` counts from the start of the current or last transaction.
 struct Listed {
     std::string id;
     ProducerId producer_id;

@@ -1,5 +1,7 @@
 #include "core/coordinator/transaction/machine/step.hpp"
 
+#include "core/base/check.hpp"
+
 #include <algorithm>
 
 namespace glasslog::coordinator::transaction {
@@ -7,12 +9,13 @@ namespace {
 
 constexpr std::int16_t epoch_bump_version = 2;
 
-// As Record::replaced: a new producer has caused the abort, so the next epoch is not for the old
-// one.
+// The value of Record::replaced when a new producer has caused an abort. The epoch of that abort is
+// then not meant for the old producer.
 constexpr Producer nobody;
 
-// The stored transaction, as the basis of the next record.
+// Returns the stored transaction in its next phase, as the basis of the next record.
 Transaction successor(const Step& step, Phase phase) {
+    CHECK(may_follow(step.entry->stored.phase, phase));
     Transaction next = step.entry->stored;
     next.phase = phase;
     next.previous_id = next.producer.id;
@@ -25,7 +28,10 @@ Producer with_next_epoch(Producer producer, EpochRule rule) {
     return producer;
 }
 
-// An abort that the producer has not requested. Its markers fence the producer in the partitions.
+// Returns an abort that the producer has not requested. It raises the epoch, because the producer
+// may only be paused. Suppose that it has written a debit, which is now aborted. If it could
+// continue with its epoch, it would write the credit and commit that alone (KAFKA-6119). The
+// markers carry the new epoch, so they also fence the producer in the partitions.
 Record fencing_abort(const Step& step, EpochRule rule, std::string_view reason) {
     Transaction next = successor(step, Phase::prepare_abort);
     next.producer = with_next_epoch(next.producer, rule);
@@ -36,6 +42,8 @@ Record fencing_abort(const Step& step, EpochRule rule, std::string_view reason) 
 // ---------------------------------------------------------------------------------- InitProducerId
 
 Outcome initialized(const Step& step, const InitProducer& request, Producer producer) {
+    CHECK(step.entry == nullptr || may_follow(step.entry->stored.phase, Phase::empty));
+    CHECK(producer.epoch <= epoch_max);
     Transaction next{.producer = producer,
                      .previous_id = step.entry ? step.entry->stored.producer.id : producer.id,
                      .timeout_ms = request.timeout_ms,
@@ -48,7 +56,8 @@ Outcome with_new_id(const Step& step, const InitProducer& request) {
     return initialized(step, request, {*step.unused_id, ProducerEpoch(0)});
 }
 
-// The producer retries until the abort is complete.
+// The new producer retries until the abort is complete. If it could start earlier, the open records
+// of its predecessor would become a part of its own first transaction.
 Outcome abort_for_init(const Step& step, const InitProducer& request) {
     Record record =
         fencing_abort(step, step.options.rules.epoch_at_init, "a producer has requested an epoch");
@@ -63,7 +72,8 @@ bool contains(const Partitions& all, const std::string& topic, PartitionIndex in
     return found != all.end() && found->second.contains(index);
 }
 
-// The results of `error_of(topic, index)`, with `others` for none. nullopt if all are none.
+// Returns the result of `error_of(topic, index)` for each partition, with `others` in place of a
+// success. Returns nullopt if all have succeeded.
 template <typename ErrorOf>
 std::optional<PartitionErrors> errors_of(const Partitions& partitions,
                                          WireError others,
@@ -82,6 +92,8 @@ std::optional<PartitionErrors> errors_of(const Partitions& partitions,
     return errors;
 }
 
+// Only partitions that this coordinator sees in its metadata are added. The MarkerSender regards a
+// partition that it does not find as deleted, so one that is merely too new would get no marker.
 std::optional<PartitionErrors> invalid_partitions(const Step& step, const AddPartitions& request) {
     if (request.addition == Addition::for_offsets) return std::nullopt;
     const auto error_of = [&](const std::string& name, PartitionIndex index) {
@@ -94,20 +106,28 @@ std::optional<PartitionErrors> invalid_partitions(const Step& step, const AddPar
     return errors_of(request.partitions, WireError::operation_not_attempted, error_of);
 }
 
-// While markers are due, the producer may already have its next id, so this is checked first.
+// Succeeds only for the current producer, and only while no decision is being carried out.
 WireError check_producer(const Step& step, Producer producer) {
     if (step.id.empty()) return WireError::invalid_request;
     if (step.entry == nullptr) return WireError::invalid_producer_id_mapping;
     const Transaction& stored = step.entry->stored;
+    // A partition that was added now would miss the markers, which are already on their way. This
+    // test comes first, because the producer may already use the id that it gets at the completion.
     if (is_prepared(stored.phase)) return WireError::concurrent_transactions;
     if (producer.id != stored.producer.id) return WireError::invalid_producer_id_mapping;
+    // Suppose that A pauses, and its replacement B begins a transaction with the next epoch.
+    // Without this comparison, A's late EndTxn would commit the half of that transaction that B has
+    // written.
     const bool is_current = producer == stored.producer && producer.epoch <= epoch_max;
     return is_current ? WireError::none : WireError::producer_fenced;
 }
 
+// The producer writes to a partition only after this record is committed. So every coordinator that
+// may have to end the transaction finds the partition in the log, and sends it a marker.
 Outcome add(const Step& step, const AddPartitions& request) {
     if (step.memory_bytes / 2 >= step.options.memory_bytes_max)
         return {WireError::coordinator_not_available};
+    // The timeout counts from the first partition, so that further ones cannot extend it.
     Transaction next = successor(step, Phase::ongoing);
     if (step.entry->stored.phase != Phase::ongoing) next.started = step.context.wall;
     for (const auto& [topic, indexes] : request.partitions)
@@ -119,7 +139,9 @@ Outcome add(const Step& step, const AddPartitions& request) {
 
 // ------------------------------------------------------------------------------------------ EndTxn
 
-// True if the last transaction was ended by this producer, and has given it a new epoch or id.
+// True if the last transaction had this producer, and its end has raised the epoch or changed the
+// id. The request is then a retry. A still older epoch belongs to an earlier transaction, whose
+// outcome is no longer known.
 bool is_predecessor(const Transaction& stored, Producer producer) {
     const bool is_complete =
         stored.phase == Phase::complete_commit || stored.phase == Phase::complete_abort;
@@ -130,14 +152,16 @@ bool is_predecessor(const Transaction& stored, Producer producer) {
            stored.producer.epoch == ProducerEpoch(0);
 }
 
-// A repeated request succeeds if it asks for the same outcome.
+// A repeated request succeeds only if it asks for the stored outcome. Otherwise a producer whose
+// transaction was aborted at its timeout would believe that it has committed.
 Outcome repeat_end(const Transaction& stored, const EndTransaction& request) {
     const Phase wanted = request.commits ? Phase::complete_commit : Phase::complete_abort;
     if (stored.phase != wanted) return {WireError::invalid_txn_state};
     return {stored.producer};
 }
 
-// The coordinator has aborted the transaction with the last epoch, and had no new id to give.
+// True if the coordinator has aborted the transaction of a producer at epoch_max. It had no new
+// producer id to give at that moment.
 bool was_aborted_at_last_epoch(const Transaction& stored, Producer producer) {
     return stored.phase == Phase::complete_abort && stored.producer.epoch > epoch_max &&
            producer == Producer{stored.producer.id, epoch_max};
@@ -149,6 +173,8 @@ Outcome prepare(const Step& step, const EndTransaction& request) {
     if (step.entry->stored.phase != Phase::ongoing) next.started = step.context.wall;
     next.client_version = request.bumps_epoch ? epoch_bump_version : 0;
     Record record{.id = step.id, .reason = "the producer has ended the transaction"};
+    // With a new epoch for each transaction, a delayed batch or EndTxn of an aborted transaction is
+    // rejected. With the same epoch, it would count as a part of the next one (KIP-890).
     if (request.bumps_epoch) {
         next.producer = with_next_epoch(next.producer, step.options.rules.epoch_at_end);
         record.replaced = request.producer;
@@ -164,6 +190,9 @@ Outcome prepare(const Step& step, const EndTransaction& request) {
 }
 
 Record completion(const Step& step) {
+    const std::optional<Partitions>& unmarked = step.entry->unmarked;
+    CHECK(unmarked.has_value());
+    CHECK(unmarked->empty() || step.options.rules.completion == Completion::first_marker);
     const bool commits = step.entry->stored.phase == Phase::prepare_commit;
     Transaction next = successor(step, commits ? Phase::complete_commit : Phase::complete_abort);
     next.partitions.clear();
@@ -185,10 +214,17 @@ Outcome decide(const Step& step, const InitProducer& request) {
         return with_new_id(step, request);
     }
     const Transaction& stored = step.entry->stored;
+    // A new record would replace the decision, and the markers that are still due would be lost
+    // with the next crash.
     if (is_prepared(stored.phase)) return {WireError::concurrent_transactions};
+    // A producer that was replaced must not get a new epoch, or it would fence its own replacement.
+    // An old epoch is accepted only from the producer for which the current one is meant: it has
+    // missed the response, or its transaction has timed out (KIP-360).
     const bool is_stale = request.current && *request.current != stored.producer;
     if (is_stale && request.current != step.entry->replaced) return {WireError::producer_fenced};
     if (stored.phase == Phase::ongoing) return abort_for_init(step, request);
+    // Each start of a producer raises the epoch. With the same one, the previous process and the
+    // new one could both write, and the coordinator could not distinguish them (KAFKA-5231).
     const Producer producer =
         is_stale ? stored.producer
                  : with_next_epoch(stored.producer, step.options.rules.epoch_at_init);
@@ -206,6 +242,8 @@ Outcome decide(const Step& step, const AddPartitions& request) {
                                                          : WireError::transaction_abortable;
     };
     auto missing = errors_of(request.partitions, WireError::none, error_of);
+    // The leader must reject a batch for a partition that is not in the transaction. That batch
+    // would open a transaction there that no marker ever ends.
     if (request.addition == Addition::verify_only && missing) return {std::move(*missing)};
     if (request.addition == Addition::verify_only) return {WireError::none};
     if (stored.phase == Phase::ongoing && !missing) return {WireError::none};
@@ -213,6 +251,8 @@ Outcome decide(const Step& step, const AddPartitions& request) {
 }
 
 Outcome decide(const Step& step, const EndTransaction& request) {
+    // A retry returns the current epoch. A producer whose transaction was aborted for its
+    // replacement must not obtain that epoch, and begin another transaction with it.
     const bool may_continue = request.bumps_epoch && step.entry && step.entry->replaced != nobody;
     if (may_continue && is_predecessor(step.entry->stored, request.producer))
         return repeat_end(step.entry->stored, request);
@@ -223,11 +263,14 @@ Outcome decide(const Step& step, const EndTransaction& request) {
         return {error};
     if (step.entry->stored.phase == Phase::ongoing) return prepare(step, request);
     if (!request.bumps_epoch) return repeat_end(step.entry->stored, request);
-    // The producer cannot be sure that none of its partitions will still be added, so it aborts.
+    // No partition was added, but a batch may still be on its way. The abort raises the epoch, so
+    // that this batch cannot open a transaction later.
     if (!request.commits) return prepare(step, request);
     return {WireError::invalid_txn_state};
 }
 
+// An id expires only between transactions. The tombstone of an open one would leave its partitions
+// without markers.
 Record decide_on_timer(const Step& step) {
     const Transaction& stored = step.entry->stored;
     if (is_prepared(stored.phase)) return completion(step);

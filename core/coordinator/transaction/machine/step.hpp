@@ -6,7 +6,7 @@
 
 namespace glasslog::coordinator::transaction {
 
-// entry: nullptr for an unknown transactional id.
+// `entry` is nullptr for an unknown transactional id.
 struct Step {
     const Options& options;
     const Context& context;
@@ -20,7 +20,7 @@ Outcome decide(const Step& step, const InitProducer& request);
 Outcome decide(const Step& step, const AddPartitions& request);
 Outcome decide(const Step& step, const EndTransaction& request);
 
-// The record for an entry whose timer has fired: an abort, a completion or a tombstone.
+// Returns the record for an entry whose timer has fired: an abort, a completion or a tombstone.
 Record decide_on_timer(const Step& step);
 
 }  // namespace glasslog::coordinator::transaction

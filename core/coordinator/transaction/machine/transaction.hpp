@@ -27,7 +27,7 @@ enum class Phase : std::int8_t {
     complete_abort,
 };
 
-// By number. Kafka has the last two only in memory.
+// Kafka's names of the phases, by number. Kafka has the last two only in memory.
 inline constexpr auto phase_names = trace::spellings_of<trace::TransactionPhase>;
 
 constexpr std::string_view name_of(Phase phase) {
@@ -39,7 +39,16 @@ constexpr bool is_prepared(Phase phase) {
     return phase == Phase::prepare_commit || phase == Phase::prepare_abort;
 }
 
-// The highest epoch that a producer gets. The one above is reserved for the markers that fence it.
+// True if a record with the phase `after` may replace one with the phase `before`.
+constexpr bool may_follow(Phase before, Phase after) {
+    if (before == Phase::ongoing) return after == Phase::ongoing || is_prepared(after);
+    if (before == Phase::prepare_commit) return after == Phase::complete_commit;
+    if (before == Phase::prepare_abort) return after == Phase::complete_abort;
+    return after == Phase::empty || after == Phase::ongoing || after == Phase::prepare_abort;
+}
+
+// The highest epoch that a producer gets. The one above is reserved for markers: a producer that
+// had it could not be fenced, because no higher one exists.
 inline constexpr ProducerEpoch epoch_max{INT16_MAX - 1};
 
 // One incarnation of a producer.
@@ -50,19 +59,19 @@ struct Producer {
     friend auto operator<=>(const Producer&, const Producer&) = default;
 };
 
-// By the name of the topic. No set is empty.
+// The indexes of partitions, by the name of their topic. No set is empty.
 using Partitions = std::map<std::string, std::set<PartitionIndex>>;
 
 struct Transaction {
     Producer producer;
-    ProducerId previous_id = no_producer_id;  // producer.id in the record before
+    ProducerId previous_id = no_producer_id;  // producer.id of the previous record
     ProducerId next_id = no_producer_id;      // replaces producer.id when the transaction completes
     std::int32_t timeout_ms = 0;
     Phase phase = Phase::empty;
     Partitions partitions;
     WallTime updated;
     WallTime started;
-    std::int16_t client_version = 0;  // 2: the markers have a higher epoch than the records
+    std::int16_t client_version = 0;  // is 2 if the markers have a higher epoch than the records
 
     friend bool operator==(const Transaction&, const Transaction&) = default;
 };
@@ -72,7 +81,7 @@ inline constexpr std::string_view timeout_reason = "the transaction has timed ou
 // A record of __transaction_state. Only `id` and `value` are written to the log.
 struct Record {
     std::string id;
-    std::optional<Transaction> value;  // nullopt: the id has expired
+    std::optional<Transaction> value;  // nullopt if the id has expired
     std::optional<Producer> replaced;  // may obtain the new epoch with InitProducerId (KIP-360)
     std::string_view reason;           // a literal, for the trace
 };
