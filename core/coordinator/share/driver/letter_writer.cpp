@@ -39,7 +39,7 @@ std::vector<OffsetRange> ranges_of(const std::vector<DeadLetters>& due) {
     return ranges;
 }
 
-// last: not before the first letter.
+// Drops the letters after `last`, which must not be before the first letter.
 void keep_upto(std::vector<DeadLetters>& due, Offset last) {
     std::erase_if(due, [&](const DeadLetters& one) { return one.range.first > last; });
     due.back().range.last = std::min(due.back().range.last, last);
@@ -65,13 +65,14 @@ void LetterWriter::write(const ShareKey& key,
             std::move(done)};
     const replication::State* const log = replicas_.find({key.topic, key.index});
     if (log == nullptr) return finish(std::move(job.done), {});
-    // The group has no such topic any more, or an unclean election has removed the records.
+    // The group no longer has such a topic, or an unclean election has removed the records.
     if (job.topic.empty() || job.due.front().range.first >= log->log_end)
         return finish(std::move(job.done), ranges_of(job.due));
     if (const auto why =
             dead_letter_topic_complaint({*image_, setup_.file, setup_.node}, job.topic))
         return drop(std::move(job), *why);
     const metadata::Topic* const target = image_->find_topic(job.topic);
+    // A group that rejects its own letters would otherwise produce letters without end.
     if (target != nullptr && target->id == key.topic)
         return drop(std::move(job), "the records are from this topic");
     if (target == nullptr) {
@@ -143,7 +144,8 @@ void LetterWriter::produce(Job job) {
                   gate_.wrap(std::move(produced)));
 }
 
-// A rejected batch is halved until the topic accepts it. So one letter cannot take others with it.
+// A rejected batch is halved until the topic accepts it, so that one bad letter does not take the
+// others with it.
 void LetterWriter::on_produced(Job job, LetterBatch batch, WireError error) {
     if (rejects_content(error) && (batch.letter_count > 1 || !job.originals.batches.empty())) {
         if (batch.letter_count == 1) job.originals = {};

@@ -15,8 +15,8 @@ namespace glasslog::coordinator::share {
 
 class LetterWriter {
 public:
-    // file: must outlive the writer. listener: inter.broker.listener.name. create_topic: called
-    // while a topic is missing that the broker may create.
+    // `file` must outlive the writer. `listener` is inter.broker.listener.name. `create_topic` is
+    // called while a topic is missing that the broker may create.
     struct Setup {
         NodeId node;
         const metadata::StaticConfigs& file;
@@ -24,8 +24,8 @@ public:
         UniqueFunction<void(const std::string& topic)> create_topic;
     };
 
-    // The records that may be archived: their letters are written, or can never be. Empty after an
-    // error that may pass.
+    // Receives the records that may be archived, because their letters are written or can never be.
+    // The list is empty after an error that may pass.
     using Done = UniqueFunction<void(std::vector<OffsetRange>)>;
 
     LetterWriter(const runtime::Runtime& runtime,
@@ -35,7 +35,7 @@ public:
     void apply(metadata::ImagePtr image) { image_ = std::move(image); }
 
     // Writes one batch, with the first of the letters. Calls `done` once, never from inside this
-    // call. epoch: of this leader.
+    // call. `epoch` is the leader epoch of the partition that has the originals.
     void write(const ShareKey& key, LeaderEpoch epoch, std::vector<DeadLetters> due, Done done);
 
 private:

@@ -14,8 +14,8 @@ using protocol::WireError;
 
 constexpr Duration letter_backoff = Duration::milliseconds(250);
 
-// What a member can do about an error of the share coordinator. After NOT_LEADER_OR_FOLLOWER it
-// reads the metadata and tries again.
+// Converts an error of the share coordinator to one that a member can act on. After
+// NOT_LEADER_OR_FOLLOWER, a member reads the metadata and tries again.
 WireError error_for_members(WireError error) {
     if (error == WireError::unknown_topic_or_partition) return error;
     const bool is_temporary = error == WireError::fenced_leader_epoch ||
@@ -56,8 +56,9 @@ ShareLeader::ShareLeader(Surroundings& surroundings, ShareKey key, LeaderEpoch e
                                }));
 }
 
-// The start is written before any record is delivered. Otherwise the next leader would choose
-// "latest" again, and skip the records that have arrived since.
+// The start is written before any record is delivered. Suppose that "latest" is 100, records 100 to
+// 109 arrive, and this leader crashes before any is acknowledged. Without the write, the next
+// leader would choose "latest" again, which is 110, and the ten records would be skipped.
 void ShareLeader::choose_start() {
     const std::string_view reset =
         GroupSettings(*surroundings_.image, key_.group).text("share.auto.offset.reset", "latest");
@@ -204,6 +205,8 @@ Fetched ShareLeader::offer(const Demand& demand,
     return {WireError::none, read.records_of(acquired), std::move(acquired)};
 }
 
+// Only committed records are delivered. An election can replace the others, and the new record at
+// the same offset would inherit the acknowledgement of the old one.
 Offset ShareLeader::readable_end() const {
     const replication::State* const log = surroundings_.replicas.find({key_.topic, key_.index});
     if (log == nullptr) return no_offset;
@@ -236,9 +239,12 @@ void ShareLeader::acknowledge(SessionId session,
     partition_->set_limits(now.limits);
     const WireError error =
         partition_->acknowledge(session, all, surroundings_.runtime.clock.now());
+    // The member is answered only when the change is stored. If this leader crashed in between, the
+    // next one would deliver a record whose acceptance was confirmed. Renewals are never stored.
     const bool waits = error == WireError::none && renewed < std::ssize(all) &&
                        now.limits.mistake != ShareMistake::reply_unwritten;
-    // Records below the start may be part of the current write.
+    // A repeated acknowledgement below the start changes nothing, but must wait too: the write that
+    // stores the first one may still be in flight.
     if (waits && (partition_->has_unwritten() || is_writing_)) {
         (partition_->has_unwritten() ? unwritten_ : writing_).push_back(std::move(done));
     } else {
@@ -258,7 +264,7 @@ void ShareLeader::end_session(SessionId session) {
     settle();
 }
 
-// After every step of the machine.
+// Carries out the consequences of a step of the machine: the trace, writes, letters and the timer.
 void ShareLeader::settle() {
     surroundings_.on_change(key_);
     if (!partition_) return;
@@ -268,6 +274,7 @@ void ShareLeader::settle() {
     }
     report({});
     write();
+    CHECK(unwritten_.empty() || is_writing_);
     write_letters();
     const Instant due = partition_->wake_at();
     if (due >= timer_at_) return;
@@ -280,9 +287,11 @@ void ShareLeader::settle() {
     }));
 }
 
+// One write is in flight at a time, so its success confirms everything that was taken so far.
 void ShareLeader::write() {
     if (is_writing_ || !partition_->has_unwritten()) return;
     is_writing_ = true;
+    CHECK(writing_.empty());
     writing_ = std::exchange(unwritten_, {});
     StateRequest request{StateRequest::Kind::write, key_, state_epoch_, epoch_};
     request.progress = *partition_->take_unwritten();
@@ -297,6 +306,8 @@ void ShareLeader::write() {
     }));
 }
 
+// A record stays `archiving` until its letter is written, or can never be. If it were archived
+// after a timeout, it would vanish without having been processed or reported.
 void ShareLeader::write_letters() {
     if (is_writing_letters_) return;
     std::vector<DeadLetters> due = partition_->due_letters();
@@ -343,6 +354,8 @@ void ShareLeader::report(SessionId actor) {
     }
 }
 
+// The machine has changes that may never be stored, or another leader has taken over. It is dropped
+// rather than repaired, and a new ShareLeader starts from the stored state.
 void ShareLeader::fail(WireError error) {
     if (error_ != WireError::none) return;
     error_ = error;

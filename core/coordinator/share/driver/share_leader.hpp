@@ -37,7 +37,7 @@ struct Demand {
     std::uint64_t revision = 0;  // grows when the session adds a partition, as after a rejoin
 };
 
-// records: whole batches, which can also have records that are not acquired.
+// `records` has whole batches, which can also contain records that are not acquired.
 struct Fetched {
     protocol::WireError error = protocol::WireError::none;
     Payload records = {};
@@ -46,8 +46,8 @@ struct Fetched {
 
 class ShareLeader {
 public:
-    // All of it must outlive the leaders. on_change: called when waiting sessions should try
-    // again, or the leader may have become unused.
+    // All of this must outlive the leaders. `on_change` is called when waiting sessions should try
+    // again, or when the leader may have become unused.
     struct Surroundings {
         runtime::Runtime runtime;
         replication::ReplicaManager& replicas;
@@ -64,11 +64,12 @@ public:
     // Begins to load the state.
     ShareLeader(Surroundings& surroundings, ShareKey key, LeaderEpoch epoch);
 
-    // Returns nothing while the state is being loaded. The callbacks of both functions run once,
-    // never from inside the call, if the leader is failed before it is destroyed.
+    // Yields no records while the state is being loaded. The callbacks of acquire() and
+    // acknowledge() run once, never from inside the call, provided that fail() precedes the
+    // leader's destruction.
     void acquire(Demand demand, UniqueFunction<void(Fetched)> done);
 
-    // `done` is called when the change is committed. After an error it may still be.
+    // `done` is called when the change is committed. After an error, it may or may not be stored.
     void acknowledge(SessionId session, std::span<const Acknowledgement> all, Acknowledged done);
     void end_session(SessionId session);
 
@@ -81,10 +82,10 @@ public:
     // True if acquire() would return records or an error to any other session.
     bool is_ready() const;
 
-    // True if only new records in the log are missing for that.
+    // True if the state is loaded and a lock is free, so that new records could be acquired.
     bool awaits_records() const;
 
-    // No session uses it, and all is written.
+    // True if no session uses this leader, and everything is written.
     bool is_unused() const;
 
     protocol::WireError error() const { return error_; }

@@ -6,10 +6,10 @@
 namespace glasslog::coordinator::share {
 namespace {
 
-// Sessions get the error of a leader for so long, before the state is read again.
+// Sessions get the error of a failed leader for this long. Then the state is read again.
 constexpr Duration reload_pause = Duration::milliseconds(100);
 
-// Longer than a request waits. It only bounds a wait whose cancellation is lost.
+// This is longer than any request waits. It only bounds a wait whose cancellation is lost.
 constexpr Duration log_wait_max = Duration::seconds(600);
 
 }  // namespace
@@ -32,6 +32,8 @@ ShareLeaders::~ShareLeaders() {
     clear_in_order(entries_);
 }
 
+// A machine is valid for one leader epoch, even if this broker leads again. Another broker may have
+// led in between, and the old machine would deliver the records that were finished there.
 void ShareLeaders::apply(metadata::ImagePtr image) {
     surroundings_.image = std::move(image);
     for (const auto& [key, entry] : entries_) {
@@ -144,7 +146,7 @@ void ShareLeaders::wake(replication::WaitId id) {
     done();
 }
 
-// In a later task, because the leader is in the middle of a step.
+// The review runs in a later task, because the leader is in the middle of a step.
 void ShareLeaders::note_change(const ShareKey& key) {
     if (!changed_.insert(key).second) return;
     surroundings_.runtime.executor.post(gate_.wrap([this, key] {
@@ -153,7 +155,8 @@ void ShareLeaders::note_change(const ShareKey& key) {
     }));
 }
 
-// A wait that has begun while no lock was free does not watch the log (KAFKA-19227).
+// A wait that began while no lock was free does not watch the log. It is woken when a lock becomes
+// free, or it would sleep through new records (KAFKA-19227).
 void ShareLeaders::review(const ShareKey& key) {
     const auto found = entries_.find(key);
     if (found == entries_.end()) return;

@@ -10,7 +10,7 @@ namespace glasslog::coordinator::share {
 
 class ShareLeaders {
 public:
-    // All arguments must outlive this object; replicas: of the same reactor.
+    // All arguments must outlive this object. `replicas` belongs to the same reactor.
     ShareLeaders(const runtime::Runtime& runtime,
                  replication::ReplicaManager& replicas,
                  StateChannel& channel,
@@ -18,10 +18,11 @@ public:
                  const Options& options);
     ~ShareLeaders();
 
-    // After the ReplicaManager has the image.
+    // Must be called after the ReplicaManager has received the image.
     void apply(metadata::ImagePtr image);
 
-    // See ShareLeader. NOT_LEADER_OR_FOLLOWER unless this reactor leads the partition.
+    // These call the ShareLeader of the key. They fail with NOT_LEADER_OR_FOLLOWER unless this
+    // reactor leads the partition.
     void acquire(const ShareKey& key, Demand demand, UniqueFunction<void(Fetched)> done);
     void acknowledge(const ShareKey& key,
                      SessionId session,
@@ -46,12 +47,14 @@ private:
         UniqueFunction<void()> done;
     };
 
+    // `unchecked` has the waits of sessions for which ShareLeader::is_checking_for() holds.
+    // `awaited_records` is true if all other waits also watch the log for new records.
     struct Entry {
         std::unique_ptr<ShareLeader> leader;
         std::set<replication::WaitId> waits = {};
-        std::map<replication::WaitId, SessionId> unchecked = {};  // see is_checking_for()
-        bool awaited_records = false;                             // for all waits
-        Instant reload_at = Instant::never();                     // of a leader that has failed
+        std::map<replication::WaitId, SessionId> unchecked = {};
+        bool awaited_records = false;
+        Instant reload_at = Instant::never();  // when a failed leader is replaced
     };
 
     std::optional<LeaderEpoch> leader_epoch(const ShareKey& key) const;

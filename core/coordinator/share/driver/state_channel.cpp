@@ -39,7 +39,8 @@ StateChannel::~StateChannel() {
     clear_in_order(calls_);
 }
 
-// A former coordinator that is cut off would keep its requests until their timeout.
+// Disconnects from former coordinators. One that is cut off would keep its requests until their
+// timeout.
 void StateChannel::apply(metadata::ImagePtr image) {
     const metadata::ImagePtr before = std::exchange(image_, std::move(image));
     if (image_->find_topic(state_topic) == before->find_topic(state_topic)) return;
@@ -112,7 +113,8 @@ void StateChannel::transmit(std::uint64_t id, NodeId coordinator) {
                  }));
 }
 
-// The coordinator may not have the metadata of a new partition yet.
+// An unknown partition is a temporary error if it exists here: the coordinator may not have its
+// metadata yet.
 void StateChannel::finish(std::uint64_t id, StateResult result) {
     Call& call = calls_.at(id);
     call.sent_to = no_node;

@@ -12,8 +12,8 @@ class StateChannel {
 public:
     using Done = UniqueFunction<void(StateResult)>;
 
-    // listener: inter.broker.listener.name. create_topic: called while __share_group_state is
-    // missing, at most once a second.
+    // `listener` is inter.broker.listener.name. `create_topic` is called while __share_group_state
+    // is missing, at most once a second.
     StateChannel(const runtime::Runtime& runtime,
                  std::string listener,
                  UniqueFunction<void()> create_topic);
@@ -25,7 +25,8 @@ public:
     // may have been executed.
     void send(StateRequest request, Done done);
 
-    // Asks the leader of a partition for its high watermark. no_offset after any failure.
+    // Asks the leader of a partition for its high watermark. `done` gets no_offset after any
+    // failure.
     void find_end(const ShareKey& key, UniqueFunction<void(Offset)> done);
 
 private:
@@ -51,7 +52,7 @@ private:
     std::map<std::uint64_t, Call> calls_;
     std::uint64_t last_call_ = 0;
     metadata::BrokerChannel channel_;
-    metadata::BrokerChannel queries_;  // those of tools can be many, and must not delay writes
+    metadata::BrokerChannel queries_;  // separate, so that many queries cannot delay writes
     runtime::Gate gate_;
 };
 

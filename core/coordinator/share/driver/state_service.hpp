@@ -14,12 +14,13 @@ class ReplicaManager;
 
 namespace glasslog::coordinator::share {
 
-// The partition of __share_group_state for a key, and its leader. nullopt without the topic.
+// The partition of __share_group_state that stores a key, and its leader.
 struct StateHome {
     replication::PartitionId partition;
     NodeId leader = no_node;
 };
 
+// Returns nullopt while the topic does not exist.
 std::optional<StateHome> find_state_home(const metadata::Image& image, const ShareKey& key);
 
 class StateHost;
@@ -27,7 +28,7 @@ struct StateSurroundings;
 
 class StateService {
 public:
-    // replicas: of the same reactor. It and the options must outlive the service.
+    // `replicas` belongs to the same reactor. It and the options must outlive the service.
     StateService(const runtime::Runtime& runtime,
                  NodeId node,
                  replication::ReplicaManager& replicas,
@@ -37,8 +38,8 @@ public:
     void apply(metadata::ImagePtr image);
 
     // Calls `done` once, never from inside this call, when all that the result depends on is
-    // committed. Further errors: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
-    // COORDINATOR_NOT_AVAILABLE.
+    // committed. In addition to the errors of StateResult, it can fail with NOT_COORDINATOR and
+    // COORDINATOR_LOAD_IN_PROGRESS. After these or COORDINATOR_NOT_AVAILABLE, a retry is safe.
     void ask(StateRequest request, UniqueFunction<void(StateResult)> done);
 
     // Fails all waiting and later requests with NOT_COORDINATOR.

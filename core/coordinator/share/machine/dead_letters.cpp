@@ -8,7 +8,8 @@
 namespace glasslog::coordinator::share {
 namespace {
 
-// Of one batch. When all opened batches together have more, the rest waits for the next round.
+// Limits one decompressed batch. When all opened batches together have more, the remaining letters
+// wait for the next round.
 constexpr std::size_t original_bytes_max = 16 << 20;
 
 // Finds records in a read, at ascending offsets.
@@ -24,7 +25,7 @@ public:
                (offset > read_.batches.back().range.last || opened_bytes_ >= original_bytes_max);
     }
 
-    // nullptr if the record does not exist. Valid until the next call.
+    // Returns nullptr if the record does not exist. The result is valid until the next call.
     const protocol::RecordView* find(Offset offset) {
         const std::size_t before = next_;
         while (next_ < read_.batches.size() && read_.batches[next_].range.first <= offset)

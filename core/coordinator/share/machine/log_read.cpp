@@ -15,7 +15,8 @@ bool is_aborted(const protocol::BatchView& batch, const log::AbortedTransactions
            });
 }
 
-// nullopt if the header is damaged. Members check the CRC of the batches that they receive.
+// Returns nullopt if the header is damaged. Members check the CRC of the batches that they receive.
+// A hidden batch is checked here, because one flipped bit could make records look like a marker.
 std::optional<LogBatch> log_batch_of(const protocol::BatchView& batch,
                                      const log::AbortedTransactions& aborted,
                                      Offset last_committed) {

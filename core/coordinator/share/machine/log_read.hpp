@@ -9,8 +9,8 @@
 
 namespace glasslog::coordinator::share {
 
-// The timestamp of the ListOffsets request that finds the start of a new group. reset: its
-// share.auto.offset.reset.
+// Returns the timestamp of the ListOffsets request that finds the start of a new group. `reset` is
+// the group's share.auto.offset.reset.
 std::int64_t start_timestamp(std::string_view reset, WallTime now);
 
 // The result of that request, and the end of the log for the isolation level of the group.
@@ -20,7 +20,8 @@ struct StartSearch {
     Offset readable_end = no_offset;
 };
 
-// The end of the log if no record is late enough. nullopt if the search has failed.
+// Returns the offset that was found, or the end of the log if no record is late enough. Returns
+// nullopt if the search has failed.
 std::optional<Offset> chosen_start(const StartSearch& search);
 
 // The batches of a read in ascending order, and the bytes of each.
@@ -28,12 +29,13 @@ struct LogRead {
     std::vector<LogBatch> batches;
     std::vector<Bytes> contents;
 
-    // The whole batches that have one of these records.
+    // Returns the whole batches that contain one of these records.
     Payload records_of(std::span<const Acquired> acquired) const;
 };
 
-// wanted: from the offset of the read to the last committed one. The result ends before the first
-// damaged batch, because its records would be archived like compacted ones; so it can be empty.
+// Splits a read into batches. `wanted` reaches from the offset of the read to the last committed
+// one. The result ends before the first damaged batch, so it can be empty. If that batch were
+// skipped, its records would look like compacted ones, and be archived without a delivery.
 LogRead split_read(const Payload& records,
                    const log::AbortedTransactions& aborted,
                    const OffsetRange& wanted);

@@ -11,7 +11,7 @@
 
 namespace glasslog::coordinator::share {
 
-// The offsets [first, last]. last: less than INT64_MAX.
+// The closed range [first, last]. `last` must be less than INT64_MAX.
 struct OffsetRange {
     Offset first;
     Offset last;
@@ -67,7 +67,7 @@ public:
         if (end > Offset(0)) erase({Offset(0), end - 1});
     }
 
-    // Copies, cut to `range`, in order.
+    // Returns copies of the pieces that overlap `range`, cut to it, in order.
     std::vector<Piece> within(const OffsetRange& range) const {
         std::vector<Piece> found;
         for (auto next = pieces_.lower_bound(range.first); next != pieces_.end(); ++next) {
@@ -79,7 +79,7 @@ public:
         return found;
     }
 
-    // By their last offset.
+    // The key of a piece is its last offset.
     const std::map<Offset, Piece>& pieces() const { return pieces_; }
 
     friend bool operator==(const OffsetRanges&, const OffsetRanges&) = default;

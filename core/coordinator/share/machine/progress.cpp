@@ -5,7 +5,7 @@
 namespace glasslog::coordinator::share {
 namespace {
 
-// Of two deliveries that are available or archiving.
+// Compares two deliveries that are available or archiving.
 bool is_later(const Delivery& one, const Delivery& other) {
     return std::pair(one.state, one.count) > std::pair(other.state, other.count);
 }
@@ -26,6 +26,9 @@ RecordState stored_state(std::int8_t number) {
                                           : std::min(state, RecordState::archived);
 }
 
+// Writes can arrive out of order. Suppose that the write "7 is released" times out and is repeated,
+// and "7 is accepted" follows. If the first copy arrived last and replaced the state, the next
+// leader would deliver an accepted record.
 void Progress::merge(OffsetRange range, const Delivery& delivery) {
     range.first = std::max({range.first, start, all_offsets.first});
     if (range.first > range.last || range.last > all_offsets.last) return;
@@ -43,7 +46,7 @@ void Progress::merge(const Progress& other) {
         merge(piece.range, piece.value);
 }
 
-// Half of all offsets are left, so that sums of offsets and counts cannot overflow.
+// The start is limited to half of all offsets, so that sums of offsets and counts cannot overflow.
 void Progress::raise_start(Offset to) {
     start = std::max(start, std::min(to, Offset(INT64_MAX / 2)));
     deliveries.erase_below(start);

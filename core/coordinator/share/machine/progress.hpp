@@ -24,10 +24,8 @@ struct ShareKey {
     friend auto operator<=>(const ShareKey&, const ShareKey&) = default;
 };
 
-//   available <──> acquired ──> acknowledged
-//                      ├──────> archived
-//                      └──────> archiving ──> archived, when its dead letter is written
-// The numbers are those in __share_group_state, which never has `acquired`.
+// share_partition.hpp shows the transitions. The numbers are those in __share_group_state, which
+// never contains `acquired`.
 enum class RecordState : std::int8_t {
     available = 0,
     acquired = 1,
@@ -42,7 +40,8 @@ constexpr trace::ShareState traced(RecordState state) {
 
 std::string_view name(RecordState state);
 
-// The state for a number in a message. Locks are not stored; unknown states are final.
+// Returns the state for a number in a message. A lock counts as available, and a number above the
+// known ones as archived.
 RecordState stored_state(std::int8_t number);
 
 struct Delivery {
@@ -58,14 +57,14 @@ struct Delivery {
 
 struct Progress {
     Offset start = no_offset;           // no_offset until a leader has chosen it
-    OffsetRanges<Delivery> deliveries;  // from `start` on; the others were never delivered
+    OffsetRanges<Delivery> deliveries;  // from `start` on; missing offsets are available
 
-    // Keeps a finished state, or else `archiving`, or else the higher count.
+    // For each record, keeps a finished state, or else `archiving`, or else the higher count.
     void merge(OffsetRange range, const Delivery& delivery);
     void merge(const Progress& other);
     void raise_start(Offset to);
 
-    // The finished records from `start` on, up to INT32_MAX. Source: KIP-1226.
+    // Counts the finished records from `start` on, up to INT32_MAX. Source: KIP-1226.
     std::int32_t finished_count() const;
 
     friend bool operator==(const Progress&, const Progress&) = default;

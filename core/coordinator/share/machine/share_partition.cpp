@@ -1,5 +1,7 @@
 #include "core/coordinator/share/machine/share_partition.hpp"
 
+#include "core/base/check.hpp"
+
 #include <utility>
 
 namespace glasslog::coordinator::share {
@@ -32,13 +34,14 @@ void add_acquired(std::vector<Acquired>& all, const Acquired& next) {
 
 SharePartition::SharePartition(const Progress& stored, const LockLimits& limits)
     : limits_(limits), state_{.start = stored.start, .end = stored.start} {
+    CHECK(stored.start != no_offset);
     for (const auto& [last, piece] : stored.deliveries.pieces()) {
         if (state_.end < piece.range.first)
             state_.records.set({state_.end, piece.range.first - 1}, {});
         state_.records.set(piece.range, {piece.value});
         state_.end = last + 1;
         changes_.push_back({piece.range, {piece.value}});
-        // The cause is not stored.
+        // Why a record was given up is not stored. Below the delivery limit, it was rejected.
         const auto [state, count] = piece.value;
         if (state == RecordState::archiving)
             letters_.set(piece.range, {count, count < limits.delivery_count_max});
@@ -48,9 +51,12 @@ SharePartition::SharePartition(const Progress& stored, const LockLimits& limits)
 
 std::vector<Acquired> SharePartition::acquire(const Offer& offer, Instant now) {
     std::vector<Acquired> acquired;
+    // Offsets without a visible record are archived, because no member would ever acknowledge them,
+    // and the start could not pass them.
     Offset next = offer.from;
     for (const auto& [range, is_hidden] : offer.batches) {
-        if (next < range.first) archive_available({next, range.first - 1});  // compacted
+        if (next < range.first)
+            archive_available({next, range.first - 1});  // removed by compaction
         next = std::max(next, range.last + 1);
         if (is_hidden) {
             archive_available(range);
@@ -72,6 +78,8 @@ bool SharePartition::acquire_batch(const Offer& offer,
         std::int64_t count = std::min(range.count(), suspects.value_or(INT64_MAX));
         if (offer.is_strict)
             count = std::min(count, offer.record_count_max - record_count(acquired));
+        // The limit applies only to new records. Otherwise a released record at the start could not
+        // be delivered again once the window is full, and the partition would stall.
         if (range.first >= state_.end)
             count = std::min(count, limits_.lock_count_max - (range.first - state_.start));
         if (count <= 0) return false;
@@ -86,7 +94,9 @@ bool SharePartition::acquire_batch(const Offer& offer,
     return record_count(acquired) < offer.record_count_max;
 }
 
-// Includes the records from the end on.
+// Returns the available records of the range, which include all from the end on. A batch that was
+// read for one record can also contain records that others hold or have finished. Acquiring the
+// whole batch would have their work done twice.
 std::vector<SharePartition::Change> SharePartition::available_in(OffsetRange range) const {
     std::vector<Change> found = state_.records.within(range);
     std::erase_if(found, [](const Change& piece) {
@@ -98,7 +108,7 @@ std::vector<SharePartition::Change> SharePartition::available_in(OffsetRange ran
 }
 
 // Records that have failed often are delivered in ever smaller parts, and the last time alone, so
-// that a poison record does not get its whole batch archived. nullopt for other records.
+// that a poison record does not get its whole batch archived. Returns nullopt for other records.
 std::optional<std::int64_t> SharePartition::suspect_count_max(const Delivery& delivery,
                                                               const OffsetRange& batch) const {
     const std::int64_t limit = limits_.delivery_count_max;
@@ -111,6 +121,9 @@ std::optional<std::int64_t> SharePartition::suspect_count_max(const Delivery& de
 WireError SharePartition::acknowledge(SessionId session,
                                       std::span<const Acknowledgement> acknowledgements,
                                       Instant now) {
+    // Suppose that A's lock on a record expires, and B acquires it. If A's late release counted, C
+    // could acquire the record while B is still working on it. Everything is checked before
+    // anything changes, because the response has only one error for the whole partition.
     const auto is_own = [&](const Change& piece) {
         return is_acquired(piece.value) &&
                (piece.value.owner == session || limits_.mistake == ShareMistake::foreign_ack);
@@ -151,6 +164,8 @@ void SharePartition::expire_locks(Instant now) {
     }
 }
 
+// Retention has deleted these records, so nobody can acquire them, and they would hold the start
+// back forever. Acquired ones stay with their members.
 void SharePartition::follow_log_start(Offset log_start) {
     if (state_.start < log_start) archive_available({state_.start, log_start - 1});
 }
@@ -160,6 +175,8 @@ void SharePartition::archive_available(const OffsetRange& range) {
         change(piece.range, {{RecordState::archived, piece.value.delivery.count}});
 }
 
+// Without the limit, a record that crashes every worker would circulate forever, and the start
+// would never pass it.
 void SharePartition::release(const Change& locked) {
     const std::int16_t count = locked.value.delivery.count;
     const bool is_spent =
@@ -175,6 +192,9 @@ void SharePartition::give_up(const Change& locked, bool is_rejected) {
     change(locked.range, {{RecordState::archiving, count}});
 }
 
+// Suppose that a letter were written before `archiving` is stored, and the leader then crashed. The
+// next leader would deliver the record again, and a member might accept it, although a letter says
+// that it has failed.
 std::vector<DeadLetters> SharePartition::due_letters() const {
     std::vector<DeadLetters> due;
     for (const auto& [last, piece] : letters_.pieces()) {
@@ -191,17 +211,20 @@ void SharePartition::finish_letters(const OffsetRange& range) {
 }
 
 void SharePartition::change(const OffsetRange& range, const InFlight& to) {
+    CHECK(range.first >= state_.start || limits_.mistake == ShareMistake::start_over_locks);
     if (state_.end < range.first) state_.records.set({state_.end, range.first - 1}, {});
     state_.records.set(range, to);
     state_.end = std::max(state_.end, range.last + 1);
     changes_.push_back({range, to});
-    if (is_acquired(to)) return;
+    if (is_acquired(to)) return;  // locks are not stored
     unwritten_.merge(range, to.delivery);
     if (limits_.mistake == ShareMistake::start_over_locks && to.delivery.is_finished())
         state_.records.set({state_.start, range.last}, to);
     advance_start();
 }
 
+// The start stops at the first unfinished record. If 12 is acquired and 13 is accepted, a start of
+// 14 would drop record 12: when its member dies, nobody would get it again.
 void SharePartition::advance_start() {
     const auto& pieces = state_.records.pieces();
     while (!pieces.empty() && pieces.begin()->second.value.delivery.is_finished()) {

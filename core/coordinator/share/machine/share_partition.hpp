@@ -1,11 +1,30 @@
 #pragma once
 
 // SharePartition: the machine for the records of one partition and one share group, on the leader
-// of the partition. A change counts at once, and is written to __share_group_state afterwards. If
-// the write fails, the driver drops the machine and loads the stored state again.
+// of the partition. It lends records to sessions, and notes what becomes of each.
 //
-//   finished │ available, acquired or finished │ never delivered
-//            └ start                           └ end
+//             acquire          accept
+//   available ───────> acquired ─────> acknowledged
+//       ^─────────────────┤
+//     release, timeout    └─────────> archiving ──> archived
+//                    reject, or the    (only while a dead letter is due)
+//                    delivery limit
+//
+// Only the records between two offsets need a state:
+//
+//   finished │ available, acquired, archiving or finished │ never delivered
+//            └ start                                      └ end
+//
+// It must never happen that a record is skipped, that two sessions hold it at once on this leader,
+// or that a later leader delivers it after its acceptance was confirmed. These rules prevent it:
+// - Only available records are acquired (available_in), and only the holder of a lock can
+//   acknowledge (acknowledge).
+// - The start passes only finished records (advance_start), and is stored before the first delivery
+//   (ShareLeader::choose_start).
+// - A change counts here at once, but is confirmed only when the share coordinator has committed it
+//   (ShareLeader::acknowledge). If that fails, the machine is dropped and loaded again.
+// - A dead letter is written only after `archiving` is stored (due_letters), and the record is
+//   archived only afterwards (finish_letters).
 //
 // Sources: KIP-932, KIP-1206 (strict limit), KIP-1222 (renew), KIP-1191 (dead letters);
 // docs/explanation/share-groups.md.
@@ -21,7 +40,7 @@
 
 namespace glasslog::coordinator::share {
 
-// A share session. Unique among all reactors of a broker.
+// Identifies a share session, uniquely among all reactors of a broker.
 using SessionId = Strong<struct ShareSessionTag, std::uint64_t>;
 
 struct LockLimits {
@@ -32,7 +51,7 @@ struct LockLimits {
     bool has_dead_letters = false;
 };
 
-// owner, lock_end: only of acquired records.
+// `owner` and `lock_end` have a meaning only while the record is acquired.
 struct InFlight {
     Delivery delivery;
     SessionId owner = {};
@@ -41,14 +60,15 @@ struct InFlight {
     friend bool operator==(const InFlight&, const InFlight&) = default;
 };
 
-// A batch of the log. is_hidden: a marker, or aborted records that the group does not read.
+// A batch of the log. It is hidden if it is a marker, is empty, or has aborted records that the
+// group does not read.
 struct LogBatch {
     OffsetRange range;
     bool is_hidden = false;
 };
 
-// The result of a read of the log at the offset `from`, and who may have how much of it.
-// is_strict: never more than record_count_max; otherwise the last batch is completed.
+// The result of a read of the log at the offset `from`, and who may have how much of it. A strict
+// offer never yields more than `record_count_max` records; any other completes its last batch.
 struct Offer {
     SessionId session;
     Offset from;
@@ -64,7 +84,7 @@ struct Acquired {
     friend bool operator==(const Acquired&, const Acquired&) = default;
 };
 
-// The numbers are those on the wire. gap: the offset has no record.
+// The numbers are those on the wire. With `gap`, a member reports that the offset has no record.
 enum class AcknowledgeType : std::int8_t { gap, accept, release, reject, renew };
 
 struct Acknowledgement {
@@ -91,7 +111,8 @@ public:
         OffsetRanges<InFlight> records;  // all of [start, end)
     };
 
-    // stored: its start is chosen.
+    // `stored` must have a start. Locks are not stored, so records that were acquired are
+    // available.
     SharePartition(const Progress& stored, const LockLimits& limits);
 
     void set_limits(const LockLimits& limits) { limits_ = limits; }
@@ -100,9 +121,9 @@ public:
     // are archived.
     std::vector<Acquired> acquire(const Offer& offer, Instant now);
 
-    // Changes all or nothing. INVALID_RECORD_STATE: the session has not acquired a record.
-    // INVALID_REQUEST: a record was never delivered. Records below the start are ignored.
-    // acknowledgements: in order, without overlaps.
+    // Applies all acknowledgements or none; they must be in order, and must not overlap. Fails with
+    // INVALID_RECORD_STATE if the session does not hold a record, and with INVALID_REQUEST if a
+    // record was never delivered. Records below the start are ignored.
     protocol::WireError acknowledge(SessionId session,
                                     std::span<const Acknowledgement> acknowledgements,
                                     Instant now);
@@ -114,23 +135,23 @@ public:
     // Archives the available records below the start of the log.
     void follow_log_start(Offset log_start);
 
-    // What has changed since the last call, for the share coordinator. nullopt if nothing has.
+    // Returns what has changed since the last call, for the share coordinator, or nullopt.
     std::optional<Progress> take_unwritten();
 
-    // What take_unwritten() has returned is committed.
+    // Notes that everything that take_unwritten() has returned is committed.
     void confirm_writes() { confirmed_count_ = write_count_; }
 
-    // The records that are stored as `archiving`, in order. No later leader can deliver them, so
-    // their dead letters may be written.
+    // Returns the records whose state `archiving` is stored, in order. Their dead letters may be
+    // written.
     std::vector<DeadLetters> due_letters() const;
 
-    // Archives those of them that are in `range`.
+    // Archives the records in `range` that waited for their dead letters.
     void finish_letters(const OffsetRange& range);
 
-    // Like take_unwritten(), for the trace.
+    // Returns all changes since the last call, including locks, for the trace.
     std::vector<Change> take_changes() { return std::exchange(changes_, {}); }
 
-    // Where the next read begins. nullopt while the limit of locks is reached.
+    // Returns where the next read begins, or nullopt while the limit of locks is reached.
     std::optional<Offset> next_offset() const;
 
     // The earliest end of a lock.
@@ -149,7 +170,7 @@ private:
     struct Letter {
         std::int16_t delivery_count = 0;
         bool is_rejected = false;
-        std::uint64_t write = 0;  // the one that stores its state, counted from 1
+        std::uint64_t write = 0;  // the number of the write that stores `archiving`, from 1
 
         friend bool operator==(const Letter&, const Letter&) = default;
     };
@@ -172,12 +193,12 @@ private:
     Progress unwritten_;
     bool is_start_unwritten_ = false;
     std::vector<Change> changes_;
-    OffsetRanges<Letter> letters_;  // of the records that are archiving
+    OffsetRanges<Letter> letters_;  // for each record that is archiving
     std::uint64_t write_count_ = 0;
     std::uint64_t confirmed_count_ = 0;
 };
 
-// For the observer of a simulated broker.
+// One step of the machine, for the simulator to check.
 struct PartitionStep {
     const ShareKey& key;
     const SharePartition::State& before;

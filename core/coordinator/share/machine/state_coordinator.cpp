@@ -14,14 +14,14 @@ using protocol::ShareUpdateValue;
 using Kind = StateRequest::Kind;
 using Stored = StateCoordinator::Stored;
 
-// A snapshot with so many fits in a batch of 1 MiB.
+// A snapshot with this many ranges still fits in a batch of 1 MiB.
 constexpr std::size_t range_count_max = 40'000;
 
 std::int64_t stored_bytes(const ShareKey& key, const Stored& stored) {
     return 256 + std::ssize(key.group) + 80 * std::ssize(stored.progress.deliveries.pieces());
 }
 
-// value: empty for a tombstone.
+// An empty value makes a tombstone.
 template <typename Key>
 Bytes batch_of(const ShareKey& key, const Bytes& value, WallTime wall) {
     const Bytes key_bytes = prefixed(Key::key, Key{key.group, key.topic, key.index}, 0);
@@ -53,8 +53,12 @@ StateResult result_of(const Stored& stored) {
 }
 
 protocol::WireError fencing_error(const StateRequest& request, const Stored& stored) {
+    // Suppose that leader A is cut off, and its successor B has read the state. If A could still
+    // write, it would confirm the acceptance of a record that B regards as available and delivers.
     if (request.leader_epoch != no_leader_epoch && request.leader_epoch < stored.leader_epoch)
         return protocol::WireError::fenced_leader_epoch;
+    // Suppose that an operator has reset the start from 100 to 0. A write of the leader that still
+    // has the old state would raise it to 100 again.
     if (request.state_epoch != -1 && request.state_epoch < stored.state_epoch)
         return protocol::WireError::fenced_state_epoch;
     return protocol::WireError::none;
@@ -75,6 +79,7 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
         return {{WireError::unknown_topic_or_partition}};
     if (request.kind == Kind::initialize) return initialize(request, context);
     if (request.kind == Kind::summary) return {exists ? result_of(found->second) : StateResult()};
+    // Only `initialize` creates a state. Otherwise a late write would bring a deleted one back.
     if (!exists) return {{WireError::invalid_request}};
     const Stored& stored = found->second;
     if (const WireError error = fencing_error(request, stored); error != WireError::none)
@@ -82,13 +87,15 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
     if (request.kind == Kind::write) return update(request, stored, context.wall);
     Outcome outcome{result_of(stored)};
     if (request.leader_epoch <= stored.leader_epoch) return outcome;
+    // The epoch of the reader is logged, so that it also fences at the next share coordinator.
     Stored next = stored;
     next.leader_epoch = request.leader_epoch;
     outcome.batches.push_back(snapshot_batch(request.key, next, context.wall));
     return outcome;
 }
 
-// A repeated request of the group coordinator can arrive after members have begun to work.
+// A repeated request of the group coordinator can arrive after members have begun to work. If it
+// reset the state again, the records that they have finished would be delivered once more.
 StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& request,
                                                        const Context& context) const {
     Stored next{.created_ms = context.wall.milliseconds()};
@@ -118,6 +125,7 @@ StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
     if (added > 0 && state_.memory_bytes / 2 >= limits_.memory_bytes_max)
         return {{protocol::WireError::coordinator_not_available}};
     const LeaderEpoch leader_epoch = std::max(request.leader_epoch, stored.leader_epoch);
+    // An update record has no field for the state epoch, so a higher one needs a snapshot.
     if (stored.update_count < limits_.updates_per_snapshot &&
         request.state_epoch <= stored.state_epoch) {
         ShareUpdateValue value{stored.snapshot_epoch, leader_epoch};
@@ -131,8 +139,10 @@ StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
     return {{}, {snapshot_batch(request.key, next, wall)}};
 }
 
-// A key without writes must not keep the log from being deleted (KAFKA-19695), but an idle cluster
-// writes nothing: a snapshot is only repeated when the log after it is mostly obsolete.
+// An update is useless without its snapshot, so the log is needed from the oldest snapshot on. An
+// idle key would thus keep the log from being deleted (KAFKA-19695), and its snapshot is written
+// again. That happens only when the log after it is mostly obsolete, so an idle cluster writes
+// nothing.
 StateCoordinator::Outcome StateCoordinator::prune(const Context& context) const {
     constexpr std::size_t batch_count_max = 1000;
     const Offset cold_below =
@@ -160,7 +170,8 @@ Expected<void, DecodeError> StateCoordinator::replay(const protocol::BatchView& 
     });
 }
 
-// An update without a state precedes a snapshot or tombstone, and its own snapshot was deleted.
+// An update for an unknown key is skipped. Its snapshot was deleted, which happens only when a
+// later snapshot or tombstone replaces both.
 Expected<void, DecodeError> StateCoordinator::replay(const protocol::RecordView& record,
                                                      Offset base) {
     const std::int16_t type = TRY(prefix_of(record.key.value_or(ByteView())));

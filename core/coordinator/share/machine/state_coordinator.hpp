@@ -1,8 +1,24 @@
 #pragma once
 
 // StateCoordinator: the machine for one partition of __share_group_state, which stores the Progress
-// of share groups. Only replay() changes its state. The log is not compacted: each key has a
-// snapshot and later updates, and the records before the oldest snapshot are deleted.
+// of share groups for the leaders of their partitions. Only replay() changes its state. Each key (a
+// group and a partition) goes through these states:
+//
+//           initialize                 first write
+//   absent ───────────> without start ────────────> with start ──┐ write: merges
+//      ^──── remove ──────────┴──────────────────────┘   ^───────┘ initialize: resets
+//
+// The log is not compacted. Each key has a snapshot and later updates, and the records before the
+// oldest snapshot are deleted.
+//
+// Confirmed progress must never be lost, and a reset by an operator must never be undone. These
+// rules ensure that:
+// - A write only moves records forward (Progress::merge).
+// - The read of a new leader fences all earlier leaders (handle, fencing_error).
+// - A reset has a higher state epoch, which fences the leader that has the old state
+//   (fencing_error), and a repeated one has no effect (initialize).
+// - Only records below the latest snapshot of every key are deleted (prune).
+//
 // Sources: KIP-932; docs/explanation/share-groups.md, "Stored state".
 
 #include "core/base/errors.hpp"
@@ -34,8 +50,9 @@ struct StateRequest {
     std::int32_t finished_count = -1;
 };
 
-// FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH, UNKNOWN_TOPIC_OR_PARTITION; INVALID_REQUEST for a read
-// or write of a state that is not initialized.
+// The error is FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH or UNKNOWN_TOPIC_OR_PARTITION; or
+// INVALID_REQUEST for a read or write of a state that is not initialized; or
+// COORDINATOR_NOT_AVAILABLE at the memory limit.
 struct StateResult {
     protocol::WireError error = protocol::WireError::none;
     std::int32_t state_epoch = 0;
@@ -44,7 +61,7 @@ struct StateResult {
     std::int32_t finished_count = -1;
 };
 
-// Convert from and to the entry for a partition in a request or response.
+// These two convert from and to the entry for a partition in a request or response.
 template <typename Value, typename Entry>
 void take_fields(const Entry& entry, Value& value) {
     if constexpr (requires { entry.error_code; }) value.error = entry.error_code;
@@ -91,7 +108,7 @@ public:
         Offset log_end;
     };
 
-    // batches: each has one record, and the base offset 0.
+    // Each batch has one record, and the base offset 0.
     struct Outcome {
         StateResult result;
         std::vector<Bytes> batches = {};
@@ -101,7 +118,7 @@ public:
 
     Outcome handle(const StateRequest& request, const Context& context) const;
 
-    // base: the offset of the batch. After an error, a part of the batch may be applied.
+    // Applies the batch at the offset `base`. After an error, a part of it may be applied.
     Expected<void, DecodeError> replay(const protocol::BatchView& batch, Offset base);
 
     const State& state() const { return state_; }
