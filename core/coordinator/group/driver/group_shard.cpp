@@ -21,7 +21,7 @@ void empty_if(Request& request) {
     if (std::holds_alternative<Body>(request.body)) std::exchange(request, {.body = Body{}});
 }
 
-// Clients choose these texts, and their length.
+// Clients choose these texts and their length, so they are cut.
 std::string_view for_log(std::string_view text) {
     return text.substr(0, 300);
 }
@@ -99,6 +99,8 @@ GroupShard::Decision GroupShard::on_timer(Instant now, Offset) {
     return decide(coordinator_.on_timer(input), input);
 }
 
+// A marker takes effect only here, when the log has accepted it, because it changes many groups and
+// roll_back() can undo only one.
 void GroupShard::replay(const Batch&, const shard::Appended&) {
     if (const auto marker = std::exchange(marker_, std::nullopt))
         events_ = coordinator_.complete(*marker, context(surroundings_.runtime.clock.now())).events;

@@ -1,7 +1,8 @@
 #pragma once
 
-// GroupShard: the Coordinator as core/shard runs it. It supplies the context of each step, encodes
-// the records, and writes the events to the trace once the log has accepted the records.
+// GroupShard: the group Coordinator in the form that a Host runs (core/coordinator/host.hpp). It
+// supplies the context of each step, encodes the records, and writes the events to the trace once
+// the log has accepted the records.
 
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/group/machine/coordinator.hpp"
@@ -20,7 +21,7 @@ struct Surroundings {
     metadata::ImagePtr image;
     std::uint64_t topics_version = 0;
     replication::RetentionClock wall_clock = {};
-    bool is_full = false;  // the memory of all shards, before the last request
+    bool is_full = false;  // all shards together were at their limit before the last request
 };
 
 class GroupShard {
@@ -62,8 +63,9 @@ private:
     Surroundings& surroundings_;
     LogReplay loaded_;  // until end_load()
     Coordinator coordinator_;
-    std::vector<GroupEvent> events_;         // of the last step, until its records are appended
-    std::optional<CompleteOffsets> marker_;  // the same
+    // These two belong to the last step, and wait until its batch is appended.
+    std::vector<GroupEvent> events_;
+    std::optional<CompleteOffsets> marker_;
     bool is_full_ = false;
 };
 

@@ -11,7 +11,8 @@
 namespace glasslog::coordinator {
 namespace {
 
-// Responses that copy the state of groups.
+// Responses that copy the state of groups wait in memory for the commit. While they exceed the
+// second limit, only requests below the first are accepted.
 constexpr std::int64_t small_copy_bytes_max = 8 << 10;
 constexpr std::int64_t copied_bytes_max = 64 << 20;
 
@@ -22,7 +23,7 @@ std::int64_t listed_bytes(const State& state) {
     return bytes;
 }
 
-// An estimate of what the response copies, for the requests that only read.
+// Estimates how much of the state a response copies. This is 0 unless the request only reads.
 std::int64_t bytes_to_copy(const State& state, const Request& request, const Options& options) {
     if (std::holds_alternative<ListGroups>(request.body)) return listed_bytes(state);
     const auto* fetch = std::get_if<protocol::OffsetFetchRequest::Group>(&request.body);
@@ -41,7 +42,9 @@ std::int64_t bytes_to_copy(const State& state, const Request& request, const Opt
     return std::min(whole, count * options.offsets.metadata_bytes_max);
 }
 
-// What the partition has against the producer of a transactional commit, or of a marker.
+// Applies the checks of a partition to a transactional commit or a marker. Suppose that a commit is
+// delayed until after the marker of its transaction. It would leave offsets pending that no marker
+// ends, and consumers that require stable offsets would wait forever.
 WireError producer_error(const replication::State& partition, const Request& request) {
     const auto error_of = [](const log::Verdict& verdict) {
         return std::holds_alternative<WireError>(verdict) ? std::get<WireError>(verdict)

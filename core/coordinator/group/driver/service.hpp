@@ -21,7 +21,7 @@ namespace glasslog::coordinator {
 
 inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 
-// They are handled in one task. A request with more closes its connection.
+// The groups of a request are handled in one task. A request with more closes its connection.
 inline constexpr std::size_t groups_per_request_max = 50'000;
 
 // The partition that stores a group: Java's String.hashCode() of its id, without the sign, modulo
@@ -34,7 +34,7 @@ struct Surroundings;
 
 class Service {
 public:
-    // replicas: of the same reactor; must outlive the service.
+    // `replicas` belongs to the same reactor, and must outlive the service.
     Service(const runtime::Runtime& runtime,
             NodeId node,
             replication::ReplicaManager& replicas,
@@ -52,7 +52,7 @@ public:
     // Fails all waiting and later requests with NOT_COORDINATOR.
     void stop();
 
-    // Of the partitions that are loaded. Valid until the next task.
+    // Returns the states of the partitions that are loaded. They are valid until the next task.
     std::vector<const State*> states() const;
 
 private:
@@ -61,7 +61,7 @@ private:
     replication::ReplicaManager& replicas_;
     std::unique_ptr<Surroundings> surroundings_;
     Hosts<Host<GroupShard>> hosts_;
-    std::int64_t copied_bytes_ = 0;  // estimated, in the responses that wait
+    std::int64_t copied_bytes_ = 0;  // an estimate for all responses that wait
 };
 
 }  // namespace glasslog::coordinator

@@ -131,6 +131,7 @@ private:
     std::vector<std::size_t> loads_;  // the number of partitions of each member
 };
 
+// A heartbeat without a list means that nothing has changed, so it confirms no revocation.
 bool may_still_read(const std::optional<Partitions>& reported, const PartitionEpochs& partitions) {
     return std::ranges::any_of(partitions, [&](const auto& entry) {
         return !reported || reported->contains(entry.first);
@@ -207,8 +208,11 @@ std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
     if (current.state == MemberState::stable && current.epoch == target.epoch &&
         std::ranges::all_of(current.assigned, is_in_target))
         return std::nullopt;
+    // Being asked to revoke is not enough. The member may still be processing records of the
+    // partition, and a new owner would start from an offset that it has yet to commit.
     if (may_still_read(reported, current.revoking)) return std::nullopt;
 
+    // A member that must revoke something stays in its epoch, and gains nothing until it has.
     CurrentAssignment next{.epoch = current.epoch, .previous_epoch = current.epoch};
     for (const auto& entry : current.assigned)
         (target.partitions.contains(entry.first) ? next.assigned : next.revoking).insert(entry);
@@ -219,6 +223,8 @@ std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
 
     next.epoch = target.epoch;
     next.revoking.clear();
+    // Suppose that the target moves partition 1 from A to B, and B's heartbeat comes first. B must
+    // wait, because A is still reading. What this member was revoking itself is free by now.
     for (const TopicIdPartition& partition : target.partitions) {
         const bool is_free = !owners.contains(partition) || current.revoking.contains(partition);
         if (is_free) next.assigned.emplace(partition, target.epoch);

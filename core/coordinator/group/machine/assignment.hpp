@@ -28,7 +28,8 @@ using Partitions = std::set<TopicIdPartition>;
 // The number of partitions of each topic.
 using TopicSizes = std::map<Uuid, std::int32_t>;
 
-// A member as the input of an assignor. topics: all are in TopicSizes. previous: its last target.
+// A member as the input of an assignor. All its topics must be in TopicSizes. `previous` is its
+// last target.
 struct Subscriber {
     std::set<Uuid> topics;
     Partitions previous;
@@ -37,14 +38,15 @@ struct Subscriber {
 // Both return the target of each member, in order. Every partition of a subscribed topic goes to
 // one of its subscribers.
 //
-// uniform: members with equal subscriptions differ by at most one partition, and as few partitions
-// as possible move. range: each member gets consecutive partitions of each topic, and the same
-// numbers in topics of equal size and with equal subscribers.
+// With `uniform`, members with equal subscriptions differ by at most one partition, and as few
+// partitions as possible move. With `range`, each member gets consecutive partitions of each topic,
+// and the same numbers in topics of equal size and with equal subscribers.
 std::vector<Partitions> assign_uniform(std::span<const Subscriber> members,
                                        const TopicSizes& sizes);
 std::vector<Partitions> assign_range(std::span<const Subscriber> members, const TopicSizes& sizes);
 
-// For share groups. As uniform, but members that would have nothing share a partition of others.
+// The assignor of share groups. It works like `uniform`, but members that would have nothing share
+// a partition with others.
 std::vector<Partitions> assign_simple(std::span<const Subscriber> members, const TopicSizes& sizes);
 
 // The numbers are those in __consumer_offsets.
@@ -76,8 +78,8 @@ struct Target {
     const Partitions& partitions;
 };
 
-// Returns the next assignment of a member, or nullopt if it stays as it is. reported: the
-// partitions in its request; nullopt if they have not changed.
+// Returns the next assignment of a member, or nullopt if it stays as it is. `reported` has the
+// partitions in its request, and is nullopt if they have not changed.
 std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
                                            const Target& target,
                                            const std::optional<Partitions>& reported,

@@ -1,6 +1,19 @@
 // The rebalance of a classic group. In the join phase the coordinator collects a JoinGroup of every
 // member, and answers all with the next generation. In the sync phase the leader sends the
 // assignment, which the coordinator stores and distributes.
+//
+//          a member joins             all have joined                the leader syncs
+//   empty ───────────────> preparing ─────────────────> completing ─────────────────> stable
+//     ^──── nobody is left ───┘ ^                           │                           │
+//                               └───────────────────────────┴───────────────────────────┘
+//                                      a member joins, leaves, changes or times out
+//
+// Members of two generations must never work on the same partition. These rules prevent it:
+// - The join phase is a barrier, which a member enters only when it is ready to hand over its
+//   partitions (continue_rebalance).
+// - A member that misses the barrier keeps its old generation, with which it cannot sync, send
+//   heartbeats or commit (check_generation, check_committer).
+// - An assignment is stored before any member receives it (complete_sync).
 
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/coordinator/group/machine/subscriptions.hpp"
@@ -24,6 +37,8 @@ void wait_initially(Step& step) {
         std::min(step.options.classic.initial_rebalance_delay, delay.limit - step.context.now));
 }
 
+// Members that wait for an assignment must join again. It is being computed for a set of members
+// that has just changed, and might give partitions to one that has left.
 void begin_join_phase(Step& step) {
     ClassicGroup& group = step.group.classic;
     for (const auto& [id, token] : std::exchange(group.syncing, {})) {
@@ -43,7 +58,7 @@ void begin_join_phase(Step& step) {
     enter(step, ClassicState::preparing_rebalance);
 }
 
-// Static members stay until their sessions expire.
+// Static members stay until their sessions expire, because they may be restarting.
 void remove_absent_members(Step& step) {
     const ClassicGroup& group = step.group.classic;
     std::vector<std::string> absent;
@@ -56,6 +71,8 @@ void remove_absent_members(Step& step) {
 
 void complete_join_phase(Step& step) {
     ClassicGroup& group = step.group.classic;
+    CHECK(group.state == ClassicState::preparing_rebalance);
+    CHECK(group.syncing.empty());
     group.initial_delay.reset();
     remove_absent_members(step);
     if (group.joining.empty() && !group.members.empty()) {  // nobody can be the leader
@@ -69,6 +86,7 @@ void complete_join_phase(Step& step) {
         enter(step, ClassicState::empty);
         return store_generation(step);
     }
+    // The leader must be a member that receives this response, or nobody would assign.
     if (!group.joining.contains(group.leader)) group.leader = group.joining.begin()->first;
     enter(step, ClassicState::completing_rebalance);
     for (const auto& [id, token] : std::exchange(group.joining, {})) {
@@ -85,7 +103,7 @@ void on_session_timeout(Step& step, const std::string& id) {
     if (group.remove_pending(id)) return continue_rebalance(step);
     const auto member = group.members.find(id);
     if (member == group.members.end()) return;
-    // A member sends no heartbeats while it waits for a response.
+    // A member sends no heartbeats while it waits for a response, so it is not expelled for that.
     const bool waits = group.joining.contains(id) || group.syncing.contains(id);
     if (waits && !member->second.is_new) return renew_classic_session(step, id);
     remove_classic_member(step, id, "its session has timed out");
@@ -100,6 +118,7 @@ void on_join_timeout(Step& step) {
     complete_join_phase(step);
 }
 
+// A leader that sends heartbeats but no assignment would otherwise block its group forever.
 void on_sync_timeout(Step& step) {
     const std::set<std::string> late = std::exchange(step.group.classic.unsynced, {});
     for (const std::string& id : late)
@@ -115,6 +134,9 @@ void rebalance(Step& step, std::string reason) {
     continue_rebalance(step);
 }
 
+// The phase ends early only if everybody has joined. Suppose that B joins while A is processing
+// partition 0. If B got that partition before A has committed and joined, both would process the
+// same records.
 void continue_rebalance(Step& step) {
     const ClassicGroup& group = step.group.classic;
     if (group.state != ClassicState::preparing_rebalance || group.initial_delay) return;
@@ -122,8 +144,12 @@ void continue_rebalance(Step& step) {
         complete_join_phase(step);
 }
 
+// The replies wait for the commit of the record. Otherwise members could work with an assignment
+// that the next coordinator does not have. It would resume the previous generation, and accept the
+// commits of a member that was expelled since.
 void complete_sync(Step& step, const protocol::SyncGroupRequest& of_leader) {
     ClassicGroup& group = step.group.classic;
+    CHECK(group.state == ClassicState::completing_rebalance);
     std::map<std::string_view, ByteView> given;
     for (const auto& entry : of_leader.assignments)
         given[entry.member_id] = entry.assignment.view();
@@ -193,6 +219,8 @@ void on_classic_timer(Step& step, const TimerKey& timer) {
 
 void store_generation(Step& step) {
     const ClassicGroup& group = step.group.classic;
+    // restore_generation() regards whatever it finds as a finished rebalance.
+    CHECK(group.state == ClassicState::stable || group.state == ClassicState::empty);
     ClassicGeneration stored{.protocol_type = group.protocol_type,
                              .generation = group.generation,
                              .protocol = group.protocol_name,
@@ -237,7 +265,8 @@ void restore_generation(Step& step) {
     }
 }
 
-// A static member may have a new id since then.
+// Goes back to the stored assignments. A static member is found by its instance id, because it may
+// have a new member id.
 void restore_assignments(Group& group) {
     auto& members = group.classic.members;
     for (auto& [id, member] : members)

@@ -10,7 +10,8 @@ namespace {
 
 using protocol::JoinGroupRequest;
 
-// Of the member that the request replaces or updates, in either kind of group.
+// Returns the size of the member that the request replaces or updates, in a classic or a consumer
+// group.
 std::size_t previous_bytes(const Group& group, const JoinGroupRequest& request) {
     const std::string id =
         find_static(group, request.group_instance_id).value_or(request.member_id);
@@ -38,7 +39,8 @@ Status check_join_request(const Step& step, const JoinGroupRequest& request) {
                          step.client.id.size() + protocol_bytes(request.protocols)});
 }
 
-// During a rebalance only those count that have joined, so that a group that is too large shrinks.
+// During a rebalance only the members that have joined count, so that a group that is too large
+// shrinks.
 bool has_place(const Step& step, const std::string& id) {
     const ClassicGroup& group = step.group.classic;
     const std::int64_t limit = step.options.classic.member_count_max;
@@ -58,6 +60,7 @@ Status check_admission(Step& step, const JoinGroupRequest& request) {
         continue_rebalance(step);
         return fail(WireError::group_max_size_reached);
     }
+    // Without an assignor that all members support, no rebalance could finish.
     const bool is_compatible =
         request.protocol_type == group.protocol_type &&
         shares_protocol(request, group.supporters, std::ssize(group.members));
@@ -101,7 +104,7 @@ void resume_generation(Step& step, const std::string& id, const std::string& pre
     step.reply(std::move(response));
 }
 
-// Empty if the members are not consumers.
+// Returns no topics if the members are not consumers.
 std::set<std::string> topics_of(const ClassicGroup& group, const std::string& id) {
     if (group.protocol_type != consumer_protocol_type) return {};
     const auto subscription =
@@ -123,6 +126,8 @@ void replace_member(Step& step, const std::string& old_id, const JoinGroupReques
     group.insert(id, std::move(member));
     if (previous_leader == old_id) group.leader = id;
     step.emit(trace::kinds::MemberJoined{step.id(), id, step.client.id});
+    // During a rebalance, the leader may be assigning to the old id, and those partitions would
+    // have no reader. With other topics or another assignor, the old assignment does not fit.
     const bool is_assignment_valid = group.state == ClassicState::stable &&
                                      group.elect_protocol() == group.protocol_name &&
                                      topics_of(group, id) == previous_topics;
@@ -135,6 +140,8 @@ void join_without_id(Step& step, const JoinGroupRequest& request) {
         return replace_member(step, *old_id, request);
     const std::string id = new_member_id(step, request);
     if (!needs_member_id(step, request)) return add_member(step, id, request);
+    // The client becomes a member only when it returns with this id. Otherwise each retry after a
+    // lost response would add a member that is assigned partitions and never reads them (KIP-394).
     step.group.classic.add_pending(id);
     step.set_timer({TimerKind::session, id}, Duration::milliseconds(request.session_timeout_ms));
     step.reply(
@@ -161,6 +168,8 @@ void rejoin(Step& step, const JoinGroupRequest& request) {
     await_generation(step, id, "a member has joined again");
 }
 
+// Suppose that a member has missed a rebalance, in which its partition went to another. If its
+// heartbeat succeeded, it would go on reading. The error makes it drop its partitions and join.
 template <typename Message>
 Status check_generation(const Step& step, const Message& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
@@ -262,6 +271,8 @@ Status handle(Step& step, const protocol::SyncGroupRequest& request) {
     if (request.protocol_type.value_or(group.protocol_type) != group.protocol_type ||
         (request.protocol_name && request.protocol_name != group.protocol_name))
         return fail(WireError::inconsistent_group_protocol);
+    // The leader's assignment would end the new join phase, and leave out the members that caused
+    // it.
     if (group.state == ClassicState::preparing_rebalance)
         return fail(WireError::rebalance_in_progress);
     std::size_t bytes = 0;

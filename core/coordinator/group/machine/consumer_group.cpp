@@ -1,6 +1,21 @@
 // The three epochs of a consumer group. The group epoch grows when members, subscriptions or topics
 // change. The assignment epoch follows when a new target is computed. A member's epoch follows when
-// the member has revoked what is not in its target.
+// the member has revoked what is not in its target. Each member moves at its own pace:
+//
+//           its target                  it confirms;             the previous
+//           loses partitions            its epoch rises          owners let go
+//   stable ─────────────────> unrevoked ───────────> unreleased ──────────────> stable
+//
+// A member skips the states in which it has nothing to wait for.
+//
+// A partition must never have two owners. These rules prevent it:
+// - A member owns a partition until it reports that it has let go, or leaves, or is expelled
+//   (reconcile, on_consumer_timer).
+// - A partition is assigned only while nobody else owns it (reconcile, check_handover).
+// - A heartbeat from an outdated epoch confirms nothing (check_member_epoch).
+// - A static member is replaced only after it has announced its restart (admit).
+//
+// Source: KIP-848.
 
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/coordinator/group/machine/subscriptions.hpp"
@@ -88,8 +103,8 @@ bool is_target_due(const Step& step) {
                                            step.options.consumer.assignment_interval));
 }
 
-// The target of a member without the topics that it no longer subscribes to. They differ while the
-// next target is postponed. Source: KAFKA-19431.
+// Returns the target of a member without the topics that it no longer subscribes to. The two differ
+// while the next target is postponed. Source: KAFKA-19431.
 Partitions subscribed_target(const Step& step, const std::string& id) {
     TopicSizes sizes;
     Subscriber subscriber = subscriber_of(step, id, sizes);
@@ -97,6 +112,18 @@ Partitions subscribed_target(const Step& step, const std::string& id) {
         return !subscriber.topics.contains(partition.topic);
     });
     return std::move(subscriber.previous);
+}
+
+// Asserts that a member gains only partitions that no other member owns.
+void check_handover(const Step& step, const std::string& id, const CurrentAssignment& next) {
+    if (step.options.rules.handover == Handover::at_once) return;
+    const StoredGroup& stored = step.group.stored;
+    const CurrentAssignment& current = stored.assignment_of(id);
+    for (const auto& [partition, epoch] : next.assigned) {
+        const bool is_own =
+            current.assigned.contains(partition) || current.revoking.contains(partition);
+        CHECK(is_own || !stored.owners.contains(partition));
+    }
 }
 
 // Kafka requires this order when it loads the records.
@@ -170,6 +197,7 @@ void advance_member(Step& step, const std::string& id, const std::optional<Parti
                   reported,
                   step.options.rules.handover == Handover::at_once ? nobody : stored.owners);
     if (!next) return;
+    check_handover(step, id, *next);
     step.group.timers.cancel({TimerKind::rebalance, id});
     if (next->state == MemberState::unrevoked_partitions) start_rebalance_timeout(step, id);
     step.write(AssignmentRecord{id, std::move(next)});
@@ -226,7 +254,7 @@ Duration heartbeat_interval_of(const Step& step) {
                                 step.options.consumer.heartbeat_interval);
 }
 
-// The one that most members have requested.
+// Returns the assignor that most members have requested.
 std::string assignor_of(const Step& step) {
     NameCounts votes;
     for (const auto& [id, member] : step.group.stored.members) {
@@ -237,6 +265,8 @@ std::string assignor_of(const Step& step) {
                                      [&](const std::string& name) { return votes[name]; });
 }
 
+// Heartbeats do not extend this timeout. A member whose application hangs can go on sending them,
+// and would keep the partitions that it should revoke from their next owner forever.
 void start_rebalance_timeout(Step& step, const std::string& id) {
     const std::int32_t ms = std::max(step.group.stored.members.at(id).rebalance_timeout_ms, 100);
     step.group.timers.set_if_absent({TimerKind::rebalance, id},
@@ -256,6 +286,8 @@ void resume_consumer_timers(Step& step) {
     }
 }
 
+// The partitions of an expelled member are free at once, although it may still be reading them.
+// That is safe for the offsets, because check_committer() rejects its commits from now on.
 void on_consumer_timer(Step& step, const TimerKey& timer) {
     if (!step.group.stored.members.contains(timer.member)) return;
     remove_consumer_members(step,

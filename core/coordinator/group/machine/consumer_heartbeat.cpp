@@ -12,7 +12,7 @@ namespace {
 using Beat = protocol::ConsumerGroupHeartbeatRequest;
 using BeatResponse = protocol::ConsumerGroupHeartbeatResponse;
 
-// nullptr if the request is well-formed.
+// Returns nullptr if the request is well-formed.
 const char* beat_complaint(const Step& step, const Beat& beat) {
     const bool needs_id = step.client.version >= protocol::Version(1) || beat.member_epoch != joins;
     if (needs_id && is_blank_name(beat.member_id)) return "The member id is empty.";
@@ -60,7 +60,8 @@ Status check_member_size(const Step& step, const Beat& beat) {
     return check_growth(step, bytes);
 }
 
-// All expressions of a group are matched with all topics in one step.
+// All expressions of a group are matched with all topics in one step. The limits keep that step
+// from blocking the reactor.
 Status check_new_regex(const Step& step, const std::string& regex) {
     constexpr std::size_t regex_count_max = 100;
     constexpr std::int64_t total_size_max = 5'000;
@@ -100,7 +101,10 @@ Status check_beat(const Step& step, const Beat& beat) {
     return check_new_regex(step, regex);
 }
 
-// The previous epoch is accepted from a member that has only missed the last response.
+// A delayed heartbeat from an earlier epoch may lack a partition only because the member did not
+// have it yet. If that counted as a revocation, the partition would move while the member reads it.
+// The previous epoch is accepted from a member that has only missed the last response, which shows
+// in that it reports nothing beyond its assignment.
 Status check_member_epoch(const CurrentAssignment& current,
                           std::int32_t epoch,
                           const std::optional<Partitions>& reported) {
@@ -118,7 +122,9 @@ Status check_member_epoch(const CurrentAssignment& current,
                             epoch));
 }
 
-// A classic member cannot announce its restart, so it is always replaced.
+// A static member is replaced only after it has left with the epoch -2. Otherwise a second process
+// with the same instance id would get the partitions that the first one is still reading. A classic
+// member cannot announce its restart, so it is always replaced.
 Status admit(Step& step, const Identity& who) {
     const StoredGroup& stored = step.group.stored;
     if (!step.group.is_consumer_group()) TRY(upgrade_group(step));
@@ -161,6 +167,8 @@ void leave(Step& step, const Beat& beat) {
     const std::string& id = beat.member_id;
     step.reply(BeatResponse{.member_id = id, .member_epoch = beat.member_epoch});
     if (beat.member_epoch == leaves) return remove_consumer_members(step, {id}, "it has left");
+    // A static member that restarts keeps its assignment. It has stopped reading, so whatever it
+    // was revoking is free.
     CurrentAssignment current = step.group.stored.assignment_of(id);
     current.epoch = restarts;
     current.revoking.clear();
@@ -169,7 +177,8 @@ void leave(Step& step, const Beat& beat) {
     step.group.timers.cancel({TimerKind::rebalance, id});
 }
 
-// A member sends all fields after an error, when it may have missed its assignment.
+// The assignment is sent whenever the member may lack it: if it has changed, if the member's epoch
+// is behind, or if the member sends all fields, as it does after an error.
 void advance_and_reply(Step& step,
                        const std::string& id,
                        const Beat& beat,

@@ -1,5 +1,6 @@
 #include "core/coordinator/group/machine/coordinator.hpp"
 
+#include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/coordinator/group/machine/step.hpp"
 
@@ -24,7 +25,8 @@ bool has_only_offsets(const std::vector<Record>& records) {
     });
 }
 
-// Makes the state in memory agree with what is stored.
+// Makes the state in memory agree with what is stored. Every member gets a session timer; without
+// one, a member that died during the fail-over would keep its partitions forever.
 void resume(Step& step) {
     Group& group = step.group;
     if (group.is_consumer_group()) {
@@ -47,7 +49,9 @@ void resume(Step& step) {
 
 // -------------------------------------------------------------------------------------------- Step
 
-// An offset or its tombstone replaces the older offsets of open transactions.
+// An offset or its tombstone replaces the older offsets of open transactions. Compaction keeps the
+// last record of a key, so a marker that revived an older one would leave this coordinator with
+// another offset than its successor reads.
 void Step::write(Record record) {
     const auto* offset = std::get_if<OffsetRecord>(&record);
     if (offset != nullptr && group.stored.pending.contains(offset->key))
@@ -150,6 +154,9 @@ std::optional<std::string> find_static(const Group& group,
     return ids.at(*instance_id);
 }
 
+// Suppose that a static member is started twice. The second process gets a new member id and the
+// same partitions. The first one must fail for good: after UNKNOWN_MEMBER_ID it would join again,
+// and the two would replace each other without end.
 Status check_identity(const Group& group, const Identity& who) {
     const std::optional<std::string> current = find_static(group, who.instance_id);
     if (current && current != who.member_id) {
@@ -219,7 +226,9 @@ Outcome Coordinator::on_timer(const Context& context) {
     const std::optional<std::string> id = state_.timers.take_due(context.now);
     if (!id) return {};
     Step step = begin_step(*id, context);
-    const TimerKey timer = *step.group.timers.take_due(context.now);
+    const std::optional<TimerKey> due = step.group.timers.take_due(context.now);
+    CHECK(due.has_value());
+    const TimerKey& timer = *due;
     if (timer.kind == TimerKind::retention || timer.kind == TimerKind::deleted_topics) {
         on_offsets_timer(step, timer);
     } else if (step.group.is_consumer_group()) {
@@ -234,15 +243,19 @@ Outcome Coordinator::on_timer(const Context& context) {
     return finish_step(step);
 }
 
+// Without the undo, OffsetFetch would return an offset that is not in the log, and that the next
+// coordinator does not have.
 Outcome Coordinator::roll_back(const Context& context) {
     Step step = begin_step(last_group_, context);
     for (auto record = undo_.rbegin(); record != undo_.rend(); ++record)
         step.group.stored.apply(*record);
     if (!has_only_offsets(undo_)) {
         resume(step);
+        // The assignment of this generation was not stored, so the members need another.
         if (step.group.classic.state == ClassicState::stable)
             rebalance(step, "the group could not be stored");
     }
+    // If the refused step has created the group, finish_step() drops it again.
     step.is_new = true;
     step.group.timers.cancel({TimerKind::deleted_topics});
     step.set_timer({TimerKind::retention}, retention_retry);

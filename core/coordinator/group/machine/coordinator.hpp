@@ -1,9 +1,29 @@
 #pragma once
 
-// Coordinator: the machine for the groups of one partition of __consumer_offsets. Each step
-// concerns one group, and returns records, which are appended as one batch, and replies, which are
-// sent when the log is committed up to its end. The records are already applied; if the log refuses
-// them, roll_back() undoes them. Sources: KIP-345, KIP-394, KIP-848; docs/explanation/groups.md.
+// Coordinator: the machine for the groups of one partition of __consumer_offsets. It divides
+// partitions among the members of each group, and stores the offsets that they commit.
+//
+// Each step concerns one group. It returns records, which are appended as one batch, and replies,
+// which are sent when the log is committed up to its end. The records are already applied; if the
+// log refuses them, roll_back() undoes them.
+//
+// A group has one of four types. The file of each type shows its states, and has its own argument:
+//
+//                       ┌<──> consumer   consumer_group.cpp, migration.cpp
+//   (absent) ──> classic┤
+//       │               └<──> streams    streams_group.cpp; converts only while empty
+//       └─────> share                    share_group.cpp, share_topics.cpp
+//
+// An absent group counts as an empty classic one (classic_rebalance.cpp). Three things must never
+// happen:
+// - Two members read a partition at once, except in a share group. A partition moves only after its
+//   owner has let go or was expelled (continue_rebalance, reconcile, reconcile_tasks).
+// - An expelled member, which may only have been paused, overwrites the offsets of its successor. A
+//   commit must name a current member and a valid epoch (check_committer, check_producer).
+// - A client acts on an offset or an assignment that a fail-over takes back. Both are written
+//   (Step::write) before the reply, and the shard holds the reply until they are committed.
+//
+// Sources: KIP-345, KIP-394, KIP-447, KIP-848; docs/explanation/groups.md.
 
 #include "core/coordinator/group/machine/group.hpp"
 #include "core/coordinator/group/machine/options.hpp"
@@ -39,7 +59,7 @@ using GroupEvent = std::variant<trace::kinds::GroupChanged,
                                 trace::kinds::CommitRefused>;
 
 struct Outcome {
-    std::string group;  // of the records
+    std::string group;  // to which the records belong
     std::vector<Record> records;
     std::vector<Reply> replies;
     std::vector<GroupEvent> events;  // for the trace, if the records are appended
@@ -51,7 +71,7 @@ struct State {
     std::set<std::string> with_pending;  // the groups that have offsets of open transactions
     std::int64_t memory_bytes = 0;       // an estimate
 
-    // The highest of any share group since loading. A new group continues from it, so that it
+    // The highest epoch of any share group since loading. A new group continues from it, so that it
     // fences the leaders that still have the state of a deleted group with its name.
     std::int32_t share_epoch = 1;
 };
@@ -62,15 +82,15 @@ class Coordinator {
 public:
     explicit Coordinator(Options options) : options_(std::move(options)) {}
 
-    // Takes over a group from the log. Its members get a whole session timeout. Only returns
-    // events.
+    // Takes over a group from the log, and returns only events. Its members get a whole session
+    // timeout, because their last heartbeats went to the previous coordinator.
     Outcome load(const std::string& id, StoredGroup stored, const Context& context);
 
     // Every request gets one reply; that of JoinGroup or SyncGroup can come in a later step.
     Outcome handle(const Request& request, Token token, const Context& context);
 
-    // The log has accepted the marker of a CompleteOffsets, which handle() only replies to. Only
-    // returns events.
+    // Applies a marker that the log has accepted, and returns only events. For a CompleteOffsets,
+    // handle() only replies.
     Outcome complete(const CompleteOffsets& marker, const Context& context);
 
     // Handles one timer that is due.
@@ -94,7 +114,7 @@ private:
     Options options_;
     State state_;
     std::string last_group_;
-    std::vector<Record> undo_;  // of the last step, to be applied in reverse order
+    std::vector<Record> undo_;  // undoes the last step if applied in reverse order
 };
 
 // Both return the name of a violated invariant, or nullopt. `before` and `after` must not have a

@@ -7,7 +7,7 @@ namespace {
 
 using Described = protocol::ConsumerGroupDescribeResponse;
 
-// Without the partitions of deleted topics.
+// Leaves out the partitions of deleted topics.
 Described::Assignment described(const Partitions& partitions, const metadata::Image& image) {
     Described::Assignment assignment;
     to_topic_list(partitions, assignment.topic_partitions);
@@ -20,7 +20,7 @@ Described::Assignment described(const Partitions& partitions, const metadata::Im
 
 }  // namespace
 
-// Metadata and assignments are only returned of a stable group.
+// Metadata and assignments are returned only for a stable group.
 Status handle(Step& step, const DescribeClassicGroup&) {
     TRY(check_type(step, GroupType::classic));
     const ClassicGroup& group = step.group.classic;

@@ -8,7 +8,7 @@
 namespace glasslog::coordinator {
 namespace {
 
-// An id is also the key of timers.
+// An id counts three times, because the two indexes of the timers also hold it.
 std::int64_t id_bytes(const std::string& id) {
     return row_bytes + 3 * std::ssize(id);
 }

@@ -19,24 +19,23 @@ using Token = Strong<struct GroupTokenTag, std::uint64_t>;
 // The protocol type of consumers. Kafka Connect and others use classic groups with their own types.
 inline constexpr std::string_view consumer_protocol_type = "consumer";
 
-//   empty ──> preparing_rebalance ──> completing_rebalance ──> stable
-//     ^─────────────┘      ^───────────────────┴──────────────────┘
+// classic_rebalance.cpp shows the transitions.
 enum class ClassicState : std::uint8_t { empty, preparing_rebalance, completing_rebalance, stable };
 
-// The assignors of a member with its metadata for each; the preferred one first. Names differ.
+// The assignors of a member with its metadata for each, the preferred one first. No name repeats.
 using Protocols = std::vector<protocol::ClassicMemberMetadata::Protocol>;
 
 struct ClassicMember {
-    std::optional<std::string> instance_id;  // of a static member (KIP-345)
+    std::optional<std::string> instance_id;  // is set for a static member (KIP-345)
     std::string client_id;
     std::string client_host;
     Duration session_timeout;
     Duration rebalance_timeout;
     Protocols protocols;
-    Bytes assignment;     // of the last stable generation
+    Bytes assignment;     // from the last stable generation
     bool is_new = false;  // has not been in a generation yet
 
-    // Empty if the member does not support this protocol.
+    // Returns no bytes if the member does not support this protocol.
     Bytes metadata_for(const std::optional<std::string>& name) const;
 };
 
@@ -55,13 +54,13 @@ struct ClassicGroup {
     std::map<std::string, ClassicMember> members;
     std::set<std::string> pending;         // ids from MEMBER_ID_REQUIRED that have not joined yet
     std::map<std::string, Token> joining;  // members that wait for the response to JoinGroup
-    std::map<std::string, Token> syncing;  // the same for SyncGroup
+    std::map<std::string, Token> syncing;  // members that wait for the response to SyncGroup
     std::set<std::string> unsynced;        // have not sent SyncGroup in this generation
     std::optional<InitialDelay> initial_delay;
 
-    // Kept up to date by the functions below.
+    // The functions below keep these three up to date.
     std::map<std::string, std::string> static_members;  // the member id of each instance id
-    NameCounts supporters;                              // of each protocol
+    NameCounts supporters;                              // how many members support each protocol
     std::int64_t memory_bytes = 0;                      // an estimate
 
     void insert(const std::string& id, ClassicMember member);
@@ -71,7 +70,7 @@ struct ClassicGroup {
     // Returns false if the id is not pending.
     bool remove_pending(const std::string& id);
 
-    // The longest of all members.
+    // Returns the longest timeout of any member.
     Duration rebalance_timeout() const;
 
     // Each member votes for the first of its protocols that all members support.
@@ -79,12 +78,12 @@ struct ClassicGroup {
 };
 
 enum class TimerKind : std::uint8_t {
-    session,         // of a member or pending id: its next heartbeat
-    rebalance,       // of a member of a consumer group: to revoke partitions, to join, or to sync
-    join,            // of a classic group: all members must have sent JoinGroup
-    sync,            // the same for SyncGroup
-    retention,       // of a group: the next search for expired offsets
-    deleted_topics,  // the same for offsets of deleted topics
+    session,         // a member or pending id must send its next heartbeat
+    rebalance,       // a member of a consumer or streams group must revoke, join or sync
+    join,            // all members of a classic group must have sent JoinGroup
+    sync,            // all members of a classic group must have sent SyncGroup
+    retention,       // the group is searched for expired offsets
+    deleted_topics,  // the group is searched for offsets of deleted topics
 };
 
 struct TimerKey {
@@ -133,7 +132,7 @@ struct StreamsGroup {
     std::map<std::string, TaskOffsets> task_offsets;  // by member
     Bytes description;              // a protocol::StreamsGroupTopologyDescriptionUpdateRequest
     Instant ask_description_at;     // the earliest time to ask a member for it
-    std::int64_t memory_bytes = 0;  // of task_offsets and description; an estimate
+    std::int64_t memory_bytes = 0;  // an estimate for task_offsets and description
 };
 
 struct Group {
@@ -145,7 +144,7 @@ struct Group {
     WallTime changed_at;                          // when the classic state last changed
     std::optional<Instant> assigned_at;           // when this coordinator last computed a target
     std::optional<std::uint64_t> topics_version;  // with which the subscriptions were resolved
-    GroupSummary reported;                        // in the last trace event
+    GroupSummary reported;                        // as the last trace event has shown it
 
     bool is_consumer_group() const { return stored.epoch.has_value(); }
 

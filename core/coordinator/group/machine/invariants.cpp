@@ -1,5 +1,5 @@
-// What holds in every state of a coordinator, and between two states. docs/explanation/groups.md,
-// "Invariants".
+// What holds in every state of a coordinator, and between two states. See
+// docs/explanation/groups.md, "Invariants".
 
 #include "core/coordinator/group/machine/coordinator.hpp"
 #include "core/coordinator/group/machine/tasks.hpp"

@@ -17,7 +17,8 @@ using GroupEpochKey = protocol::ConsumerGroupMetadataKey;
 using TargetEpochKey = protocol::ConsumerGroupTargetAssignmentMetadataKey;
 using RegexKey = protocol::ConsumerGroupRegularExpressionKey;
 
-// Well below the default of max.message.bytes, which limits the size of a group in Kafka.
+// Larger batches are compressed. This is well below the default of max.message.bytes, which limits
+// the size of a group in Kafka.
 constexpr std::size_t uncompressed_bytes_max = 256 << 10;
 
 // ---------------------------------------------------------------------------------------- encoding
@@ -139,7 +140,7 @@ struct GroupRecord {
     Record record;
 };
 
-// nullopt for a type that this coordinator does not use.
+// The value is nullopt for a type of record that this coordinator does not use.
 using Decoded = Expected<std::optional<GroupRecord>, DecodeError>;
 
 // Before Kafka 4.3 partitions had no epochs of their own.
@@ -294,6 +295,7 @@ Expected<void, DecodeError> LogReplay::add(const protocol::BatchView& batch,
     if (!decoded) return {};
     const auto* offset = std::get_if<OffsetRecord>(&decoded->record);
     StoredGroup& stored = groups_[decoded->group];
+    // The transaction may still abort, so its offset stays pending, as at the previous coordinator.
     if (offset != nullptr && offset->value && batch.is_transactional()) {
         stored.apply(stored.with_pending(offset->key, {batch.producer_id(), *offset->value}));
         with_pending_.insert(decoded->group);

@@ -19,17 +19,20 @@ struct BatchProducer {
     ProducerEpoch epoch = no_producer_epoch;
 };
 
-// One batch with the base offset 0, compressed if it is large. nullopt if the records exceed
-// batch_content_bytes_max. records: at least one. producer: of the transaction, if they are
-// PendingRecords.
+// Returns one batch with the base offset 0, compressed if it is large, or nullopt if the records
+// exceed batch_content_bytes_max. There must be at least one record. PendingRecords need the
+// producer of their transaction.
+//
+// A step is one batch so that it survives a crash entirely or not at all. Half of a step could, for
+// example, hold the tombstone of a restarted static member without its replacement.
 std::optional<Bytes> encode_batch(const std::string& group,
                                   std::span<const Record> records,
                                   WallTime timestamp,
                                   const BatchProducer& producer = {});
 
-// Builds the groups from the batches of a partition, in the order of the log. Skips records of
-// unknown types. Offsets in a transaction count when it commits,
-// unless a later record has replaced them.
+// Builds the groups from the batches of a partition, in the order of the log. It skips records of
+// unknown types. Offsets in a transaction count when it commits, unless a later record has replaced
+// them.
 class LogReplay {
 public:
     // After an error, a part of the batch may be applied.

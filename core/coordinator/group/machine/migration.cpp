@@ -18,7 +18,8 @@ struct Converted {
     Partitions assigned;  // by the leader
 };
 
-// nullopt if its metadata is not that of a consumer, or its assignor sends data of its own.
+// Returns nullopt if the member's metadata is not that of a consumer, or if its assignor sends data
+// of its own, which the coordinator's assignors could not produce.
 std::optional<Converted> convert(const ClassicMember& member, const metadata::Image& image) {
     auto subscription = decode_subscription(member.protocols.front().metadata);
     const auto assignment = decode_assignment(member.assignment);
@@ -41,7 +42,8 @@ std::optional<Converted> convert(const ClassicMember& member, const metadata::Im
         .assigned = existing_partitions(assignment->assigned_partitions, image)};
 }
 
-// A cooperative member may still read partitions that it reported and nobody was assigned.
+// A cooperative member may still read partitions that it reported and nobody was assigned. They
+// become its `revoking`; if they were free, a new member would get them at once.
 void write_converted(Step& step,
                      const std::map<std::string, Converted>& members,
                      std::int32_t epoch) {
@@ -106,6 +108,8 @@ bool fits_in_batch(const ClassicGroup& group) {
     return bytes <= record_bytes_max;
 }
 
+// A classic member can get a new assignment only by joining. One that waits for partitions is asked
+// to join when all of them are free.
 bool must_rejoin(const StoredGroup& stored, const std::string& id) {
     const CurrentAssignment& current = stored.assignment_of(id);
     if (current.epoch != stored.epoch->epoch) return true;
@@ -141,12 +145,15 @@ Status upgrade_group(Step& step) {
         if (!converted) return refuse("it uses a custom assignor");
         members.emplace(id, std::move(*converted));
     }
+    // The epochs continue from the generation, so the members' commits stay valid, and older ones
+    // stay invalid.
     const std::int32_t epoch = std::max(group.generation, 1);
     const bool was_stable = group.state == ClassicState::stable;
     clear_classic_group(step);
     if (step.group.stored.classic) step.write(ClassicRecord{});
     if (!members.empty()) write_converted(step, members, epoch);
-    // Otherwise the hash differs, and the next heartbeat begins a new epoch.
+    // A complete assignment is kept. In any other case the stored hash differs from that of the
+    // topics, and the next heartbeat begins a new epoch.
     if (was_stable && is_all_assigned(step))
         step.write(GroupEpochRecord{GroupEpoch{epoch, metadata_hash(step)}});
     step.group.topics_version.reset();
@@ -212,7 +219,8 @@ Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request
     if (has_id && request.group_instance_id)
         TRY(check_identity(step.group, {id, request.group_instance_id}));
     if (!old_id && !stored.members.contains(id)) {
-        // It was expelled, and must give up its partitions first.
+        // An unknown member with partitions was expelled, and they may have other owners by now. It
+        // must give them up first.
         if (has_id && !converted->reported.empty()) return fail(WireError::unknown_member_id);
         TRY(check_room(step));
     }

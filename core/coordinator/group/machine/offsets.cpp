@@ -1,4 +1,5 @@
-// Committed offsets: commit, fetch, delete, retention (KIP-211, KIP-496); and the end of a group.
+// Committed offsets: how they are committed, fetched, deleted and expired (KIP-211, KIP-496); and
+// how a group ends.
 
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/coordinator/group/machine/subscriptions.hpp"
@@ -13,7 +14,7 @@ using Commit = protocol::OffsetCommitRequest;
 using Fetched = protocol::OffsetFetchResponse;
 using NewOffsets = std::map<TopicPartition, CommittedOffset>;
 
-// Both OffsetCommit and OffsetFetch.
+// These versions apply to both OffsetCommit and OffsetFetch.
 constexpr protocol::Version first_with_member_epoch{9};
 constexpr protocol::Version first_with_topic_ids{10};
 
@@ -24,7 +25,8 @@ const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
     return step.context.image.find_topic(topic.name);
 }
 
-// False if the topic was deleted, even if a new one has its name. Old records have no topic id.
+// False if the topic was deleted, even if a new one has its name. With the old offset of 500, the
+// group would skip the first 500 records of the new topic. Old records have no topic id.
 bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
     return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
 }
@@ -70,7 +72,9 @@ protocol::OffsetCommitResponse select_offsets(const Step& step,
     return response;
 }
 
-// An older epoch is valid for partitions that the member has owned ever since (KIP-1251).
+// An older epoch is valid only for partitions that the member has owned ever since (KIP-1251).
+// Suppose that A's commit of offset 10 is delayed, the partition moves to B, and B commits 50. A's
+// commit would set the group back to 10, even if the partition has returned to A meanwhile.
 bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& offsets) {
     const std::int32_t epoch = request.generation_id_or_member_epoch;
     if (step.group.type() == GroupType::streams) {
@@ -92,20 +96,24 @@ bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& o
     });
 }
 
-// Without a generation, the sender is an admin client or a consumer that assigns its own
-// partitions.
+// Suppose that A pauses at offset 10 and is expelled. B takes over and commits 50. When A wakes up,
+// its commit of 10 must fail, or the next owner would process 40 records again.
 Status check_committer(const Step& step, const Commit& request, const NewOffsets& offsets) {
     const Group& group = step.group;
     const std::int32_t generation = request.generation_id_or_member_epoch;
     const bool knows_epochs = step.client.version >= first_with_member_epoch;
     if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
     if (step.options.rules.commit_fencing == CommitFencing::none) return {};
+    // Without a generation, the sender is a tool or a consumer that assigns its own partitions. It
+    // may commit only to an empty group: members would not notice its offsets, and overwrite them.
     if (generation < 0 && !group.has_members()) return {};
     if (step.is_new)
         return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
     if (group.type() == GroupType::classic) {
         if (generation != group.classic.generation) return fail(WireError::illegal_generation);
+        // In the join phase, members commit what they are about to give up. In the sync phase they
+        // have the new generation but no assignment, so their partitions may already be another's.
         if (group.classic.state != ClassicState::completing_rebalance) return {};
         return fail(WireError::rebalance_in_progress);
     }
@@ -116,8 +124,12 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
     return fail(is_classic ? WireError::illegal_generation : WireError::stale_member_epoch);
 }
 
-// A producer need not name a member; then only its epoch fences it (before KIP-447). Its commit is
-// also valid while the group waits for its assignment.
+// Fences a transactional commit like a plain one. Suppose that A is expelled in the middle of a
+// transaction, and B processes the same input. A has its own transactional id, so only this check
+// keeps both from committing their results (KIP-447).
+//
+// An older producer names no member; then only its producer epoch fences it. A transactional commit
+// is also valid while a classic group waits for its assignment.
 Status check_producer(const Step& step, const Commit& request, const NewOffsets& offsets) {
     const Group& group = step.group;
     const std::int32_t generation = request.generation_id_or_member_epoch;
@@ -146,7 +158,8 @@ Status check_size(const Step& step, const NewOffsets& offsets) {
         static_cast<std::size_t>(std::ranges::count_if(offsets, [&](const auto& entry) {
             return !stored.contains(entry.first);
         }));
-    // The tombstones of all offsets must fit in one batch: about 100,000.
+    // The tombstones of all offsets must fit in one batch, or the group could never be deleted.
+    // That allows about 100,000.
     constexpr std::size_t tombstone_bytes_max = 300;  // without the group id
     if (added > 0 && stored.size() + step.group.stored.pending.size() + added + 8 >
                          batch_content_bytes_max / (step.id().size() + tombstone_bytes_max))
@@ -159,6 +172,8 @@ Status check_size(const Step& step, const NewOffsets& offsets) {
     return {};
 }
 
+// These offsets count only when their transaction commits. If they counted at once and it aborted,
+// the input would be skipped although its results were discarded.
 Status store_pending(Step& step, const CommitInTransaction& request, const NewOffsets& offsets) {
     constexpr std::size_t transactions_per_partition_max = 100;
     TRY(check_producer(step, request.commit, offsets));
@@ -182,7 +197,7 @@ Status store_pending(Step& step, const CommitInTransaction& request, const NewOf
     return {};
 }
 
-// Replies, or reports the failure.
+// Replies to a commit that has succeeded. A failure is traced and returned.
 Status finish_commit(Step& step,
                      const Commit& request,
                      Status stored,
@@ -200,8 +215,11 @@ Status finish_commit(Step& step,
 
 Status store_offsets(Step& step, const Commit& request, const NewOffsets& offsets) {
     TRY(check_committer(step, request, offsets));
+    if (step.options.rules.commit_fencing != CommitFencing::none && step.group.has_members())
+        CHECK(check_identity(step.group, {request.member_id}).has_value());
     TRY(check_size(step, offsets));
-    // Each event has a copy. The ids that the coordinator makes are shorter than this.
+    // Each event has a copy of the id, so it is cut. The ids that the coordinator makes are
+    // shorter.
     const std::string member = request.member_id.substr(0, 1100);
     for (const auto& [partition, offset] : offsets) {
         step.write(OffsetRecord{partition, offset});
@@ -241,6 +259,8 @@ Fetched::GroupPartition fetch_offset(const Step& step,
             absent.error_code = WireError::unknown_topic_id;
         return absent;
     }
+    // Suppose that the previous owner has committed a transaction up to offset 50, but its marker
+    // has not arrived here. A new owner that got the old offset would process that input again.
     if (step.client.requires_stable && step.group.stored.pending.contains({topic->name, index})) {
         absent.error_code = WireError::unstable_offset_commit;
         return absent;
@@ -295,6 +315,7 @@ void delete_offset(Step& step, const TopicPartition& partition) {
 }
 
 void delete_group(Step& step, std::string reason) {
+    CHECK(!step.group.has_members());
     const StoredGroup& stored = step.group.stored;
     while (!stored.offsets.empty())
         delete_offset(step, stored.offsets.begin()->first);
@@ -308,7 +329,8 @@ void delete_group(Step& step, std::string reason) {
     step.is_deleted = true;
 }
 
-// In an empty group, the time counts from when the last member left.
+// In an empty group, the time counts from when the last member left. Otherwise a short restart of
+// all members could lose the offsets of a topic that has had no new records for a week.
 bool has_expired(const Step& step, const CommittedOffset& offset) {
     const std::int64_t now = step.context.wall.milliseconds();
     if (offset.expire_timestamp != -1) return now >= offset.expire_timestamp;
@@ -349,6 +371,8 @@ Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     if (step.is_new || step.group.type() == GroupType::share) return group_not_found(step);
     const auto subscribed = subscribed_topics(step.group, step.context.image);
+    // An offset that is in use must stay: the next owner of its partition would start from
+    // auto.offset.reset. If the subscriptions cannot be decoded, any offset may be in use.
     if (!subscribed) return fail(WireError::non_empty_group);
     protocol::OffsetDeleteResponse response;
     for (const auto& asked : request.topics) {
@@ -372,6 +396,8 @@ Status handle(Step& step, const DeleteGroup&) {
     if (step.is_new) return group_not_found(step);
     if (step.group.has_members()) return fail(WireError::non_empty_group);
     if (step.group.type() == GroupType::share) TRY(check_idle_share_group(step));
+    // The states at the share coordinators go first, because only this group records that they
+    // exist. A new group with the same name would inherit them.
     if (ShareWork work = delete_share_topics(step); !work.is_empty()) {
         step.reply(std::move(work));
         return {};
@@ -381,7 +407,9 @@ Status handle(Step& step, const DeleteGroup&) {
     return {};
 }
 
-// Offsets of subscribed topics never expire. During a rebalance, their members may be missing.
+// Offsets of subscribed topics never expire, or a group would lose its place in a quiet topic.
+// Nothing expires during a rebalance, when the subscriber of a topic may be missing for a moment,
+// and no offset expires while a transaction is about to replace it.
 void on_offsets_timer(Step& step, const TimerKey& timer) {
     constexpr std::size_t tombstones_per_step_max = 900;  // fit in a batch, also with long names
     const Group& group = step.group;

@@ -92,8 +92,9 @@ struct Options {
     ShareOptions share;
     StreamsOptions streams;
     OffsetOptions offsets;
-    // For the groups of one partition of __consumer_offsets; an estimate. At the limit, new groups,
-    // members and offsets are refused. All partitions of a reactor may use four times as much.
+    // Limits the estimated memory of the groups of one partition of __consumer_offsets. At the
+    // limit, new groups, members and offsets are refused. All partitions of a reactor may use four
+    // times as much.
     std::int64_t memory_bytes_max = 128 << 20;
     Rules rules;
     share::StepObserver on_share_step = {};  // only the simulator has one

@@ -36,23 +36,25 @@ struct DescribeConsumerGroup {};
 
 struct DescribeShareGroup {};
 
+// The response can include the description of the topology (KIP-1331).
 struct DescribeStreamsGroup {
-    bool includes_description = false;  // of the topology
+    bool includes_description = false;
 };
 
 // The response is ShareWork while a share group has state at the share coordinators.
 struct DeleteGroup {};
 
 // What the handler of a request must send to the share coordinators. It then reports ShareWorkDone.
+// `starts` has the states to initialize; with no_offset, the leader of the partition chooses.
 struct ShareWork {
     std::int32_t state_epoch = 0;
-    std::map<TopicIdPartition, Offset> starts = {};  // to initialize; no_offset: a leader chooses
+    std::map<TopicIdPartition, Offset> starts = {};
     Partitions removed = {};
 
     bool is_empty() const { return starts.empty() && removed.empty(); }
 };
 
-// The part that has succeeded. The response is empty ShareWork.
+// Reports the part of ShareWork that has succeeded. The response is empty ShareWork.
 struct ShareWorkDone {
     Partitions initialized;
     std::set<Uuid> removed;
@@ -70,10 +72,10 @@ struct DeleteShareOffsets {
 // The response is Partitions: those that have a state.
 struct ListSharePartitions {};
 
-// All groups of one partition of __consumer_offsets.
+// Lists all groups of one partition of __consumer_offsets.
 struct ListGroups {};
 
-// TxnOffsetCommit. guard: a replication::Guard, from the verification of the producer.
+// TxnOffsetCommit. `guard` is a replication::Guard, from the verification of the producer.
 // Client::version is that of an OffsetCommit with the same fields and errors.
 struct CommitInTransaction {
     protocol::OffsetCommitRequest commit;
@@ -90,12 +92,12 @@ struct CompleteOffsets {
     log::Writer writer = log::Writer::coordinator;
 };
 
-// The sender of a request. host: as Kafka shows it, "/127.0.0.1".
+// The sender of a request. `host` has Kafka's form, such as "/127.0.0.1".
 struct Client {
     std::string id;
     std::string host;
-    protocol::Version version;     // of the request
-    bool requires_stable = false;  // of OffsetFetch: no offset that a transaction may replace
+    protocol::Version version;     // the version of the request
+    bool requires_stable = false;  // OffsetFetch fails while a transaction may change the offset
 };
 
 struct Request {
@@ -128,7 +130,7 @@ struct Request {
     Body body;
 };
 
-// The error of a whole request. message: for the responses that have a field for it.
+// The error of a whole request. `message` is sent in the responses that have a field for it.
 struct Failure {
     WireError error = WireError::unknown_server_error;
     std::optional<std::string> message;
@@ -143,7 +145,7 @@ struct ShareHeartbeatResult {
     ShareWork work = {};
 };
 
-// missing: the internal topics that the handler should create.
+// `missing` has the internal topics that the handler should create.
 struct StreamsHeartbeatResult {
     protocol::StreamsGroupHeartbeatResponse response;
     std::vector<protocol::StreamsTopic> missing = {};

@@ -6,10 +6,10 @@
 
 namespace glasslog::coordinator {
 
-// none: accepts offsets from a member that was expelled, or that has missed a rebalance.
+// With `none`, offsets are accepted from a member that was expelled, or has missed a rebalance.
 enum class CommitFencing : std::uint8_t { by_generation, none };
 
-// at_once: assigns a partition to its new owner before the old one has revoked it (KIP-848).
+// With `at_once`, a partition goes to its new owner before the old one has revoked it (KIP-848).
 enum class Handover : std::uint8_t { after_revocation, at_once };
 
 // The mistakes of the leader of a partition for a share group.

@@ -1,5 +1,11 @@
-// The members of a share group. Several of them can have the same partition, so a member gets its
-// target at once, without revoking anything. Source: KIP-932.
+// The members of a share group. The group, its target and each member have epochs as in a consumer
+// group (consumer_group.cpp), but a member has no states:
+//
+//   joins ──> has the target of epoch n ──> has that of epoch n + 1 ──> leaves or times out
+//
+// Nothing is revoked, because an assignment only spreads the load. Several members can have the
+// same partition, and the locks at its leader keep them from getting the same record
+// (core/coordinator/share/machine/share_partition.hpp). Source: KIP-932.
 
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/coordinator/group/machine/subscriptions.hpp"
@@ -12,7 +18,7 @@ namespace {
 using ShareBeat = protocol::ShareGroupHeartbeatRequest;
 using ShareBeatResponse = protocol::ShareGroupHeartbeatResponse;
 
-// While the state of new partitions is being created, which takes milliseconds.
+// The interval while the state of new partitions is being created, which takes milliseconds.
 constexpr Duration hurried_heartbeat = Duration::milliseconds(100);
 
 std::set<std::string> share_subscriptions(const Group& group) {
@@ -38,7 +44,8 @@ Duration share_session_timeout(const Step& step) {
     return step.settings().time("share.session.timeout.ms", step.options.share.session_timeout);
 }
 
-// Only the leading partitions of a topic that have a state are assigned.
+// A partition is assigned only when it has a state, because its leader would fail to read one. The
+// assignor needs consecutive indexes, so a topic counts up to its first partition without a state.
 void compute_share_target(Step& step) {
     const ShareTables& tables = step.group.stored.share;
     TopicSizes sizes;
@@ -76,7 +83,7 @@ void remove_share_member(Step& step, const std::string& id, const char* reason) 
     begin_share_epoch(step, "a member has left");
 }
 
-// nullptr if the request is well-formed.
+// Returns nullptr if the request is well-formed.
 const char* share_beat_complaint(const Step& step, const ShareBeat& beat) {
     if (is_blank_name(beat.member_id)) return "The member id is empty.";
     if (is_blank_name(step.id())) return "The group id is empty.";

@@ -8,11 +8,11 @@
 namespace glasslog::coordinator {
 namespace {
 
-// Longer than a handler repeats its requests to the share coordinators.
+// This is longer than a handler repeats its requests to the share coordinators.
 constexpr Duration share_work_timeout = Duration::seconds(15);
 constexpr Duration share_work_retry = Duration::seconds(1);
 
-// ShareTopics as sets, without deleted topics.
+// The stored ShareTopics as sets.
 struct TopicStates {
     Partitions initializing;
     Partitions initialized;
@@ -87,6 +87,8 @@ ShareWork removal_of(const Step& step, const std::set<Uuid>& topics) {
 
 }  // namespace
 
+// Running members would go on with the former state. And two changes must not overlap: a deletion
+// that a handler is still repeating could remove the offsets that an operator sets afterwards.
 Status check_idle_share_group(const Step& step) {
     TRY(check_type(step, GroupType::share));
     if (step.group.has_members())
@@ -106,6 +108,7 @@ void note_share_topics(Step& step, const std::set<std::string>& subscribed) {
     for (const std::string& name : subscribed) {
         for (const TopicIdPartition& partition :
              partitions_in(step.context.image.find_topic(name))) {
+            // A topic that is being deleted waits, or the deletion could remove its new state.
             if (!states.initialized.contains(partition) &&
                 !states.deleting.contains(partition.topic))
                 states.initializing.insert(partition);
@@ -160,7 +163,8 @@ Status handle(Step& step, const ShareWorkDone& request) {
     return {};
 }
 
-// The new epoch fences a leader that still has the former state (KAFKA-20910).
+// The group's new epoch becomes the state epoch. It fences a leader that still has the former
+// state, and whose next write would undo the reset (KAFKA-20910).
 Status handle(Step& step, const AlterShareOffsets& request) {
     if (step.id().empty()) return fail(WireError::invalid_group_id);
     if (!step.is_new) TRY(check_idle_share_group(step));

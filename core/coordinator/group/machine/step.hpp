@@ -3,6 +3,7 @@
 // Step: one request or timer of one group, with its results so far. The functions below are the
 // inside of Coordinator, by source file.
 
+#include "core/base/check.hpp"
 #include "core/base/expected.hpp"
 #include "core/coordinator/group/machine/coordinator.hpp"
 #include "core/coordinator/group/machine/group_settings.hpp"
@@ -20,7 +21,7 @@ struct Step {
     std::int32_t share_epoch = 1;  // State::share_epoch
     bool is_deleted = false;
     bool has_new_member = false;
-    Client client = {};  // of the request
+    Client client = {};  // the sender of the request
     Token token = {};
     std::string reason = {};  // for the next change in the trace
     std::vector<Record> undo = {};
@@ -50,14 +51,15 @@ Unexpected<Failure> group_not_found(const Step& step);
 // GROUP_ID_NOT_FOUND unless the group exists and has this type.
 Status check_type(const Step& step, GroupType type);
 
-// True if the coordinator should compute a target now. interval: between two for a large group.
+// True if the coordinator should compute a target now. A large group gets at most one in each
+// `interval`.
 bool may_assign(const Step& step, std::size_t member_count, Duration interval);
 
 inline bool is_blank_name(const std::optional<std::string>& name) {
     return name && name->find_first_not_of(" \t\r\n") == std::string::npos;
 }
 
-// Special member epochs in heartbeats.
+// These member epochs have a special meaning in heartbeats.
 inline constexpr std::int32_t joins = 0;
 inline constexpr std::int32_t leaves = -1;
 inline constexpr std::int32_t restarts = -2;  // a static member, which keeps its partitions
@@ -69,12 +71,13 @@ std::int64_t metadata_hash(const std::set<std::string>& topics, const metadata::
 // Fails if the coordinator may not store more.
 Status check_memory(const Step& step);
 
-// The same for the subscription of a member, which has its own limit. `before` is 0 for a new one.
+// The size of a subscription in bytes. `before` is 0 for a new member.
 struct Growth {
     std::size_t before = 0;
     std::size_t after = 0;
 };
 
+// Fails if a subscription exceeds its own limit, or is large and grows while the memory is full.
 Status check_growth(const Step& step, Growth bytes);
 
 std::size_t protocol_bytes(const auto& protocols) {
@@ -84,12 +87,12 @@ std::size_t protocol_bytes(const auto& protocols) {
     return bytes;
 }
 
-// Generations and epochs stay positive.
+// Wraps around to 1, because 0 and negative epochs have special meanings.
 inline std::int32_t next_epoch(std::int32_t epoch) {
     return epoch == INT32_MAX ? 1 : epoch + 1;
 }
 
-// For a time that came from a field or setting of this type.
+// The time must have come from a field or a setting of 32 bits.
 inline std::int32_t int32_milliseconds(Duration time) {
     return static_cast<std::int32_t>(time.milliseconds());
 }
@@ -100,8 +103,8 @@ struct Identity {
     std::optional<std::string> instance_id;
 };
 
-// In both kinds of groups: UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID if another member has replaced
-// this one.
+// Fails with UNKNOWN_MEMBER_ID, or with FENCED_INSTANCE_ID if another member has replaced this one.
+// It does not apply to share groups.
 Status check_identity(const Group& group, const Identity& who);
 
 // The member id of a static member, or nullopt.
@@ -127,7 +130,8 @@ bool needs_member_id(const Step& step, const protocol::JoinGroupRequest& request
 
 // --- classic_rebalance.cpp
 
-// Begins the join phase, unless the group is in it. Both end it if all members have joined.
+// rebalance() begins the join phase, unless the group is in it. Both functions end that phase if
+// all members have joined.
 void rebalance(Step& step, std::string reason);
 void continue_rebalance(Step& step);
 void complete_sync(Step& step, const protocol::SyncGroupRequest& of_leader);
@@ -162,7 +166,7 @@ void update_member(Step& step, const std::string& id, ConsumerMember member);
 // Updates the epoch and the target of the group if necessary, and reconciles this member.
 void advance_member(Step& step, const std::string& id, const std::optional<Partitions>& reported);
 
-// Of the subscribed topics.
+// Returns the hash of the topics that the group subscribes to.
 std::int64_t metadata_hash(const Step& step);
 
 // True while some subscribed topics are not known yet.
@@ -195,7 +199,7 @@ bool downgrade_group(Step& step);
 // Converts a consumer group that would have only classic members after this request.
 void downgrade_for(Step& step, const protocol::JoinGroupRequest& request);
 
-// Requests of the classic protocol in a consumer group.
+// These handle requests of the classic protocol in a consumer group.
 Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request);
 Status sync_consumer_group(Step& step, const protocol::SyncGroupRequest& request);
 Status heartbeat_consumer_group(Step& step, const protocol::HeartbeatRequest& request);
@@ -209,7 +213,7 @@ void on_share_timer(Step& step, const TimerKey& timer);
 void report_share_members(Step& step);
 void delete_share_records(Step& step);
 
-// Creates the group if it does not exist.
+// Raises the group epoch, and creates the group if it does not exist.
 void begin_share_epoch(Step& step, std::string reason);
 
 // --- share_topics.cpp
@@ -225,13 +229,13 @@ Status check_idle_share_group(const Step& step);
 // Stores that the partitions of these topics need a state, and drops deleted topics.
 void note_share_topics(Step& step, const std::set<std::string>& subscribed);
 
-// What is unfinished, unless a handler is probably working on it.
+// Returns the unfinished work, unless a handler is probably still doing it.
 ShareWork take_share_work(Step& step);
 
 // The partitions that have a state.
 Partitions initialized_partitions(const Group& group);
 
-// Begins to delete the state of all topics. Empty if no topic has one.
+// Begins to delete the state of all topics. The work is empty if no topic has a state.
 ShareWork delete_share_topics(Step& step);
 
 // --- streams_heartbeat.cpp
@@ -260,7 +264,7 @@ void remove_streams_member(Step& step, const std::string& id, const std::string&
 // A restarted static member takes the place of `old`, with its tasks.
 void replace_streams_member(Step& step, const std::string& old, MemberRow<StreamsMember> next);
 
-// Creates the group if it does not exist.
+// Raises the group epoch, and creates the group if it does not exist.
 void begin_streams_epoch(Step& step, std::string reason);
 
 // Updates the epoch and the target of the group if necessary, and reconciles this member.

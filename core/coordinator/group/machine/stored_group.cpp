@@ -164,8 +164,9 @@ PendingRecord StoredGroup::with_pending(const TopicPartition& partition,
     return {partition, std::move(all)};
 }
 
-// The latest committed record in the log counts, as after compaction. So a commit also removes the
-// older offsets of other transactions.
+// The committed record that is latest in the log counts, whatever the order of the markers, because
+// compaction keeps that one. So a commit also removes the older offsets of other transactions.
+// Otherwise the offset would change when a new coordinator reads the compacted log.
 std::vector<TopicPartition> StoredGroup::end_transaction(ProducerId producer,
                                                          log::EndMarker::Kind kind) {
     std::vector<TopicPartition> committed;

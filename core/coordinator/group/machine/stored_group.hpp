@@ -59,7 +59,7 @@ struct PendingOffset {
     friend bool operator==(const PendingOffset&, const PendingOffset&) = default;
 };
 
-// Those of one partition that are newer than its committed offset, in the order of the log.
+// The pending offsets of one partition that are newer than its committed offset, in log order.
 using PendingOffsets = std::vector<PendingOffset>;
 
 // A row of a table. Without a value, the record is a tombstone.
@@ -69,7 +69,7 @@ struct Row {
     std::optional<Value> value;
 };
 
-// The same for a value that a group has once.
+// A value that a group has only once. Without a value, the record is a tombstone.
 template <typename Value>
 struct Single {
     std::optional<Value> value;
@@ -181,7 +181,7 @@ struct StoredGroup {
     ShareTables share;
     StreamsTables streams;
 
-    // Derived from the tables.
+    // apply() derives these from the tables.
     OwnerCounts owners;
     std::map<std::string, std::string> static_members;  // the member id of each instance id
     NameCounts subscribed_names;
@@ -190,10 +190,10 @@ struct StoredGroup {
     std::int32_t classic_member_count = 0;
     std::int64_t memory_bytes = 0;  // an estimate
 
-    // Returns the record that undoes this one.
+    // Sets or deletes a row, and returns the record that undoes this.
     Record apply(const Record& record);
 
-    // The record for a further offset of a transaction.
+    // Returns the record that adds an offset of a transaction, in place of its earlier one.
     PendingRecord with_pending(const TopicPartition& partition, PendingOffset offset) const;
 
     // Applies a marker. Returns the partitions whose committed offset it has set.

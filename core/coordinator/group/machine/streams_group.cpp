@@ -1,5 +1,21 @@
 // The epochs of a streams group are those of a consumer group (consumer_group.cpp), with tasks in
-// place of partitions. Source: KIP-1071.
+// place of partitions. A member skips the states in which it has nothing to wait for:
+//
+//           its target               it confirms;           the previous
+//           loses tasks              its epoch rises        owners let go
+//   stable ─────────────> revoking ────────────> waiting ──────────────> stable
+//
+// A task must never be active in two members, which would both write its changelog and its output.
+// Nor may a process have two copies of a task, because they would share one directory for its
+// state. These rules prevent it:
+// - A member owns a task until it reports that it has let go, or leaves, or is expelled
+//   (reconcile_tasks, on_streams_timer).
+// - A member gains only tasks that are not taken, in the group or in its process (taken_tasks,
+//   check_task_handover).
+// - No member brings its tasks into a process that has other members (succeed_static_member).
+// - All members have the same topology (admit_to_streams_group).
+//
+// Source: KIP-1071.
 
 #include "core/coordinator/group/machine/step.hpp"
 
@@ -20,7 +36,7 @@ std::int64_t standby_count_of(const Step& step) {
                                   step.options.streams.standby_count);
 }
 
-// What the next record of the group would have, apart from its epoch.
+// Returns what the next record of the group would contain, apart from its epoch.
 StreamsEpoch streams_inputs(const Step& step) {
     const Topology& topology = stored_topology(step.group);
     return {.metadata_hash = metadata_hash(topology_topics(topology), step.context.image),
@@ -99,6 +115,17 @@ TakenTasks taken_tasks(const Step& step, const std::string& id) {
     }
     if (step.options.rules.streams == StreamsMistake::task_unrevoked) taken.active.clear();
     return taken;
+}
+
+// Asserts that a member gains only tasks that it may have now.
+void check_task_handover(const RoleTasks& before, const RoleTasks& after, const TakenTasks& taken) {
+    for (const Task& task : after.active) {
+        if (before.active.contains(task)) continue;
+        CHECK(!taken.active.contains(task));
+        CHECK(!taken.in_process.contains(task));
+    }
+    for (const Task& task : after.standby)
+        CHECK(before.standby.contains(task) || !taken.in_process.contains(task));
 }
 
 // In the trace, a member has the partitions that its tasks read.
@@ -194,7 +221,9 @@ void advance_streams_member(Step& step,
         current.member_epoch != tables.assignment_epoch()) {
         const TaskTarget target{tables.assignment_epoch(),
                                 tasks_in(row_or_empty(tables.targets, id))};
-        if (auto next = reconcile_tasks(current, target, reported, taken_tasks(step, id))) {
+        const TakenTasks taken = taken_tasks(step, id);
+        if (auto next = reconcile_tasks(current, target, reported, taken)) {
+            check_task_handover(tasks_in(current), tasks_in(*next), taken);
             step.group.timers.cancel({TimerKind::rebalance, id});
             step.group.streams.endpoints_epoch.reset();
             step.write(MemberRow<StreamsAssignment>{id, std::move(next)});
@@ -235,13 +264,15 @@ void delete_streams_records(Step& step) {
 }
 
 void resume_streams_group(Step& step) {
-    // After a roll-back, some may be of members that have not joined.
+    // After a roll-back, some task offsets may belong to members that have not joined.
     for (const auto& offsets = step.group.streams.task_offsets; !offsets.empty();)
         drop_task_offsets(step, std::string(offsets.begin()->first));
     clear_classic_group(step);
     step.group.topics_version.reset();
     resolve_topology(step);
     step.group.topics_version.reset();  // the next heartbeat compares the topics with the record
+    // A member that died during the fail-over sends no heartbeat. Without a timer from the start,
+    // it would keep its tasks forever.
     if (step.options.rules.streams == StreamsMistake::sessions_not_resumed) return;
     for (const auto& [id, member] : step.group.stored.streams.members)
         start_streams_timers(step, id);

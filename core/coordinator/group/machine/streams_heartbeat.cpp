@@ -12,15 +12,16 @@ namespace {
 using StreamsBeat = protocol::StreamsGroupHeartbeatRequest;
 using StreamsBeatResponse = protocol::StreamsGroupHeartbeatResponse;
 
-// While the group waits for its internal topics, or the member for the tasks of others.
+// The interval while the group waits for its internal topics, or the member for the tasks of
+// others.
 constexpr Duration waiting_heartbeat = Duration::milliseconds(500);
 
-// Kafka's defaults. A member reports its task offsets at this interval, and when the lag of a
-// warm-up task falls below this number of records.
+// These are Kafka's defaults. A member reports its task offsets at this interval, and when the lag
+// of a warm-up task falls below this number of records.
 constexpr std::int32_t task_offset_interval_ms = 60'000;
 constexpr std::int64_t acceptable_recovery_lag = 10'000;
 
-// As in Kafka 4.4. nullptr if the request does not use them.
+// Returns a complaint if the request uses a feature that Kafka 4.4 also lacks, or else nullptr.
 const char* unsupported_in(const StreamsBeat& beat) {
     const auto has_regex = [](const auto& one) { return !one.source_topic_regex.empty(); };
     if (beat.topology && std::ranges::any_of(beat.topology->subtopologies, has_regex))
@@ -28,7 +29,7 @@ const char* unsupported_in(const StreamsBeat& beat) {
     return nullptr;
 }
 
-// Each task gets a copy of its subtopology id.
+// Each task gets a copy of its subtopology id, so a small request could otherwise fill the memory.
 bool are_too_many(const std::optional<std::vector<protocol::StreamsTaskIds>>& tasks) {
     std::int64_t count = 0;
     for (const auto& [id, partitions] : tasks.value_or(std::vector<protocol::StreamsTaskIds>())) {
@@ -38,7 +39,7 @@ bool are_too_many(const std::optional<std::vector<protocol::StreamsTaskIds>>& ta
     return count > task_count_max;
 }
 
-// nullptr if the request is well-formed.
+// Returns nullptr if the request is well-formed.
 const char* streams_beat_complaint(const Step& step, const StreamsBeat& beat) {
     if (is_blank_name(beat.member_id)) return "The member id is empty.";
     if (is_blank_name(step.id())) return "The group id is empty.";
@@ -61,7 +62,7 @@ const char* streams_beat_complaint(const Step& step, const StreamsBeat& beat) {
     return beat.topology ? unsupported_in(beat) : "A joining member needs a topology.";
 }
 
-// Sorted, so that members which list the same parts in another order have the same topology.
+// Sorts the topology, so that members that list the same parts in another order have the same one.
 Topology stored_form(const StreamsBeat::Topology& sent) {
     const auto topics = [](const std::vector<protocol::StreamsTopic>& list) {
         std::vector<Topology::Topic> all;
@@ -103,7 +104,7 @@ StreamsMember updated_member(const Step& step, const StreamsBeat& beat) {
     member.client_id = step.client.id;
     member.client_host = step.client.host;
     member.topology_epoch = beat.topology->epoch;
-    // A member cannot move to another process with its tasks.
+    // A member cannot move to another process with its tasks, because that may have copies of them.
     if (!members.contains(beat.member_id))
         member.process_id = beat.process_id.value_or(beat.member_id);
     if (step.options.rules.streams == StreamsMistake::process_ignored)
@@ -157,6 +158,8 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
         return fail(WireError::streams_invalid_topology, std::move(complaint));
     if (step.group.type() != GroupType::classic || step.group.has_members())
         TRY(check_type(step, GroupType::streams));
+    // Tasks are named by subtopology and partition. In another topology, the same name could mean
+    // other topics, so two members might read one partition under different names.
     if (tables.topics && *tables.topics != topology) {
         return fail(
             WireError::invalid_request,
@@ -182,7 +185,9 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
     return {};
 }
 
-// The previous epoch is accepted from a member that has only missed the last response.
+// A delayed heartbeat from an earlier epoch must not confirm the revocation of a task that the
+// member did not have yet. The previous epoch is accepted from a member that has only missed the
+// last response, which shows in that it reports nothing beyond its assignment.
 Status check_streams_member(const Step& step,
                             const StreamsBeat& beat,
                             const std::optional<RoleTasks>& reported) {
@@ -225,7 +230,8 @@ std::vector<StreamsBeatResponse::TopicPartitions> partitions_read(
     return all;
 }
 
-// The epoch is a hash, so that it has the same meaning at the next coordinator. 0: no endpoints.
+// The epoch of the endpoints is a hash, so that it has the same meaning at the next coordinator. It
+// is 0 if no member has an endpoint.
 void add_endpoints(Step& step, const StreamsBeat& beat, StreamsBeatResponse& response) {
     const StreamsTables& tables = step.group.stored.streams;
     std::optional<std::int32_t>& epoch = step.group.streams.endpoints_epoch;

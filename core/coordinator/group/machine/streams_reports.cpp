@@ -12,10 +12,10 @@ namespace {
 
 using DescriptionUpdate = protocol::StreamsGroupTopologyDescriptionUpdateRequest;
 
-// Only one member is asked at a time.
+// Only one member is asked at a time. Another is asked if this time passes without a description.
 constexpr Duration description_retry = Duration::seconds(30);
 
-// Source, processor or sink.
+// A node is a source, a processor or a sink.
 bool has_known_type(const protocol::TopologyDescription::Node& node) {
     return node.node_type >= 1 && node.node_type <= 3;
 }
@@ -82,7 +82,7 @@ void add_description(const Group& group, protocol::StreamsGroupDescribeResponse:
     if (stored) response.topology_description = std::move(stored->topology_description);
 }
 
-// They are only hints, so they are dropped if they do not fit.
+// Task offsets are only hints for the assignor, so they are dropped if they do not fit in memory.
 void take_task_offsets(Step& step, const protocol::StreamsGroupHeartbeatRequest& request) {
     if (!request.task_offsets && !request.task_end_offsets) return;
     StreamsGroup& group = step.group.streams;

@@ -10,7 +10,7 @@
 
 namespace glasslog::coordinator {
 
-// nullopt if the bytes are malformed. Empty bytes are an empty assignment.
+// Both return nullopt if the bytes are malformed. Empty bytes are an empty assignment.
 std::optional<protocol::ConsumerProtocolSubscription> decode_subscription(const Bytes& bytes);
 std::optional<protocol::ConsumerProtocolAssignment> decode_assignment(const Bytes& bytes);
 
@@ -32,14 +32,14 @@ Partitions existing_partitions(const std::vector<Topic>& topics, const metadata:
     return all;
 }
 
-// "orders-0,orders-1", without the partitions of deleted topics.
+// Returns the partitions with the names of their topics, without those of deleted topics.
 trace::PartitionList partition_names(const Partitions& partitions, const metadata::Image& image);
 
 // The topics whose whole name matches, sorted.
 std::vector<std::string> matching_topics(const std::string& regex, const metadata::Image& image);
 
-// The existing topics of all members. nullopt if they are not consumers, or their metadata is
-// malformed.
+// Returns the existing topics of all members, or nullopt if the members are not consumers or their
+// metadata is malformed.
 std::optional<std::set<std::string>> subscribed_topics(const Group& group,
                                                        const metadata::Image& image);
 

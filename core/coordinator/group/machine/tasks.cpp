@@ -50,8 +50,8 @@ private:
         return targets_[member].active.size() + targets_[member].standby.size();
     }
 
-    // First the members that had a task in this role, then in any role, up to the average load and
-    // then to one more. The rest goes to the least loaded.
+    // Gives each task to a member that had it in this role, or else in any role, up to the average
+    // load and then to one more. The remaining tasks go to the least loaded members.
     void place(Tasks left, Role role) {
         total_ += left.size();
         const std::size_t quota = total_ / members_.size();
@@ -84,8 +84,8 @@ private:
         return std::nullopt;
     }
 
-    // Of equally loaded members, one whose process has the state of the task, or the lowest load
-    // for each of its members. Some process does not have the task yet.
+    // Among equally loaded members, prefers one whose process has the state of the task, and then
+    // the process with the lowest load per member. Some process must still lack the task.
     std::size_t least_loaded(const Task& task) const {
         std::set<std::string_view> with_state;
         if (const auto found = former_owners_.find(task); found != former_owners_.end()) {
@@ -117,7 +117,7 @@ private:
     std::map<std::string, Process> processes_;
     std::vector<Process*> process_of_;                        // by member
     std::map<Task, std::vector<std::size_t>> former_owners_;  // the active one first
-    std::size_t total_ = 0;                                   // of the tasks placed so far
+    std::size_t total_ = 0;                                   // counts the tasks placed so far
 };
 
 Tasks without(const Tasks& some, const Tasks& others) {
@@ -181,6 +181,8 @@ std::optional<StreamsAssignment> reconcile_tasks(const StreamsAssignment& curren
                                                  const TaskTarget& target,
                                                  const std::optional<RoleTasks>& reported,
                                                  const TakenTasks& taken) {
+    // The member may still be flushing the state of a task that it was asked to revoke. A new owner
+    // that started now would restore from a changelog that is still growing.
     if (may_still_run(reported, revoking_tasks(current))) return std::nullopt;
     const RoleTasks assigned = tasks_in(current);
     const RoleTasks revoking{without(assigned.active, target.tasks.active),
@@ -192,6 +194,8 @@ std::optional<StreamsAssignment> reconcile_tasks(const StreamsAssignment& curren
         to_task_list(revoking.active, next.active_tasks_pending_revocation);
         to_task_list(revoking.standby, next.standby_tasks_pending_revocation);
     } else {
+        // Suppose that a task moves from A to B, and B's heartbeat comes first. B must wait until A
+        // has let go, and also until no member of B's process has a standby copy of the task open.
         kept.active.merge(without(without(target.tasks.active, taken.active), taken.in_process));
         kept.standby.merge(without(target.tasks.standby, taken.in_process));
         next.member_epoch = target.epoch;

@@ -26,15 +26,15 @@ struct RoleTasks {
     friend bool operator==(const RoleTasks&, const RoleTasks&) = default;
 };
 
-// A member as the input of the assignor. previous: its last target. with_state: the tasks whose
-// state it has reported to be on its disk.
+// A member as the input of the assignor. `previous` is its last target. `with_state` has the tasks
+// whose state it has reported to be on its disk.
 struct TaskOwner {
     std::string process;
     RoleTasks previous;
     Tasks with_state = {};
 };
 
-// stateful: those of `all` that have a changelog.
+// `stateful` has those tasks of `all` that have a changelog.
 struct TaskDemand {
     Tasks all;
     Tasks stateful;
@@ -60,13 +60,15 @@ struct TaskTarget {
     RoleTasks tasks;
 };
 
-// Like reconcile() for partitions. reported: nullopt if the member's tasks have not changed.
+// Returns the next assignment of a member, or nullopt if it stays as it is. `reported` has the
+// tasks in its request, and is nullopt if they have not changed.
 std::optional<StreamsAssignment> reconcile_tasks(const StreamsAssignment& current,
                                                  const TaskTarget& target,
                                                  const std::optional<RoleTasks>& reported,
                                                  const TakenTasks& taken);
 
-// Convert from and to the lists in messages, whose elements have `subtopology_id` and `partitions`.
+// These two convert from and to the lists in messages, whose elements have `subtopology_id` and
+// `partitions`.
 template <typename Entry>
 Tasks from_task_list(const std::vector<Entry>& entries) {
     Tasks all;
@@ -86,7 +88,7 @@ void to_task_list(const Tasks& all, std::vector<Entry>& entries) {
     }
 }
 
-// Of a message with `active_tasks` and `standby_tasks`.
+// Returns the tasks of a message that has `active_tasks` and `standby_tasks`.
 template <typename Message>
 RoleTasks tasks_in(const Message& message) {
     return {from_task_list(message.active_tasks), from_task_list(message.standby_tasks)};
@@ -98,7 +100,7 @@ void put_tasks(const RoleTasks& tasks, Message& message) {
     to_task_list(tasks.standby, message.standby_tasks);
 }
 
-// The member epoch in which each active task was assigned, also of those that it must revoke.
+// Returns the member epoch in which each active task was assigned, including those being revoked.
 std::map<Task, std::int32_t> active_epochs(const StreamsAssignment& assignment);
 
 }  // namespace glasslog::coordinator

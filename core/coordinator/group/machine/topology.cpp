@@ -56,7 +56,7 @@ std::optional<std::string> subtopology_complaint(const Subtopology& one,
     return std::nullopt;
 }
 
-// 0 while none of its inputs has a size.
+// Returns 0 while no input of the subtopology has a size.
 std::int32_t largest_input(const Subtopology& subtopology, const Sizes& sizes) {
     std::int32_t largest = 0;
     for (const std::string& name : inputs_of(subtopology))
@@ -218,7 +218,7 @@ private:
 
     const Topology& topology_;
     const metadata::Image& image_;
-    Sizes sizes_;                     // of all inputs
+    Sizes sizes_;                     // the number of partitions of each input
     std::set<std::string> flexible_;  // repartition topics whose size the client has left open
 };
 
@@ -255,7 +255,7 @@ std::optional<std::string> topology_complaint(const Topology& topology) {
 
 ResolvedTopology resolve(const Topology& topology, const metadata::Image& image) {
     ResolvedTopology result;
-    if (const auto complaint = topology_complaint(topology)) {  // from the log
+    if (const auto complaint = topology_complaint(topology)) {  // the log can hold any topology
         result.problem =
             ResolvedTopology::Problem{StreamsStatus::incorrectly_partitioned_topics, *complaint};
     } else if (const Resolved resolved = TopologyResolver(topology, image).resolve(result);

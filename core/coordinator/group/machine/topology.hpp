@@ -32,11 +32,11 @@ struct ResolvedTopology {
 
     std::optional<Problem> problem;                      // then the group has no tasks
     std::map<std::string, std::int32_t> task_counts;     // by subtopology; empty without sources
-    std::map<std::string, std::int32_t> internal_sizes;  // of repartition and changelog topics
+    std::map<std::string, std::int32_t> internal_sizes;  // for repartition and changelog topics
     std::vector<protocol::StreamsTopic> missing;         // internal topics, with their partitions
 };
 
-// Why a topology is invalid whatever topics exist; nullopt if it is valid.
+// Returns why a topology is invalid whatever topics exist, or nullopt if it is valid.
 std::optional<std::string> topology_complaint(const Topology& topology);
 
 ResolvedTopology resolve(const Topology& topology, const metadata::Image& image);
@@ -44,7 +44,7 @@ ResolvedTopology resolve(const Topology& topology, const metadata::Image& image)
 // The topics that a subtopology reads: its sources, then its repartition topics.
 std::vector<std::string> inputs_of(const Topology::Subtopology& subtopology);
 
-// Inputs and changelog topics.
+// Returns the inputs and the changelog topics of all subtopologies.
 std::set<std::string> topology_topics(const Topology& topology);
 
 }  // namespace glasslog::coordinator
