@@ -85,7 +85,7 @@ private:
 
     bool is_alive() const { return raft_ && !has_failed_ && !is_closed_; }
 
-    // --- driver.cpp
+    // --- steps, writes and snapshots
     void opened(Opened opened);
     void warn_about_configured_voters();
     void step(Input input);
@@ -107,7 +107,7 @@ private:
     void finish_stop();
     void close();
 
-    // --- driver_rpc.cpp
+    // --- requests to other nodes, and responses to theirs
     void send(Send what);
     std::optional<runtime::Endpoint> endpoint_of(NodeId to) const;
     template <typename WireResponse, typename WireRequest>
