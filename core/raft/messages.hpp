@@ -16,8 +16,8 @@ struct VoteRequest {
     LeaderEpoch epoch;
     ReplicaKey candidate;
     ReplicaKey voter;  // the receiver
-    LeaderEpoch last_epoch;
-    Offset end;  // of the candidate's log
+    LeaderEpoch last_epoch;  // the epoch of the candidate's last record
+    Offset end;  // the candidate's log end
     bool is_pre_vote = false;
 
     friend bool operator==(const VoteRequest&, const VoteRequest&) = default;
@@ -69,7 +69,7 @@ struct FetchRequest {
     ReplicaKey replica;
     Offset offset;
     LeaderEpoch last_fetched_epoch;
-    Offset high_watermark = Offset(INT64_MAX);  // of the replica; max: not sent (KIP-1166)
+    Offset high_watermark = Offset(INT64_MAX);  // the replica's (KIP-1166); max if not sent
     Duration max_wait;
 
     friend bool operator==(const FetchRequest&, const FetchRequest&) = default;

@@ -27,7 +27,7 @@ struct Timing {
 inline constexpr Duration observer_session = Duration::seconds(300);
 
 struct Limits {
-    std::size_t parked_max = 1'000;      // waiting fetches, and waiting reads
+    std::size_t parked_max = 1'000;  // waiting fetches; also the limit of waiting reads
     std::size_t observers_max = 10'000;  // tracked by the leader
 };
 
@@ -35,14 +35,14 @@ struct Options {
     ReplicaKey self;
     // True for a controller. A broker is always an observer.
     bool can_vote = true;
-    std::vector<Endpoint> endpoints;  // of this node's controller listeners
+    std::vector<Endpoint> endpoints;  // this node's controller listeners
     KraftRange kraft_version{0, 1};
     std::size_t bootstrap_server_count = 0;  // see Send::to
     bool joins_by_itself = false;            // controller.quorum.auto.join.enable
     Timing timing;
     Limits limits;
     Rules rules;
-    std::uint64_t seed = 0;  // of random timeouts; differs after each restart
+    std::uint64_t seed = 0;  // for random timeouts; it differs after each restart
 };
 
 // State found on the disk. voters: first the voters of the snapshot or the configuration, then each

@@ -32,7 +32,7 @@ Expected<Uuid, DecodeError> read_directory(const JsonMembers& object) {
     return *id;
 }
 
-// The same rules that decode_quorum_state() expects of a file.
+// A state that decode_quorum_state() rejects must never be written: the node could not start again.
 void check_state(const QuorumState& state) {
     CHECK(state.epoch >= LeaderEpoch(0), "{}", state.epoch);
     CHECK(state.leader >= no_node, "{}", state.leader);

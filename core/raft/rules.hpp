@@ -1,7 +1,7 @@
 #pragma once
 
 // Known mistakes of Raft implementations, which a simulation can plant. The first enumerator is
-// always the correct protocol. docs/explanation/simulation.md lists the property that each mistake
+// always the correct protocol. docs/reference/mistakes.md lists the property that each mistake
 // breaks.
 
 #include <cstdint>

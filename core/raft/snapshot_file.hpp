@@ -27,8 +27,8 @@
 
 namespace glasslog::raft {
 
-// Written by `glasslog storage format` with the first voters, before a log exists. Not sent to
-// other nodes.
+// `glasslog storage format` writes this snapshot with the first voters, before a log exists. It is
+// never sent to other nodes.
 inline constexpr SnapshotId bootstrap_snapshot{};
 
 // whole: ".checkpoint", complete; partial: ".checkpoint.part", being written or fetched; deleted:
@@ -49,7 +49,7 @@ std::string snapshot_file_name(const SnapshotFileName& name);
 std::optional<SnapshotFileName> parse_snapshot_file_name(std::string_view name);
 
 struct Snapshot {
-    std::int64_t last_contained_time = 0;  // of the newest included batch, ms since 1970
+    std::int64_t last_contained_time = 0;  // the newest included batch's time, in ms since 1970
     std::int16_t kraft_version = 0;        // 0: the voters are in configuration files
     protocol::VotersRecord voters;         // only written when kraft_version >= 1
     std::vector<Bytes> records;            // values of log records, in order
@@ -59,7 +59,7 @@ struct Snapshot {
 
 // Options for encode_snapshot().
 struct SnapshotWriting {
-    LeaderEpoch epoch{0};                    // of the snapshot id
+    LeaderEpoch epoch{0};  // the epoch in the snapshot's id
     std::int64_t written_at = 0;             // milliseconds since 1970
     std::size_t batch_bytes_max = 8U << 20;  // a larger record gets its own batch
 };

@@ -77,7 +77,8 @@ struct QuorumState {
     friend bool operator==(const QuorumState&, const QuorumState&) = default;
 };
 
-// A snapshot contains the state after all records below `end`. epoch: of the record at end - 1.
+// A snapshot contains the state after all records below `end`. `epoch` is that of the record at end
+// - 1.
 struct SnapshotId {
     Offset end{0};
     LeaderEpoch epoch{0};
@@ -85,7 +86,8 @@ struct SnapshotId {
     friend auto operator<=>(const SnapshotId&, const SnapshotId&) = default;
 };
 
-// One batch of the log, without its bytes. digest: identifies the content, for checkers.
+// One batch of the log with the offsets [base, end), without its bytes. Checkers compare contents
+// by `digest`.
 struct Batch {
     Offset base;
     Offset end;
@@ -97,8 +99,8 @@ struct Batch {
     friend bool operator==(const Batch&, const Batch&) = default;
 };
 
-// Voters and kraft.version, and where the log sets them. offset: of the last record in that batch;
-// no_offset when they come from the configuration or from the bootstrap snapshot.
+// Voters and kraft.version, and where the log sets them. `offset` is that of the last record in
+// that batch, or no_offset when they come from the configuration or from the bootstrap snapshot.
 struct VotersAt {
     Offset offset = no_offset;
     VoterSet voters;
@@ -109,8 +111,8 @@ struct VotersAt {
 
 inline constexpr std::int16_t dynamic_voters = 1;  // kraft.version with voters in the log
 
-using RequestToken = Strong<struct RaftTokenTag, std::uint64_t>;  // of a received request
-using RequestId = Strong<struct RaftRequestTag, std::uint64_t>;   // of a sent request
+using RequestToken = Strong<struct RaftTokenTag, std::uint64_t>;  // names a received request
+using RequestId = Strong<struct RaftRequestTag, std::uint64_t>;  // names a sent request
 
 // Requests with a higher epoch are rejected, so that a next epoch always exists.
 inline constexpr LeaderEpoch epoch_max{INT32_MAX - 1};
@@ -127,7 +129,7 @@ constexpr LeaderEpoch highest_epoch_after(LeaderEpoch own) {
 struct View {
     LeaderEpoch epoch;
     NodeId leader = no_node;
-    std::vector<Endpoint> endpoints;  // of the leader; may be empty
+    std::vector<Endpoint> endpoints;  // the leader's; may be empty
 
     friend bool operator==(const View&, const View&) = default;
 };

@@ -69,6 +69,9 @@ void Applier::notify_leadership_lost() {
     if (listener_.on_leadership_lost) listener_.on_leadership_lost(lost);
 }
 
+// A new leader's listener must first receive all records of earlier epochs. Suppose that the last
+// leader has committed "create topic t", and the controller here began to decide before it had that
+// record: it would create t a second time.
 void Applier::notify_leadership() {
     if (notified_epoch_ || !leadership_ || applied_ <= leadership_->epoch_start) return;
     notified_epoch_ = leadership_->epoch;
@@ -123,7 +126,8 @@ void Applier::notify_batches(const storage::ReadResult& result) {
     for (std::size_t at = 0; at < bytes.size();) {
         const auto batch = protocol::BatchView::read(bytes.view().subspan(at));
         if (!batch) return failed_({.subject = log_.path(), .detail = "invalid batch in the log"});
-        // One changed bit can turn the Deny of an ACL into an Allow.
+        // A damaged batch stops the node: one changed bit can turn the Deny of an ACL into an
+        // Allow.
         if (!batch->is_crc_right()) return failed_(log_.damage(batch->base_offset()));
         const std::size_t size = batch->size();
         if (batch->next_offset() > applied_) {

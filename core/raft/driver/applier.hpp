@@ -2,7 +2,7 @@
 
 // Applier: passes the committed log to the listener of a ReplicatedLog, beginning with the newest
 // snapshot, and notifies it when this node becomes leader or stops being leader. The listener
-// receives all records of earlier epochs before on_leadership (ReadyAtEpochStart).
+// receives all records of earlier epochs before on_leadership.
 
 #include "core/raft/driver/metadata_log.hpp"
 #include "core/raft/driver/replicated_log.hpp"

@@ -41,7 +41,8 @@ trace::NodeList ids_of(const VoterSet& voters) {
     return ids;
 }
 
-// Earlier versions have no PreVote field: a receiver would handle a pre-vote as a vote.
+// Earlier versions have no PreVote field. A receiver would take a pre-vote for a vote, and spend
+// its one vote of the epoch on a node that is not a candidate.
 constexpr protocol::Version pre_vote_since{2};
 
 // If more endpoints belong to other clusters, some warnings are repeated.
@@ -159,6 +160,8 @@ void ReplicatedLog::Driver::close() {
     });
 }
 
+// A failed sync is never retried. The kernel may have dropped the dirty pages and report success
+// the next time, and the node would acknowledge records that are on no disk.
 void ReplicatedLog::Driver::fail(IoError error) {
     if (std::exchange(has_failed_, true)) return;
     tick_.cancel();
@@ -172,7 +175,8 @@ void ReplicatedLog::Driver::fail(IoError error) {
 
 // ---------------------------------------------------------------------------------------- steps
 
-// Events that arrive during a step are queued.
+// Events that arrive during a step are queued. The machine's state is ahead of the disk until the
+// effects are executed, so a nested step would issue its writes out of order.
 void ReplicatedLog::Driver::step(Input input) {
     inputs_.push_back(std::move(input));
     if (is_stepping_) return;
@@ -203,6 +207,7 @@ void ReplicatedLog::Driver::execute(Effects effects, const Input& input) {
                          "the leader's log lacks records that were committed on this node: other "
                          "controllers have lost metadata; keep this directory to restore it"});
     }
+    check_immediate_messages(effects);
     write(effects, input);
     hold(effects);
     for (Send& one : effects.send)
@@ -222,6 +227,24 @@ void ReplicatedLog::Driver::execute(Effects effects, const Input& input) {
         applier_.lead(
             leads ? std::optional(Applier::Leadership{state().epoch, state().leading.epoch_start})
                   : std::nullopt);
+    }
+}
+
+// The messages that do not wait for a sync must contain no vote, and acknowledge no unsynced record.
+void ReplicatedLog::Driver::check_immediate_messages(const Effects& effects) const {
+    const Rules& rules = options_.machine.rules;
+    const bool saves_votes = rules.vote == VoteRule::persist_before_reply;
+    const bool flushes = state().can_vote && rules.flush == FlushRule::before_acknowledging;
+    for (const Send& one : effects.send) {
+        if (const auto* vote = std::get_if<VoteRequest>(&one.request); vote && saves_votes)
+            CHECK(vote->is_pre_vote, "a candidate asks for votes after it has saved its own");
+        if (const auto* fetch = std::get_if<FetchRequest>(&one.request); fetch && flushes)
+            CHECK(fetch->offset <= state().synced_end, "only durable records are acknowledged");
+    }
+    for (const Reply& one : effects.reply) {
+        const auto* vote = std::get_if<VoteResponse>(std::get_if<Response>(&one.answer));
+        if (vote == nullptr || !vote->is_granted || !saves_votes) continue;
+        CHECK(pending_replies_.at(one.token).vote->is_pre_vote, "a vote is saved before it is sent");
     }
 }
 
@@ -248,7 +271,7 @@ Bytes ReplicatedLog::Driver::bytes_of(const Append& append, const Input& input) 
         append.content);
 }
 
-// Without a sync, the messages are sent at once. Only a planted mistake (rules.hpp) causes this.
+// Keeps the messages that must wait for a sync. If the step asks for none, they are sent at once.
 void ReplicatedLog::Driver::hold(Effects& effects) {
     if (!effects.sync) {
         std::move(effects.send_after_sync.begin(),
@@ -259,6 +282,8 @@ void ReplicatedLog::Driver::hold(Effects& effects) {
                   std::back_inserter(effects.reply));
         return;
     }
+    // A sync that is running began before the writes of this step, and does not cover them. If it
+    // released a vote, a power loss could erase that vote after the candidate has counted it.
     held_.push_back({.sync_number = syncs_begun_ + 1,
                      .appended_end = effects.append.empty() ? Offset(0) : effects.append.back().end,
                      .sends = std::move(effects.send_after_sync),
@@ -266,7 +291,9 @@ void ReplicatedLog::Driver::hold(Effects& effects) {
     if (!is_syncing_) begin_sync();
 }
 
-// Drops messages that depend on truncated records. Their requests get no response.
+// Drops the messages that depend on truncated records; their requests get no response. A held fetch
+// acknowledges the records that its step appended. If it were sent after they are cut, their leader
+// would count a copy that does not exist.
 void ReplicatedLog::Driver::drop_held_above(Offset end) {
     std::erase_if(held_, [&](const Held& held) {
         if (held.appended_end <= end) return false;
@@ -332,6 +359,7 @@ void ReplicatedLog::Driver::install_snapshot(SnapshotId id) {
                       snapshot->kraft_version};
         }
         trace::emit(runtime_.trace, kinds::QuorumSnapshot{id.end, id.epoch, 0, true});
+        // The snapshot replaces every record, so no held acknowledgement is true any longer.
         drop_held_above(Offset(0));
         log_.restart_at(id, gate_.wrap([this](const Expected<void, IoError>& done) {
             if (!done) fail(done.error());
@@ -346,6 +374,8 @@ void ReplicatedLog::Driver::take_snapshot(NewSnapshot snapshot, runtime::IoDone<
     const SnapshotId id = snapshot.id;
     CHECK(id.end <= applier_.applied(), "{} {}", id.end, applier_.applied());
     Snapshot content{.last_contained_time = snapshot.time, .records = std::move(snapshot.values)};
+    // The snapshot gets the voters at its end. A later change is perhaps not committed, and could
+    // not be undone once it is in a snapshot.
     for (const VotersAt& voters : state().voter_history) {
         if (voters.offset >= id.end) break;
         content.kraft_version = voters.kraft_version;
@@ -582,7 +612,8 @@ void ReplicatedLog::Driver::queue_read(Answering what, const PendingReply& pendi
         return deliver(what.token, std::move(what.head), {});
     }
     auto job = [this, what = std::move(what), asked = pending.bytes_max](std::size_t left) mutable {
-        // In a later epoch, the log can have other records at the same offsets.
+        // In a later epoch, the log can have other records at the same offsets. The follower would
+        // append them although nobody has compared its log with theirs.
         if (is_alive() && state().epoch == what.head.view.epoch)
             return start_read(std::move(what), std::min(asked, left));
         what.head.error = WireError::fenced_leader_epoch;

@@ -1,16 +1,22 @@
 #pragma once
 
 // The driver connects the Raft machine (raft.hpp) with disk and network: it passes events to the
-// machine and executes the effects in the order of events.hpp. It makes no protocol decisions.
-// Private to ReplicatedLog. docs/explanation/raft.md.
+// machine and executes the effects in the order of events.hpp. It makes no protocol decisions, and
+// is private to ReplicatedLog.
 //
-// For each step:
-//   writes (truncate, append, save) are issued at once, in order;
-//   messages that must wait until the writes are durable are held until the next sync completes.
-//   One sync runs at a time and covers all earlier writes (group commit). If the records that a
-//   message depends on are truncated before that, the message is dropped;
-//   messages that do not depend on a write are sent at once; responses to clients are posted as
-//   separate tasks.
+//   step ──> write: truncate, append, save ──> sync ──> held messages ──> event Synced
+//     └────> all other messages, at once
+//
+// Safety: no message may claim that a vote or a record is durable before it is.
+//
+// 1. The writes of a step are issued at once, in order (write).
+// 2. Votes and acknowledgements are held until a sync completes that began after these writes
+//    (hold, end_sync). One sync runs at a time and covers all earlier writes.
+// 3. A held message is dropped if the records that it depends on are truncated (drop_held_above),
+//    and a sync does not vouch for records that replace truncated ones (MetadataLog::truncate).
+// 4. After a failed write or sync, the node takes no further step (fail).
+//
+// Responses to clients are posted as separate tasks. See docs/explanation/raft.md.
 
 #include "core/raft/driver/applier.hpp"
 #include "core/raft/driver/metadata_log.hpp"
@@ -77,7 +83,7 @@ private:
 
     // The messages of one step that wait for a sync.
     struct Held {
-        std::uint64_t sync_number = 0;
+        std::uint64_t sync_number = 0;  // the sync that releases them
         Offset appended_end;  // end of the records that the step appended; 0: none
         std::vector<Send> sends;
         std::vector<Reply> replies;
@@ -94,6 +100,7 @@ private:
     void write(const Effects& effects, const Input& input);
     Bytes bytes_of(const Append& append, const Input& input) const;
     void hold(Effects& effects);
+    void check_immediate_messages(const Effects& effects) const;
     void drop_held_above(Offset end);
     void begin_sync();
     void end_sync(Offset upto);

@@ -96,7 +96,8 @@ void MetadataLog::read_quorum_state() {
                 }));
 }
 
-// An empty file is an error, too: it had the vote of this node.
+// An unreadable or empty file is an error. It had the vote of this node, which could vote a second
+// time in that epoch if it started without it.
 void MetadataLog::take_quorum_state(ByteView text) {
     const auto state = decode_quorum_state(as_text(text));
     if (!state) {
@@ -146,6 +147,7 @@ void MetadataLog::opened(Expected<storage::Loaded, IoError> loaded) {
     if (!loaded) return fail_open(std::move(loaded).error());
     is_open_ = true;
     const SnapshotId newest = found_.snapshot.value_or(SnapshotId{});
+    // Without that snapshot, the node would apply the rest of the log to an incomplete state.
     if (newest.end < loaded->log_start) {
         return fail_open({.subject = path_,
                           .detail = fmt::format("the log begins at offset {}, but the snapshot "
@@ -247,6 +249,8 @@ void MetadataLog::truncate(Offset end) {
     if (has_failed_ || is_closing_) return;
     requested_end_ = std::min(requested_end_, end);
     ++change_count_;
+    // Suppose that a sync up to offset 10 is running, and the log is cut at 8 and gets new records
+    // 8 and 9. That sync has not written them, so it must report 8, or they would be acknowledged.
     if (round_) round_->upto = std::min(round_->upto, end);
     log_.truncate_to(end, gate_.wrap([this](Expected<void, IoError> done) {
         if (!done) fail(std::move(done).error());
@@ -293,6 +297,8 @@ void MetadataLog::sync(UniqueFunction<void(Offset)> done) {
     }
 }
 
+// A sync is complete when both the log and quorum-state are durable. They are separate files, and a
+// vote that was released after the log alone could still be lost.
 void MetadataLog::check_round() {
     if (!round_ || !round_->is_log_done || saves_done_ < round_->saves) return;
     Round over = *std::exchange(round_, std::nullopt);

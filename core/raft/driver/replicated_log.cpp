@@ -26,6 +26,8 @@ void ReplicatedLog::Driver::reply_read(RequestToken token, const ReadReply& answ
     complete_confirmed_reads();
 }
 
+// A read also waits for the listener. Its caller reads the listener's state, which would otherwise
+// lack writes that were committed before the read began.
 void ReplicatedLog::Driver::complete_confirmed_reads() {
     std::erase_if(confirmed_, [this](ConfirmedRead& read) {
         if (read.upto > applier_.applied()) return false;

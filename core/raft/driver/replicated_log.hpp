@@ -67,7 +67,7 @@ struct CommittedBatch {
     Bytes bytes;
 };
 
-// A snapshot, which replaces all batches below id.end. values: of its records.
+// A snapshot, which replaces all batches below id.end. `values` are those of its records.
 struct LoadedSnapshot {
     SnapshotId id;
     std::int16_t kraft_version = 0;
@@ -110,7 +110,7 @@ public:
     // without error.
     void stop(UniqueFunction<void(bool is_clean)> done);
 
-    // Appends one atomic batch with these values at end(). not_leader_or_follower unless
+    // Appends one atomic batch with these values at end(). Fails with not_leader_or_follower unless
     // is_active().
     Expected<Proposal, protocol::WireError> propose(std::span<const Bytes> values);
 
@@ -150,7 +150,7 @@ public:
     // The high watermark; 0 while it is unknown.
     Offset committed_end() const;
 
-    // Before start() has completed: the state of a new machine.
+    // Until start() has completed, this is the state of a new machine.
     const State& state() const;
 
     // Handles requests from other nodes and administrators. A response can take a long time. No

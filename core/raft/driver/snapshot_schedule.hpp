@@ -39,10 +39,10 @@ private:
     const runtime::Clock& clock_;
     ReplicatedLog& log_;
     SnapshotId applied_;
-    std::int64_t applied_time_ = 0;  // of the newest batch, milliseconds since 1970
+    std::int64_t applied_time_ = 0;  // the newest batch's time, in milliseconds since 1970
     Offset last_end_{0};
     Instant last_;
-    Instant deadline_ = Instant::never();  // of one that is due
+    Instant deadline_ = Instant::never();  // a snapshot that is due waits until then at most
     std::int64_t bytes_ = 0;
     bool is_writing_ = false;
     runtime::Gate gate_;

@@ -125,6 +125,9 @@ void SnapshotStore::add(SnapshotId id) {
     if (at == all_.end() || *at != id) all_.insert(at, id);
 }
 
+// The content must be synced before this call, and the directory is synced after the rename. Only
+// then may the log below the snapshot be deleted. Otherwise a power loss could leave a truncated
+// file under the final name, or no file, when the records that it replaces are already gone.
 void SnapshotStore::rename_to_final(SnapshotId id, runtime::IoDone<void> done) {
     std::vector<DiskOp> operations;
     operations.emplace_back(
@@ -179,6 +182,7 @@ void SnapshotStore::receive(Piece piece, runtime::IoDone<void> done) {
     run(storage::run_in_order(std::move(operations)), std::move(done));
 }
 
+// The file is decoded before it gets its final name, because every later start would load it.
 void SnapshotStore::accept(SnapshotId id, runtime::IoDone<Snapshot> done) {
     const std::string path = path_of(id, SnapshotFileKind::partial);
     std::vector<DiskOp> operations;

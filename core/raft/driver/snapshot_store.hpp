@@ -55,7 +55,7 @@ public:
 
     struct Range {
         protocol::WireError error = protocol::WireError::none;
-        std::int64_t size = 0;  // of the file
+        std::int64_t size = 0;  // bytes in the whole file
         Bytes bytes;
     };
 

@@ -31,6 +31,7 @@ void Stepper::handle_role_timeout() {
         case Role::prospective:
             return abandon_pre_vote();
         case Role::resigned:
+            // The other nodes still name this one as the leader of its epoch, so it moves on.
             return become_unattached(state_.epoch + 1);
         case Role::leader:
             return;
@@ -49,6 +50,9 @@ void Stepper::on(const Refused& event) {
     state_.role_deadline = std::min(state_.role_deadline, now_ + delay);
 }
 
+// Asks whether this node could win, without raising any epoch (KIP-996). Without this pre-vote, a
+// node that is cut off would raise its epoch at every timeout, and on its return that epoch would
+// depose a working leader.
 void Stepper::become_prospective() {
     CHECK(state_.is_voter(), "only a voter starts a pre-vote");
     CHECK(!is_leader(), "a leader starts no election");
@@ -65,6 +69,8 @@ void Stepper::become_candidate() {
     CHECK(!is_leader(), "a leader starts no election");
     leave_role(WireError::not_leader_or_follower);
     state_.role = Role::candidate;
+    // Each election has a new epoch, in which this node has not voted yet. It spends that vote on
+    // itself; finish() makes both durable before the requests are sent.
     state_.epoch = state_.epoch + 1;
     state_.voted = state_.self;
     state_.leader = no_node;
@@ -90,6 +96,8 @@ void Stepper::abandon_pre_vote() {
 void Stepper::handle_response(const Outstanding& sent, const VoteResponse& response) {
     const Role role_before = state_.role;
     maybe_transition(response.view);
+    // A vote counts only in the election that asked for it. A voter that granted it in epoch 5 is
+    // free to vote for another candidate in epoch 6.
     if (state_.role != role_before || state_.epoch != sent.epoch) return;
     if (state_.role != Role::prospective && state_.role != Role::candidate) return;
     if (response.error != WireError::none) return back_off(sent.to);
@@ -101,6 +109,7 @@ void Stepper::handle_response(const Outstanding& sent, const VoteResponse& respo
 void Stepper::count_votes() {
     CHECK(state_.role == Role::prospective || state_.role == Role::candidate);
     const VoterSet& voters = state_.voters();
+    // Only current voters count, because only their majorities are certain to overlap.
     const auto count = [&](const std::vector<NodeId>& nodes) {
         return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), [&](NodeId id) {
             return voters.find(id) != nullptr;

@@ -53,8 +53,8 @@ struct Failed {
     RequestId id;
 };
 
-// The connection to `node` was reset, and a new connection was refused: its process has ended.
-// Only with fast detection (docs/explanation/raft.md).
+// The connection to `node` was reset, and a new connection was refused: its process has ended. The
+// driver reports this only if Timing::fast_election_delay_max is positive.
 struct Refused {
     NodeId node;
 };
@@ -219,7 +219,7 @@ struct WriteSnapshot {
     SnapshotId id;
     RequestId answer;
     std::int64_t position = 0;
-    bool is_last = false;  // then check the file, replace the log, send SnapshotInstalled
+    bool is_last = false;  // if so, the driver checks the file and replaces the log
 };
 
 // The reason why this node must stop.
@@ -227,7 +227,8 @@ enum class Fatal : std::uint8_t {
     cut_below_high_watermark,  // the leader's log lacks committed records
 };
 
-// The driver executes them in this order (docs/explanation/architecture.md).
+// What a step asks of the driver, which executes the members in this order. Offsets are exclusive
+// ends. The messages "after sync" state that something is durable, and must wait until it is.
 struct Effects {
     std::optional<Offset> truncate;  // keep only records below this offset
     std::vector<Append> append;
@@ -243,7 +244,7 @@ struct Effects {
     std::optional<Offset> log_start;   // records below can be deleted
     std::optional<Offset> apply_upto;  // records below are committed
     std::optional<Instant> wake_at;    // send Tick then; replaces the previous wake_at
-    bool has_role_changed = false;     // or epoch, leader, vote, voters: see state()
+    bool has_role_changed = false;  // role, epoch, leader, vote or voters have changed
     std::optional<Fatal> fatal;
 };
 

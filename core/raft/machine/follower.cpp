@@ -13,6 +13,9 @@ namespace glasslog::raft {
 void Stepper::handle_response(const Outstanding& sent, const FetchResponse& response) {
     const bool was_following = state_.role == Role::follower && sent.to == state_.leader;
     maybe_transition(response.view);
+    // Records are taken only from the leader of the current epoch, in response to a fetch of that
+    // epoch. Only then has the sender compared this log with its own; the late response of a
+    // deposed leader could make this node truncate records that the new leader has counted.
     if (!was_following || state_.role != Role::follower || state_.epoch != sent.epoch) {
         if (response.error != WireError::none) back_off(sent.to);
         return;
@@ -26,6 +29,8 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     state_.role_deadline = now_ + options_.timing.fetch_timeout;
     // The log is about to be replaced. (An observer may have sent this fetch to find the leader.)
     if (state_.snapshot_fetch && state_.snapshot_fetch->is_installing) return;
+    // The high watermark of this response must be ignored. Suppose that this node has x at offset
+    // 9, and the leader has committed y there. With a high watermark of 10, it would apply x.
     if (response.diverging) {
         if (options_.rules.follower_commit == FollowerCommitRule::any_answer) {
             update_follower_high_watermark(response.high_watermark);
@@ -43,7 +48,10 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     update_follower_high_watermark(response.high_watermark);
 }
 
-// A response without an outstanding request, for example a duplicate. Correct nodes ignore it.
+// Correct nodes ignore a response without an outstanding request. Suppose that the duplicate of a
+// response with offsets 5 to 7 arrives when this node has acknowledged 5 to 9. If it cut its log to
+// take the response, it would lose 8 and 9, which the leader may have committed on its word. The
+// rest of this function is that planted mistake.
 void Stepper::handle_late_fetch(RequestId id, const FetchResponse& response) {
     if (options_.rules.fetch_answer == FetchAnswerRule::expected_only) return;
     const bool is_from_leader = state_.role == Role::follower &&
@@ -59,12 +67,17 @@ void Stepper::handle_late_fetch(RequestId id, const FetchResponse& response) {
 void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
     for (std::size_t i = 0; i < response.batches.size(); ++i) {
         const Batch& batch = response.batches[i];
+        // The log must have no gap and its epochs must not decrease, or its last epoch and its end
+        // would not identify its content.
         const bool follows = batch.base == state_.log_end && batch.end > batch.base &&
                              batch.epoch >= state_.last_epoch() && batch.epoch <= state_.epoch;
         if (!follows) break;
         state_.epochs.assign(batch.epoch, batch.base);
         state_.log_end = batch.end;
         effects_.append.push_back({batch.base, batch.end, batch.epoch, Fetched{id, i}});
+        // New voters apply as soon as their record is in the log (Raft thesis 4.1). A follower
+        // learns of commits late; if it waited for them, it could be two changes behind, and a
+        // majority of its voters need not overlap a majority of the current ones.
         if (!batch.voters && !batch.kraft_version) continue;
         VotersAt changed = state_.voter_history.back();
         changed.offset = batch.end - 1;
@@ -75,13 +88,15 @@ void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
     }
     CHECK(state_.role == Role::follower, "only a follower copies records");
     if (effects_.append.empty()) return;
+    // The next fetch acknowledges these records, and waits for this sync: see send_fetch().
     const bool must_flush =
         options_.can_vote && options_.rules.flush == FlushRule::before_acknowledging;
     if (must_flush) effects_.sync = true;
 }
 
-// Removes records from `end` on. Committed records must never be removed: if the leader lacks them,
-// a disk has lost data, and this node stops.
+// Removes the records from `end` on. Committed records must never be removed, because they have
+// been applied and reported to clients. If the leader lacks them, other disks have lost data. This
+// node then stops, which preserves what may be the last copy.
 void Stepper::truncate(Offset end) {
     CHECK(!is_leader(), "a leader never truncates its log");
     end = std::max(end, state_.log_start);
@@ -92,8 +107,11 @@ void Stepper::truncate(Offset end) {
     }
     if (end >= state_.log_end) return;
     state_.log_end = end;
+    // The records that will take these offsets are not durable yet.
     state_.synced_end = std::min(state_.synced_end, end);
     state_.epochs.truncate_from_end(end);
+    // A voter change ends with its record. Otherwise this node would count majorities of a voter
+    // set that the quorum never adopted.
     while (state_.voter_history.size() > 1 && state_.voter_history.back().offset >= end) {
         state_.voter_history.pop_back();
         effects_.has_role_changed = true;
@@ -102,7 +120,8 @@ void Stepper::truncate(Offset end) {
     effects_.sync = true;
 }
 
-// Only after a response that has shown this log to be a prefix of the leader's log.
+// May be called only after a response has shown this log to be a prefix of the leader's log. The
+// leader can be further ahead than the batches of one response, so the log end is the limit.
 void Stepper::update_follower_high_watermark(Offset leader_high_watermark) {
     CHECK(!is_leader(), "a leader computes the high watermark itself");
     set_high_watermark(std::min(leader_high_watermark, state_.log_end));

@@ -1,5 +1,5 @@
-// Invariants of one node: of its state, and of every step. Invariants across nodes are in
-// sim/properties.
+// The invariants of one node: of its state, and of every step. The properties that involve several
+// nodes are in sim/properties.
 
 #include "core/raft/machine/raft.hpp"
 

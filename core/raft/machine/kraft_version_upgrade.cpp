@@ -19,7 +19,7 @@ Voter Stepper::own_voter() const {
             .kraft_version_feature = options_.kraft_version};
 }
 
-// Why the upgrade cannot start now; no error if it can.
+// Returns why the upgrade cannot start now; no error if it can.
 UpgradeReply Stepper::upgrade_error(std::int16_t level) const {
     const WireError refusal = voter_change_error(false);
     if (refusal != WireError::none) return {.error = refusal};
@@ -27,8 +27,9 @@ UpgradeReply Stepper::upgrade_error(std::int16_t level) const {
     return {};
 }
 
-// The reason why this voter does not allow the upgrade. A voter that does not fetch may have a new
-// disk; then its reported directory id is wrong and must not be written.
+// Returns why this voter does not allow the upgrade. A voter that does not fetch may have a new
+// disk. If its reported directory id were written, the voter set would name a disk that is gone,
+// and a quorum of two could never elect a leader again.
 VoterLack Stepper::find_voter_lack(NodeId id, std::int16_t level) const {
     const Voter* const reported = reported_voter(id);
     const auto is_heard = [&](const Progress& one) {

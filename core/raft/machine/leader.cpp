@@ -12,6 +12,9 @@ namespace glasslog::raft {
 
 namespace {
 
+// The directory id must match, too, unless the voter is static and has none. Otherwise a node with
+// a replaced disk would acknowledge records in the name of the lost disk. It cannot vote as that
+// voter, so a majority that lacks these records could elect the next leader.
 Progress* find_progress(std::vector<Progress>& all, const ReplicaKey& key) {
     const auto at = std::find_if(all.begin(), all.end(), [&](const Progress& one) {
         return one.key == key || (one.key.id == key.id && one.key.directory.is_zero());
@@ -57,6 +60,9 @@ void Stepper::on(const Read& event) {
         effects_.reply.push_back({event.token, ReadReply{WireError::request_timed_out}});
         return;
     }
+    // A leader cannot know that it still leads. Suppose that A is cut off, and B is elected and
+    // commits x. If A answered from memory, a client that has written x would not read it. So A
+    // appends a record and answers when that is committed, which a deposed leader cannot achieve.
     const Instant deadline = now_ + options_.timing.request_timeout;
     state_.leading.reads.push_back({event.token, state_.log_end, deadline});
     append({state_.log_end, state_.log_end + 1, state_.epoch, Barrier{}});
@@ -72,7 +78,8 @@ FetchResponse Stepper::new_fetch_response() const {
     FetchResponse head;
     head.view = view();
     head.log_start = state_.log_start;
-    // Unknown until the leader has committed a record of its own epoch.
+    // Until the leader has committed a record of its own epoch, its high watermark is the one that
+    // it had as a follower, which can be lower than what its predecessor has announced.
     if (is_leader() && state_.leading.has_committed) head.high_watermark = state_.high_watermark;
     return head;
 }
@@ -82,6 +89,9 @@ WireError Stepper::fetch_error(const FetchRequest& request) const {
                              request.last_fetched_epoch >= LeaderEpoch(0) &&
                              request.last_fetched_epoch <= request.epoch;
     if (!is_possible) return WireError::invalid_request;
+    // A fetch counts only in the epoch in which it was sent. Since an older one was sent, its
+    // sender may have truncated the records that it acknowledges. The sender of a newer one may
+    // have voted for a candidate that lacks them.
     if (request.epoch < state_.epoch) return WireError::fenced_leader_epoch;
     if (request.epoch > state_.epoch) return WireError::unknown_leader_epoch;
     if (!is_leader()) return WireError::not_leader_or_follower;
@@ -93,13 +103,19 @@ bool Stepper::needs_snapshot(const FetchRequest& request) const {
     if (!state_.snapshot) return false;
     if (request.offset < state_.log_start) return true;
     if (request.offset == Offset(0)) return true;
+    // The epochs below the snapshot are gone, so divergence() cannot compare them. A follower whose
+    // log ends at the snapshot, but in another epoch, has records that were never committed; it
+    // would keep them if it were sent the records that follow.
     const LeaderEpoch epoch = request.last_fetched_epoch;
     if (epoch < state_.snapshot->epoch && request.offset <= state_.snapshot->end) return true;
     return request.offset == state_.log_start && state_.log_start > Offset(0) &&
            state_.log_start == state_.snapshot->end && epoch != state_.snapshot->epoch;
 }
 
-// The end of the last epoch that both logs may share; nothing if the follower's log is a prefix.
+// Returns the end of the last epoch that both logs may share; nothing if the follower's log is a
+// prefix of this one. The offset alone proves nothing. Suppose that a follower fetches from offset
+// 10 with records 8 and 9 of epoch 3, and this leader has written other records there in epoch 4.
+// It would count the follower for records that the follower does not have, and commit them.
 std::optional<log::EpochEnd> Stepper::divergence(const FetchRequest& request) const {
     if (options_.rules.prefix == PrefixRule::offset_only) {
         if (request.offset <= state_.log_end) return std::nullopt;
@@ -107,7 +123,8 @@ std::optional<log::EpochEnd> Stepper::divergence(const FetchRequest& request) co
     }
     const LeaderEpoch epoch = request.last_fetched_epoch;
     const log::EpochEnd end = state_.epochs.end_offset_for(epoch, state_.log_end);
-    // An epoch above all epochs in this log: possible only if a disk has lost records.
+    // The follower has a higher epoch than any in this log, which needs a disk that has lost
+    // records.
     if (end.end == no_offset) return log::EpochEnd{state_.last_epoch(), state_.log_end};
     if (end.epoch != epoch || end.end < request.offset) return end;
     return std::nullopt;
@@ -204,6 +221,8 @@ Progress* Stepper::record_fetch(const FetchRequest& request) {
     CHECK(request.offset <= state_.log_end, "only a prefix of the leader's log is acknowledged");
     progress->last_fetch = now_;
     progress->has_fetched = true;
+    // Fetches can overtake each other, and within an epoch a follower keeps what it has
+    // acknowledged.
     progress->end = std::max(progress->end, request.offset);
     if (request.offset >= state_.log_end) {
         progress->has_caught_up = true;
@@ -213,7 +232,8 @@ Progress* Stepper::record_fetch(const FetchRequest& request) {
 }
 
 // Check quorum: postpones the time at which the leader resigns if a majority has fetched since the
-// last call that did so.
+// last call that did so. Observers do not count: brokers that still fetch would keep a leader in
+// office that can commit nothing.
 void Stepper::renew_quorum_deadline() {
     Leading& leading = state_.leading;
     const VoterSet& voters = state_.voters();
@@ -253,6 +273,8 @@ void Stepper::append(Append batch) {
     if (is_leader()) serve_parked_fetches();
 }
 
+// A new leader writes a record at once, because it can commit the records of earlier epochs only
+// together with one of its own. In an idle quorum they would otherwise stay uncommitted.
 void Stepper::append_leader_change(std::vector<NodeId> granting) {
     CHECK(state_.log_end == state_.leading.epoch_start, "an epoch begins with its LeaderChange");
     const VotersAt now = state_.voter_history.back();
@@ -273,8 +295,17 @@ void Stepper::advance_high_watermark() {
     ends.reserve(state_.leading.voters.size() + 1);
     for (const Progress& voter : state_.leading.voters)
         ends.push_back(voter.end);
+    // The leader counts only what it has synced. Suppose that leader A has x in its page cache, and
+    // B has x on disk. If A committed x and lost power, A and C could elect a leader without x. A
+    // leader that is removing itself does not count at all: the next election does not ask it.
     if (state_.is_voter()) ends.push_back(state_.synced_end);
     const Offset end = std::min(majority_end(std::move(ends)), state_.log_end);
+    // A majority is not enough for a record of an earlier epoch (Raft paper, figure 8). Suppose
+    // that, of five voters, A and B have x from epoch 1, and E has y from epoch 2 at the same
+    // offset. A leads epoch 3 and copies x to C, so a majority has x. If A committed x and crashed,
+    // E could still win, because its last epoch is the highest, and replace x by y. Once a majority
+    // has a record of epoch 3, it rejects E. That record is at `start`, and `end` is exclusive, so
+    // `end` must be greater.
     const Offset start = state_.leading.epoch_start;
     bool may_commit = false;
     switch (options_.rules.commit) {
@@ -289,6 +320,9 @@ void Stepper::advance_high_watermark() {
             break;
     }
     if (!may_commit) return;
+    CHECK(options_.rules.commit != CommitRule::own_epoch || end <= state_.high_watermark ||
+              state_.epochs.epoch_at(end - 1) == state_.epoch,
+          "a commit ends with a record of the leader's epoch");
     state_.leading.has_committed = true;
     set_high_watermark(end);
     complete_reads();
@@ -305,6 +339,8 @@ void Stepper::set_high_watermark(Offset to) {
 
 void Stepper::complete_reads() {
     std::erase_if(state_.leading.reads, [&](const ParkedRead& read) {
+        // The barrier itself must be committed. The records before it may have been acknowledged
+        // before the read arrived, so they do not prove that this node was still leader.
         if (state_.high_watermark <= read.barrier) return false;
         effects_.reply.push_back({read.token, ReadReply{WireError::none, state_.high_watermark}});
         return true;
@@ -323,7 +359,8 @@ void Stepper::rebuild_progress() {
         if (is_self(key_of(voter))) continue;
         Progress progress;
         if (const Progress* before = find_progress(known, key_of(voter))) progress = *before;
-        // A static quorum does not identify disks: the progress may be that of a former disk.
+        // A static quorum does not identify disks, so the progress may be that of a former disk. If
+        // it were kept, the new disk would be counted for records that it never had.
         if (progress.key != key_of(voter)) progress.end = no_offset;
         progress.key = key_of(voter);
         leading.voters.push_back(std::move(progress));

@@ -1,8 +1,6 @@
-// Voter changes (KIP-853): one voter at a time. A change applies when its record is appended, and
-// is complete when a majority of the new voters has committed it. A leader starts a change only
-// after it has committed a record of its own epoch. Otherwise two leaders could each change the
-// same committed voter set, and majorities of the two results need not overlap (the correction to
-// Raft's single-server changes).
+// Voter changes (KIP-853; Raft thesis, chapter 4). A change applies when its record is appended,
+// and is complete when a majority of the new voters has committed it. One change adds or removes
+// one voter, so every majority of the old voters overlaps every majority of the new ones.
 
 #include "core/base/check.hpp"
 #include "core/raft/machine/stepper.hpp"
@@ -23,15 +21,24 @@ void Stepper::reply_to_change(RequestToken token, WireError error) {
     reply(token, VoterChangeResponse{error, view()});
 }
 
-// Why no voter change can start now; `none` if it can.
+// Returns why no voter change can start now; `none` if one can.
 WireError Stepper::voter_change_error(bool needs_dynamic_voters) const {
     if (!is_leader()) return WireError::not_leader_or_follower;
     const bool must_wait = options_.rules.reconfigure == ReconfigureRule::after_commit_in_own_epoch;
+    // Two changes at once break the overlap. If {A, B, C} grew to {A, B, C, D, E} before B and C
+    // had either record, then B and C would be a majority of the old voters, and A, D and E one of
+    // the new voters. Each group could elect a leader.
     if (must_wait && state_.leading.change) return WireError::request_timed_out;
+    // An earlier leader may have begun a change that this one has never seen. Suppose that A, as
+    // leader of {A, B, C, D}, appends "add E", sends it only to E, and is cut off. B is elected,
+    // and commits "remove A" with C alone. A could then win with D and E, and overwrite that
+    // record. B must first commit a record with three of the four old voters; then D rejects A, or
+    // A has truncated its change. (This is the correction of 2015 to the thesis.)
     if (must_wait && !state_.leading.has_committed) return WireError::request_timed_out;
     if (needs_dynamic_voters && state_.kraft_version() < dynamic_voters) {
         return WireError::unsupported_version;
     }
+    // The log has the last word: its newest change must be committed, whichever leader began it.
     if (must_wait && state_.voter_history.back().offset >= state_.high_watermark) {
         return WireError::request_timed_out;
     }
@@ -74,7 +81,10 @@ void Stepper::handle_response(const Outstanding& sent, const ProbeResponse& resp
     const std::int16_t level = state_.kraft_version();
     const bool can = response.kraft_version.min_supported_version <= level &&
                      level <= response.kraft_version.max_supported_version;
+    // A voter that cannot read the log's format would raise the majority without ever helping it.
     if (!can) return fail_change(WireError::invalid_request);
+    // A new voter counts at once. If one of three voters is down and an empty fourth is added, the
+    // majority of three needs the new one, and nothing is committed until it has copied the log.
     if (!is_caught_up(key_of(change.added))) return fail_change(WireError::request_timed_out);
     change.added.kraft_version_feature = response.kraft_version;
     change.target = state_.voters().with(change.added);
@@ -88,7 +98,7 @@ bool Stepper::is_caught_up(const ReplicaKey& key) const {
     });
 }
 
-// The response to a request of send_voter_change(), which repeats it later if necessary.
+// Handles the response to a request of send_voter_change(), which repeats it later if necessary.
 void Stepper::handle_response(const Outstanding& sent, const VoterChangeResponse& response) {
     maybe_transition(response.view);
     const bool is_of_leader =
@@ -160,7 +170,7 @@ void Stepper::record_reported_voter(const Voter& voter) {
     reported.push_back(voter);
 }
 
-// Appends the new voters, which apply from now on.
+// Appends the new voters, which apply at once.
 void Stepper::append_voters(VoterChange change) {
     CHECK(is_leader(), "only a leader changes the voters");
     CHECK(change.target.size() > 0, "a quorum has a voter");
@@ -169,6 +179,8 @@ void Stepper::append_voters(VoterChange change) {
     CHECK(options_.rules.reconfigure == ReconfigureRule::at_once ||
               state_.voter_history.back().offset < state_.high_watermark,
           "a voter change starts after the previous one is committed");
+    CHECK(options_.rules.reconfigure == ReconfigureRule::at_once || state_.leading.has_committed,
+          "a voter change starts after a commit in the leader's epoch");
     const Offset end = state_.log_end + (change.kraft_version ? 2 : 1);
     change.step = ChangeStep::committing;
     change.offset = end - 1;
@@ -214,6 +226,8 @@ void Stepper::complete_change() {
     if (change.step != ChangeStep::committing || state_.high_watermark <= change.offset) return;
     reply_to_waiting_client(change, WireError::none);
     state_.leading.change.reset();
+    // A leader that removes itself leads until the removal is committed. If it left earlier, the
+    // others might need its vote, and it would refuse them for their shorter logs.
     if (!state_.is_voter()) become_resigned();
 }
 

@@ -57,9 +57,10 @@ void Stepper::send_vote_requests() {
     }
 }
 
-// When to send BeginQuorumEpoch to this voter. Also again to a voter that has acknowledged it but
-// does not fetch: it may be in a later epoch in which it cannot win. Its response has the later
-// epoch and makes this leader step down, so that a new election can include that voter.
+// Returns when to send BeginQuorumEpoch to this voter. It is also repeated to a voter that has
+// acknowledged it but does not fetch: it may be in a later epoch in which it cannot win. Its
+// response has the later epoch and makes this leader step down, so that a new election can include
+// that voter.
 Instant Stepper::next_begin_quorum_epoch(const Progress& voter) const {
     if (!voter.has_acknowledged) return voter.begin_due;
     return std::max(voter.begin_due, voter.last_fetch + options_.timing.fetch_timeout);
@@ -106,14 +107,17 @@ void Stepper::send_request_to_leader() {
     send_fetch(leader, options_.timing.fetch_wait_max);
 }
 
-// A fetch acknowledges that all records below its offset are durable. So a controller sends it only
-// when the log is synced, or after the sync of this step. This includes a controller that is not a
-// voter: its fetches count as soon as it becomes one. A broker does not wait.
+// A fetch acknowledges that all records below its offset are durable. Suppose that B acknowledged x
+// from its page cache, leader A committed x, and B lost power. B and C would be a majority without
+// x, and could elect a leader that overwrites it. So a controller fetches only when its log is
+// synced, or after the sync of this step. This includes a controller that is not a voter, because
+// its fetches count as soon as it becomes one. A broker never counts, and does not wait.
 void Stepper::send_fetch(NodeId to, Duration max_wait) {
     CHECK(!is_leader(), "a leader fetches from no other node");
     const bool must_flush =
         options_.can_vote && options_.rules.flush == FlushRule::before_acknowledging;
     const bool is_durable = state_.synced_end >= state_.log_end;
+    // The sync of an earlier step is still running. The event Synced leads here again.
     if (must_flush && !is_durable && !effects_.sync) return;
     const FetchRequest request{state_.epoch,
                                state_.self,

@@ -1,6 +1,6 @@
 #pragma once
 
-// Computes the commit index of a majority, and compares logs. Pure functions.
+// Computes the commit index of a majority, and compares logs. The functions are pure.
 
 #include "core/base/ids.hpp"
 #include "core/log/epoch_cache.hpp"

@@ -11,19 +11,24 @@ namespace glasslog::raft {
 
 namespace {
 
-// Restores epoch, leader and vote from quorum-state. The log may contain a higher epoch.
+// Restores epoch, leader and vote from quorum-state.
 void open_quorum(State& state, const Options& options, const QuorumState& saved) {
     state.saved = saved;
     state.epoch = saved.epoch;
     const LeaderEpoch logged = state.last_epoch();
+    // The log and quorum-state are separate files, so after a crash the log can be ahead. No vote
+    // of that epoch is lost: it would have been sent only after quorum-state was durable.
     if (logged > saved.epoch) {
         state.epoch = logged;
         return;
     }
+    // A node that forgot its vote for A could vote for B in the same epoch, and both could win.
     state.voted = saved.voted;
     if (saved.leader == state.self.id) {
-        // Records that it sent in this epoch may be lost from its own log. If it led the epoch
-        // again, other records could get the same epoch and offset.
+        // A leader sends records before they are on its own disk. Suppose that it sends x at offset
+        // 9 in epoch 3, and loses x in a power loss. If it led epoch 3 again, it would write y at
+        // offset 9. Logs are compared by epoch and offset, so a follower with x would pass for one
+        // with y, and the two would differ forever.
         if (state.is_voter()) state.role = Role::resigned;
         return;
     }
@@ -71,11 +76,12 @@ Raft::Raft(Options options, Opened opened) : options_(std::move(options)) {
     state_.can_vote = options_.can_vote;
     state_.log_start = opened.log_start;
     state_.log_end = opened.log_end;
+    // Recovery has synced what an earlier process left in the page cache.
     state_.synced_end = opened.log_end;
     state_.epochs = std::move(opened.epochs);
     state_.snapshot = opened.snapshot;
     state_.voter_history = std::move(opened.voters);
-    // A snapshot contains only committed records.
+    // Only a snapshot moves the log start, and a snapshot contains only committed records.
     if (state_.log_start > Offset(0)) state_.high_watermark = state_.log_start;
     open_quorum(state_, options_, opened.quorum);
 }
@@ -117,6 +123,9 @@ void Stepper::on(const Tick&) {
     if (now_ >= state_.role_deadline) handle_role_timeout();
     if (!is_leader()) return;
     Leading& leading = state_.leading;
+    // Check quorum (Raft thesis 6.2). A leader that is cut off from the majority commits nothing.
+    // If it stayed leader, its clients would wait there instead of looking for the new one, and the
+    // followers that still reach it would go on rejecting pre-votes.
     if (now_ >= leading.quorum_deadline) {
         if (options_.rules.check_quorum == CheckQuorumRule::resigns_when_alone) {
             return become_resigned();
@@ -141,6 +150,8 @@ void Stepper::on(const Answered& event) {
     const auto at = std::find_if(state_.outstanding.begin(),
                                  state_.outstanding.end(),
                                  [&](const Outstanding& one) { return one.id == event.id; });
+    // Only the response to an outstanding request counts, and only once. Otherwise a duplicated
+    // vote could be counted twice, and make a majority of a minority.
     if (at == state_.outstanding.end()) {
         if (const auto* late = std::get_if<FetchResponse>(&event.response)) {
             handle_late_fetch(event.id, *late);
@@ -180,7 +191,8 @@ void Stepper::expire_requests() {
     std::erase_if(state_.backoffs, [&](const Backoff& one) { return now_ >= one.until; });
 }
 
-// Saves quorum-state if it has changed, delays messages that depend on it, and sets the timer.
+// Ends every step: saves quorum-state if it has changed, holds back the messages that depend on it,
+// and sets the timer.
 void Stepper::finish() {
     // Prospective and resigned are not persisted: quorum-state keeps the previous leader.
     const bool is_durable_role = state_.role != Role::resigned && state_.role != Role::prospective;
@@ -197,7 +209,10 @@ void Stepper::finish() {
         effects_.has_role_changed = true;
         needs_durable_quorum_state_ = true;
     }
-    // This includes a repeated vote: the save of the earlier step may not be durable yet.
+    // A vote must be durable before anyone counts it. Suppose that B grants A its vote in epoch 5,
+    // and loses power before the write reaches the disk. After the restart it would grant C its
+    // vote in epoch 5, and both A and C would lead. This also holds for a candidate's vote for
+    // itself, and for a repeated vote, because the save of the earlier step may not be durable yet.
     if (needs_durable_quorum_state_ && options_.rules.vote == VoteRule::persist_before_reply) {
         effects_.sync = true;
         std::move(effects_.send.begin(),

@@ -1,4 +1,5 @@
-// Role transitions, and the timeout that each role starts. docs/explanation/raft.md has the table.
+// Role transitions, and the timeout that each role starts. docs/explanation/raft.md, "Roles", has
+// the complete table.
 
 #include "core/base/check.hpp"
 #include "core/base/random.hpp"
@@ -31,9 +32,13 @@ void Stepper::leave_role(WireError why) {
     state_.election.rejected.clear();
     state_.unnotified_voters.clear();
     // An installation that has begun will replace the log in any role. Until it is complete, the
-    // node must fetch neither records nor another snapshot.
+    // node must fetch neither records nor another snapshot: it would acknowledge records that the
+    // installation then discards.
     if (state_.snapshot_fetch && !state_.snapshot_fetch->is_installing)
         state_.snapshot_fetch.reset();
+    // Responses to the requests of the former role must not count. A granted pre-vote looks like a
+    // granted vote, but binds nobody: a candidate that counted a late one could win without a
+    // majority.
     state_.outstanding.clear();
     state_.backoffs.clear();
     state_.voter_update_due = Instant::never();
@@ -43,10 +48,15 @@ void Stepper::leave_role(WireError why) {
 void Stepper::become_unattached(LeaderEpoch epoch) {
     CHECK(epoch >= state_.epoch, "the epoch never decreases");
     CHECK(!is_leader() || epoch > state_.epoch, "a leader leaves its epoch only by resigning");
+    // A higher epoch does not restart a running timeout. Otherwise a candidate that cannot win
+    // could keep the nodes that can from ever starting an election.
     const bool keeps_deadline = !is_leader() && state_.role_deadline != Instant::never() &&
                                 state_.role_deadline > now_ && state_.role != Role::resigned;
     leave_role(WireError::not_leader_or_follower);
     state_.role = Role::unattached;
+    // The vote lasts as long as the epoch. A node that votes for A, times out and loses its
+    // pre-vote returns here in the same epoch; if that cleared the vote, it could vote for B as
+    // well.
     if (epoch > state_.epoch) state_.voted = {};
     state_.epoch = epoch;
     state_.leader = no_node;
@@ -64,6 +74,8 @@ void Stepper::become_leader() {
     CHECK(state_.is_voter(), "only a voter is elected");
     CHECK(!is_leader(), "a leader is elected once in an epoch");
     CHECK(state_.voted.id == state_.self.id, "a leader has voted for itself");
+    CHECK(state_.role == Role::candidate || options_.rules.restart == RestartRule::leader_again,
+          "only a candidate wins, so no node leads an epoch twice");
     std::vector<NodeId> granting = state_.election.granted;
     std::sort(granting.begin(), granting.end());
     leave_role(WireError::not_leader_or_follower);
@@ -125,9 +137,9 @@ bool Stepper::names_another_leader(const View& view) const {
     return view.leader >= NodeId(0) && view.leader != state_.self.id && view.epoch <= epoch_max;
 }
 
-// True if the epoch is too far above this node's epoch to enter it because of one message. The node
-// has then moved towards it, and the next messages do the rest. A message that names an enormous
-// epoch, by mistake or by intent, can therefore not prevent further elections.
+// Returns true if the epoch is too far above this node's epoch to enter it because of one message.
+// The node has then moved towards it, and the next messages do the rest. A message that names an
+// enormous epoch, by mistake or by intent, can therefore not prevent further elections.
 bool Stepper::enter_epoch_gradually(LeaderEpoch epoch) {
     const LeaderEpoch highest = highest_epoch_after(state_.epoch);
     if (epoch <= highest) return false;
@@ -143,7 +155,9 @@ bool Stepper::can_return_to(LeaderEpoch epoch) const {
     return !state_.can_vote && has_no_leader && epoch >= state_.last_epoch();
 }
 
-// Handles epoch and leader of any received request or response. The higher epoch wins.
+// Handles the epoch and leader of any received request or response. The higher epoch wins. A node
+// that has voted in epoch 6 has compared the candidate's log with its own; if it went on to
+// acknowledge records of epoch 5, the old leader could commit records that the new one lacks.
 void Stepper::maybe_transition(const View& view) {
     if (view.epoch > epoch_max || enter_epoch_gradually(view.epoch)) return;
     const bool is_other = names_another_leader(view);

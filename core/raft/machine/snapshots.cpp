@@ -16,7 +16,8 @@ void Stepper::on(const SnapshotTaken& event) {
     state_.snapshot = event.id;
     state_.log_start = event.id.end;
     state_.epochs.truncate_from_start(event.id.end);
-    // The snapshot contains the last voters below its end: keep these, and all later ones.
+    // Keep the last voters below the snapshot's end, and all later ones. A later change can still
+    // be truncated, and then the former must apply again.
     auto& history = state_.voter_history;
     const auto first_above = std::find_if(history.begin(), history.end(), [&](const VotersAt& one) {
         return one.offset >= event.id.end;
@@ -63,10 +64,13 @@ void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotRespon
     }
     if (response.error != WireError::none) return back_off(sent.to);
     SnapshotFetch& fetch = *state_.snapshot_fetch;
+    // Pieces of two snapshots, or a repeated piece, would make a file that no node ever wrote.
     const bool fits = response.snapshot == fetch.id && response.position == fetch.position &&
                       response.byte_count > 0 &&
                       response.byte_count <= response.size - response.position;
     if (!fits) return start_over();
+    // Each piece shows that the leader is alive. Otherwise a snapshot that takes longer than the
+    // fetch timeout would be abandoned every time.
     state_.role_deadline = now_ + options_.timing.fetch_timeout;
     const bool is_last = response.position + response.byte_count == response.size;
     effects_.write_snapshot = {fetch.id, sent.id, fetch.position, is_last};
@@ -83,6 +87,8 @@ void Stepper::on(const SnapshotInstalled& event) {
     state_.log_end = event.id.end;
     state_.synced_end = event.id.end;
     state_.epochs = {};
+    // The log is empty, but votes and fetches need the epoch of its last record. With epoch 0, this
+    // node would vote for candidates that lack the records of the snapshot.
     state_.epochs.assign(event.id.epoch, event.id.end);
     state_.voter_history = {event.voters};
     // By the voters of the snapshot, this node may no longer be a voter: then it ends its election.

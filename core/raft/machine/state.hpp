@@ -28,9 +28,9 @@ struct Progress {
     Offset end = no_offset;  // records below are durable there; no_offset: no fetch yet
     Instant last_fetch;
     Instant last_caught_up;
-    bool has_fetched = false;  // since quorum_deadline was last renewed
+    bool has_fetched = false;  // it has fetched since quorum_deadline was last renewed
     bool has_caught_up = false;
-    bool has_acknowledged = false;  // the BeginQuorumEpoch request
+    bool has_acknowledged = false;  // it has answered BeginQuorumEpoch
     Instant begin_due;              // when BeginQuorumEpoch is sent next
 };
 
@@ -59,12 +59,12 @@ struct VoterChange {
     Voter added;  // while probing
     bool answers_when_committed = true;
     std::optional<std::int16_t> kraft_version;  // set if the change raises it
-    Offset offset = no_offset;                  // of the Voters record
+    Offset offset = no_offset;  // where the log has the Voters record
     Instant deadline;
 };
 
 struct Leading {
-    Offset epoch_start;  // of the LeaderChange record
+    Offset epoch_start;  // the offset of the LeaderChange record
     // The LeaderChange record is committed. Until then, fetch responses have no high watermark.
     bool has_committed = false;
     std::vector<Progress> voters;  // without this node, sorted by id
@@ -83,12 +83,12 @@ struct SnapshotFetch {
     bool is_installing = false;
 };
 
-// A request without a response yet; at most one for each node.
+// A request that has no response yet.
 struct Outstanding {
     NodeId to;
     RequestId id;
     std::uint8_t kind = 0;  // index in Request
-    LeaderEpoch epoch;      // of this node when the request was sent
+    LeaderEpoch epoch;  // this node's epoch when it sent the request
     Instant deadline;
 };
 
@@ -105,7 +105,7 @@ struct State {
     LeaderEpoch epoch{0};
     NodeId leader = no_node;
     std::vector<Endpoint> leader_endpoints;
-    ReplicaKey voted;             // in this epoch; id no_node: no vote
+    ReplicaKey voted;  // the vote in this epoch; its id is no_node without one
     bool has_fetched = false;     // follower: a fetch from this leader has succeeded
     bool is_leader_gone = false;  // follower: the leader refuses connections, or has resigned
 
@@ -120,7 +120,7 @@ struct State {
     Election election;
     Leading leading;
     std::optional<SnapshotFetch> snapshot_fetch;
-    std::vector<Outstanding> outstanding;  // by node
+    std::vector<Outstanding> outstanding;  // at most one for each node
     std::vector<Backoff> backoffs;
     std::size_t next_bootstrap = 0;
     Instant role_deadline = Instant::never();     // election, fetch or backoff timeout, by role
@@ -132,7 +132,7 @@ struct State {
     std::uint64_t draw_count = 0;
     Instant next_wake_up = Instant::never();  // the last Effects::wake_at
     QuorumState saved;                        // the last Effects::save
-    bool is_failed = false;                   // after Effects::fatal
+    bool is_failed = false;  // set by Effects::fatal; later events are ignored
 
     const VoterSet& voters() const { return voter_history.back().voters; }
 
@@ -145,7 +145,7 @@ struct State {
         return role == Role::leader || (role == Role::follower && has_fetched && !is_leader_gone);
     }
 
-    LeaderEpoch last_epoch() const;  // of the last record; 0 for an empty log
+    LeaderEpoch last_epoch() const;  // the last record's epoch; 0 for an empty log
 };
 
 // The name of the role; "voted" for an unattached node that has voted in this epoch, "observer" for

@@ -16,6 +16,9 @@ bool Stepper::is_addressed_to_self(const ReplicaKey& voter) const {
     return voter.id == no_node || is_self(voter);
 }
 
+// The directory id identifies the disk (KIP-853). Suppose that A and B have committed x, and B's
+// disk is replaced by an empty one. If B answered as its former self, it would vote for C, which
+// lacks x, and C would become leader and overwrite x on A.
 bool Stepper::is_self(const ReplicaKey& voter) const {
     return voter.id == state_.self.id &&
            (voter.directory.is_zero() || voter.directory == state_.self.directory);
@@ -40,6 +43,8 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
         CHECK(request.epoch == state_.epoch, "a vote counts in the epoch of the voter");
         CHECK(state_.voted.id == no_node || state_.voted.id == request.candidate.id,
               "a node votes once in an epoch");
+        CHECK(state_.voted.id != no_node || is_up_to_date(request),
+              "a vote goes to a log that is at least as new");
         needs_durable_quorum_state_ = true;
         if (state_.voted.id == no_node) effects_.has_role_changed = true;
         state_.voted = request.candidate;
@@ -55,35 +60,45 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
 }
 
 WireError Stepper::vote_error(const VoteRequest& request) const {
+    // A candidate has just raised its epoch, so its log cannot contain that epoch yet.
     const bool is_possible = request.candidate.id >= NodeId(0) && request.epoch >= LeaderEpoch(0) &&
                              request.epoch <= epoch_max && request.end >= Offset(0) &&
                              request.last_epoch >= LeaderEpoch(0) &&
                              (request.is_pre_vote ? request.last_epoch <= request.epoch
                                                   : request.last_epoch < request.epoch);
     if (!is_possible) return WireError::invalid_request;
+    // A node remembers only the vote of its current epoch, so it could be voting for the second
+    // time in an earlier one.
     if (request.epoch < state_.epoch) return WireError::fenced_leader_epoch;
     if (!is_addressed_to_self(request.voter)) return WireError::invalid_voter_key;
-    // A node without a voter set may have a replaced disk. If the request does not name the disk,
-    // the former disk may have voted in this epoch already (docs/explanation/raft.md, "From static
-    // to dynamic voters").
+    // A node without a voter set may have a replaced disk, so the request must name the disk.
+    // Suppose that A and B have committed the upgrade to dynamic voters, and B loses its disk. C
+    // has missed the upgrade, and asks by node id alone. With B's vote, C would lead without the
+    // committed records (docs/explanation/raft.md, "From static to dynamic voters").
     const bool names_disk = !request.voter.directory.is_zero();
     if (!names_disk && state_.voters().size() == 0) return WireError::invalid_voter_key;
     return WireError::none;
 }
 
+// The election restriction (Raft paper 5.4.1). Suppose that A and B have committed x, and C lacks
+// it. C needs the vote of A or B, and both refuse it here; as leader it would make them truncate x.
+// The last epoch counts before the length, because a deposed leader can have a long tail of records
+// that were never committed, in place of those that were.
 bool Stepper::is_up_to_date(const VoteRequest& request) const {
     if (options_.rules.vote_log == VoteLogRule::any_log) return true;
     return LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};
 }
 
-// Does not check that the candidate is in our voter set: during a voter change the sets can differ.
+// The candidate need not be in this node's voter set. A voter that was just added may be needed as
+// leader before this node has the record that adds it.
 bool Stepper::grants_vote(const VoteRequest& request) const {
     if (request.is_pre_vote) {
         switch (state_.role) {
             case Role::leader:
                 return false;
             case Role::follower:
-                // A follower with a working leader must not help to disrupt it (KIP-996).
+                // A follower with a working leader must not help to disrupt it (KIP-996). Otherwise
+                // one node with a bad link could force an election at each of its timeouts.
                 return (!state_.has_fetched || state_.is_leader_gone) && is_up_to_date(request);
             case Role::unattached:
             case Role::prospective:
@@ -92,6 +107,9 @@ bool Stepper::grants_vote(const VoteRequest& request) const {
                 return is_up_to_date(request);
         }
     }
+    // A node has one vote in an epoch. The majorities of two candidates share a voter, so both
+    // could win only if that voter granted two. The candidate that has the vote gets it again,
+    // because the first response may have been lost.
     const bool is_repeat =
         state_.voted.id == request.candidate.id &&
         (state_.voted.directory.is_zero() || state_.voted.directory == request.candidate.directory);

@@ -614,7 +614,8 @@ std::optional<ReceivedResponse> from_wire(const protocol::ApiVersionsResponse& r
         if (feature.name != "kraft.version") continue;
         typed.kraft_version = {feature.min_version, feature.max_version};
     }
-    // The listener for clients of a broker: nobody can ask for a vote there.
+    // A listener without the Vote API is that of a broker for its clients, and cannot serve a
+    // voter.
     const bool can_vote =
         std::any_of(response.api_keys.begin(), response.api_keys.end(), [](const auto& api) {
             return api.api_key == protocol::VoteRequest::key;
