@@ -34,7 +34,7 @@ struct AccessQuery {
 
 struct AccessVerdict {
     bool is_allowed = false;
-    const protocol::Acl* rule = nullptr;  // that decided, if any; valid until the next apply()
+    const protocol::Acl* rule = nullptr;  // the ACL that decided, if any; valid until apply()
 };
 
 class Authorizer {

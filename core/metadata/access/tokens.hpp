@@ -20,7 +20,7 @@ struct TokenOptions {
     std::int64_t expiry_ms = 86'400'000;         // from creation or renewal
     std::int64_t lifetime_ms_max = 604'800'000;  // from creation
 
-    // 64 bytes, whose base64 is the password.
+    // Returns 64 bytes, whose base64 is the password.
     Digest hmac_of(std::string_view token_id) const;
 };
 

@@ -26,10 +26,11 @@ using protocol::WireError;
 using Resource = protocol::IncrementalAlterConfigsRequest::Resource;
 using Change = protocol::IncrementalAlterConfigsRequest::Config;
 
-// The ELR depends on min.insync.replicas, so a new value clears it. But while a partition has no
-// leader, it commits nothing, and its eligible replicas still have all committed records: without
-// them and its last known leader it could never elect a leader again. An empty name means all
-// topics.
+// The ELR depends on min.insync.replicas, so a new value clears it. If the minimum fell from 3 to 2
+// with the ISR {A, B}, these two would commit records that an eligible C never gets. But while a
+// partition has no leader, it commits nothing, and its eligible replicas still have all committed
+// records: without them and its last known leader it could never elect a leader again. An empty
+// name means all topics.
 void clear_elr(const Image& image, const std::string& topic_name, std::vector<Record>& records) {
     std::vector<Record> changes;
     bool keeps_any = false;
@@ -361,7 +362,7 @@ Answered alter_resources(const ConfigLayers& layers,
     Answered response;
     for (const Resource& resource : resources) {
         const int count = times[{resource.resource_type, resource.resource_name}];
-        // It copies all values of the resource, which a request can list a million times.
+        // A repeated resource gets no Alteration, which would copy all its values a million times.
         std::optional<Alteration> alteration;
         if (count == 1) alteration.emplace(layers, resource, unlisted);
         const std::optional<Refusal> refusal =

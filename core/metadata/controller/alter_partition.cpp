@@ -41,6 +41,11 @@ std::vector<NodeId> ids_of(const std::vector<AlterPartitionRequest::BrokerState>
     return ids;
 }
 
+// The leader names the process of each replica that it has seen in sync (KIP-903). Suppose that A
+// asks to add B, and the request is delayed. Meanwhile B loses its disk and registers again.
+// Without the epoch, an empty B would join the ISR, and could be elected. A broker that is fenced
+// or stopping is refused, too (KIP-841): the leader would undo its removal, and commits would wait
+// for it.
 bool is_eligible(const Image& image, const AlterPartitionRequest::BrokerState& state) {
     const Broker* broker = image.find_broker(state.broker_id);
     if (broker == nullptr || !is_active(image, state.broker_id)) return false;
@@ -56,8 +61,13 @@ WireError view_refusal(const PartitionState& partition,
     // controller.
     if (wanted.leader_epoch > partition.leader_epoch) return WireError::not_controller;
     if (wanted.partition_epoch > partition.partition_epoch) return WireError::not_controller;
+    // Only the current leader knows who is in sync. If a deposed A could set the ISR to {A}, it
+    // would be elected again without the records that its successor has committed.
     if (wanted.leader_epoch < partition.leader_epoch) return WireError::fenced_leader_epoch;
     if (request.broker_id != partition.leader) return WireError::invalid_request;
+    // The change is a compare-and-set on the partition epoch (KIP-497). Suppose that A adds C,
+    // removes it again, and commits records without it. If a late duplicate of the first request
+    // were accepted, C would be in the ISR without these records.
     const bool is_old = wanted.partition_epoch < partition.partition_epoch;
     if (is_old && rule == PartitionEpochRule::must_match) return WireError::invalid_update_version;
     return WireError::none;
@@ -78,6 +88,8 @@ WireError isr_refusal(const Image& image,
     if (!recovers && wanted.leader_recovery_state != leader_recovered) {
         return WireError::invalid_request;
     }
+    // After an unclean election, the leader's log is not settled until it has recovered, so no
+    // replica can be in sync with it (KIP-704).
     if (recovers && isr.size() > 1) return WireError::invalid_request;
     if (recovers && partition.leader_recovery_state == leader_recovered) {
         return WireError::invalid_request;
@@ -86,6 +98,7 @@ WireError isr_refusal(const Image& image,
     for (const auto& state : states) {
         if (!is_eligible(image, state)) return WireError::ineligible_replica;
         const bool joins = !contains(partition.isr, state.broker_id);
+        // The leader may not know yet that the replica's disk has failed.
         if (joins && is_replica_offline(image, partition, state.broker_id))
             return WireError::ineligible_replica;
     }
@@ -114,6 +127,9 @@ AlterPartitionResponse::Partition Controller::alter_partition(
 
     CHECK(request.broker_id == before->leader, "only the leader changes the ISR");
     CHECK(wanted.leader_epoch == before->leader_epoch);
+    CHECK(rules.partition_epoch != PartitionEpochRule::must_match ||
+              wanted.partition_epoch == before->partition_epoch,
+          "an ISR replaces the one that its leader has seen");
     const bool is_unclean = allows_unclean_election(topic);
     const ChangeScope scope =
         scope_of(topic, is_unclean ? ElectionKind::unclean : ElectionKind::online);
@@ -157,7 +173,8 @@ Response Controller::decide(const AlterPartitionRequest& request,
         answer.topic_id = asked.topic_id;
         const Topic* topic = image_.find_topic(asked.topic_id);
         for (const auto& wanted : asked.partitions) {
-            // A second change of the same partition is based on an outdated state.
+            // The image does not have the first change yet, so a second change of the same
+            // partition would pass the check of the partition epoch, and overwrite it.
             const bool is_first = decided.insert({asked.topic_id, wanted.partition_index}).second;
             if (topic != nullptr && is_first) {
                 answer.partitions.push_back(alter_partition(request, *topic, wanted, records));
@@ -200,7 +217,7 @@ WireError Controller::assign_directory(const AssignReplicasToDirsRequest& reques
     PartitionState after = *before;
     apply_change(after, *change);
     records.emplace_back(std::move(*change));
-    // The replica can be the last known leader, and only now it can be elected.
+    // The replica can be the last known leader, which can be elected only after that change.
     auto election = change_partition(which, after, {}, scope_of(*topic, ElectionKind::online));
     if (election) records.emplace_back(std::move(*election));
     return WireError::none;

@@ -7,7 +7,9 @@ namespace glasslog::metadata {
 
 namespace {
 
-// Why the node is a valid leader; `nobody` if it is not.
+// Returns why the node is a valid leader; `nobody` if it is not. Only ISR and ELR are known to have
+// all committed records. Suppose that A and B have committed offsets 0 to 9, and C is out of sync
+// at 6. If C were elected, A and B would truncate to its log, and 6 to 9 would be lost.
 ElectedFrom validity(const Ballot& ballot, NodeId node) {
     if (node == no_node || !contains(ballot.acceptable, node)) return ElectedFrom::nobody;
     if (contains(ballot.isr, node)) return ElectedFrom::isr;
@@ -24,6 +26,9 @@ Election first_valid(const Ballot& ballot, const std::vector<NodeId>& nodes) {
     return {};
 }
 
+// This is the last resort when every candidate has restarted uncleanly: the last leader had the
+// longest log. While an eligible replica exists, even one that is down, the partition waits for it,
+// because it has all committed records and the last leader may have lost some.
 Election last_known_leader(const Ballot& ballot) {
     if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};
     if (ballot.last_known.size() != 1) return {};
@@ -32,6 +37,7 @@ Election last_known_leader(const Ballot& ballot) {
     return {node, ElectedFrom::last_known};
 }
 
+// Gives up committed records for availability, which only an operator may choose.
 Election any_replica(const Ballot& ballot) {
     for (const NodeId node : ballot.replicas) {
         if (contains(ballot.acceptable, node)) return {node, ElectedFrom::any_replica};

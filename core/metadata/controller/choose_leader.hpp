@@ -1,7 +1,7 @@
 #pragma once
 
-// Elects the leader of a partition: a pure function. Sources: Kafka replication design, KIP-966;
-// docs/explanation/controller.md, "Elections".
+// A pure function that elects the leader of a partition. Sources: Kafka replication design,
+// KIP-966; docs/explanation/controller.md, "Elections".
 
 #include "core/base/ids.hpp"
 

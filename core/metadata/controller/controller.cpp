@@ -19,7 +19,7 @@ namespace {
 
 using protocol::WireError;
 
-// The request only asks what the response would be.
+// Returns true if the request only asks what the response would be.
 bool is_validation(const Request& request) {
     return std::visit(
         [](const auto& one) {
@@ -59,8 +59,9 @@ ConfigLayers Controller::cluster_layers() const {
 
 Decision Controller::begin(Instant now) {
     soft_ = {};
-    // No session for fenced brokers: they are probably down, and a new incarnation must be able to
-    // register.
+    // Sessions are not in the log, so each unfenced broker gets a new one. Without it, a broker
+    // that failed together with the last controller would never be fenced. Fenced brokers get none:
+    // they are probably down, and a new incarnation must be able to register.
     image_.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
         if (!broker->is_fenced) soft_.sessions[id].deadline = now + options_.session_timeout;
     });
@@ -81,6 +82,8 @@ Response Controller::decide(const protocol::AllocateProducerIdsRequest& request,
     } else if (first.value() > INT64_MAX - producer_id_block_size) {
         response.error_code = WireError::unknown_server_error;
     } else {
+        // The reply waits for this record. Otherwise the next controller would hand out the block
+        // again, and leaders would drop the records of one producer as duplicates of another's.
         if (options_.rules.producer_ids == ProducerIdRule::logged) {
             records.emplace_back(protocol::ProducerIdsRecord{request.broker_id,
                                                              request.broker_epoch,
@@ -97,6 +100,8 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
     Decision decision;
     Response response =
         std::visit([&](const auto& one) { return decide(one, at, decision.records); }, request);
+    // A user's request must fit one batch, which is atomic. If it were split, a crash could leave a
+    // topic with only some of its partitions.
     if (is_user_operation(request) && decision.records.size() > options_.records_per_request_max) {
         decision.records.clear();
         response = refuse_all(request,
@@ -114,6 +119,7 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
 Decision Controller::on_timer(const Moment& at) {
     Decision decision;
     extend_sessions(at.now);
+    // Each call makes one decision, because two would be based on the same image.
     if (fence_expired(at.now, decision.records)) {
         // Other expired sessions follow in the next call, after these records are replayed.
     } else if (soft_.balance_at <= at.now) {

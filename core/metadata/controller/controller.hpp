@@ -1,13 +1,47 @@
 #pragma once
 
-// Controller: decides all changes of the cluster's metadata. A machine of shape 2
-// (docs/explanation/architecture.md): handle() reads the image of all appended records, and returns
-// new records and replies. Only replay() changes the image. Sources: KIP-500, KIP-631;
-// docs/explanation/controller.md.
+// Controller: decides all changes of the cluster's metadata. It is a machine without I/O: handle()
+// reads the image of all appended records, and returns new records and replies. Only replay()
+// changes the image. Its shard (core/shard/shard.hpp) replays the records of a decision at once, so
+// that the next decision builds on them, and holds the replies until Raft has committed them. So a
+// controller that was deposed can still decide, but nobody learns of its decisions.
 //
-// Each family of requests has its own file: topics, alter_configs, brokers, heartbeats, partitions,
-// elect_leaders, reassignment, update_features, client_quotas, and those in security/. They share
-// pure functions (partition_change.hpp, choose_leader.hpp, elr.hpp, placement.hpp).
+// Its two main states are those of a broker, and of a replica within its partition:
+//
+//            a heartbeat, when it has caught up            it wants to stop
+//   fenced ─────────────────────────────────────> active ──────────────────> in controlled shutdown
+//     ^  ^                                          │                          │ all know that
+//     │  └──── its session expires, or it stops ────┘                          │ it leads nothing
+//     ├────────────────────────────────────────────────────────────────────────┘
+//     └──── a new process registers, and gets a new broker epoch
+//
+//                 the leader adds it              it leaves, and too few remain to commit
+//   out of sync ─────────────────────> in ISR ───────────────────────────────────────────> in ELR
+//     ^  ^                              │  ^                                                │  │
+//     │  └─ it leaves; enough remain ───┘  └─── it is elected, or the leader adds it ───────┘  │
+//     └────────────── the ISR can commit again, or the broker restarts uncleanly ──────────────┘
+//
+// Safety: a partition must never get a leader that lacks committed records, except by an election
+// that is marked as unclean. A leader commits only what all in-sync replicas (ISR) have. The
+// controller keeps that true of the ISR and of the eligible leader replicas (ELR):
+//
+// 1. Only a member of the ISR is elected, or one of the ELR if the ISR is empty (choose_leader).
+// 2. Only the current leader adds a replica, and only if it has seen the latest state of the
+//    partition (view_refusal) and names the replica's current process (is_eligible).
+// 3. A broker that may have lost records leaves ISR and ELR when it registers again (decide for
+//    BrokerRegistration). The requests of its former process have no effect (is_stale).
+// 4. A replica is in the ELR only while the ISR is too small to commit anything (next_elr).
+// 5. A reassignment removes replicas only when their successors are in sync
+//    (complete_reassignment).
+// 6. Every new leader gets a higher leader epoch (apply_change), by which followers and clients
+//    recognise a former one.
+//
+// Two further rules keep identities apart: a topic that is created again has a new id, and a block
+// of producer ids is in the log before it is handed out. invariants.hpp checks the outcome.
+//
+// Each family of requests has its own file. They share pure functions (partition_change.hpp,
+// choose_leader.hpp, elr.hpp, placement.hpp). Sources: KIP-500, KIP-631, KIP-841, KIP-903, KIP-966;
+// docs/explanation/controller.md.
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
@@ -30,9 +64,9 @@
 
 namespace glasslog::metadata {
 
-// records: are appended atomically (decision_batches.hpp). replies: are sent when the records and
-// all records before them are committed. wake_at: the time of the next on_timer(); it replaces that
-// of earlier decisions.
+// The records are appended atomically (decision_batches.hpp). The replies are sent when these
+// records and all before them are committed. `wake_at` is the time of the next on_timer(), and
+// replaces that of earlier decisions.
 struct Decision {
     std::vector<Record> records;
     std::vector<Reply> replies;
@@ -44,14 +78,14 @@ struct ControllerOptions {
     std::string cluster_id;
     StaticConfigs file;  // defaults: num.partitions, …
     std::int32_t partitions_per_request_max = 10'000;
-    std::size_t records_per_request_max = 10'000;     // of one user request; must fit one batch
+    std::size_t records_per_request_max = 10'000;  // for a user's request; must fit one batch
     Duration session_timeout = Duration::seconds(9);  // broker.session.timeout.ms
     Duration balance_interval = Duration::seconds(300);
     Duration unclean_interval = Duration::seconds(300);
     // metadata.max.idle.interval.ms; max() for a quorum with one voter, which has no followers.
     Duration no_op_interval = Duration::max();
     std::size_t elections_per_pass_max = 1'000;
-    std::size_t registrations_max = 2'000;  // of brokers, and of controllers
+    std::size_t registrations_max = 2'000;  // for brokers, and again for controllers
     // True: a restarted broker with the same directories can register as soon as the connection of
     // its previous incarnation has ended. In Kafka it must wait for the end of the session.
     bool notices_disconnects = false;
@@ -69,11 +103,11 @@ struct Moment {
 
 class Controller {
 public:
-    // image: of the committed log when this controller became active.
+    // `image` is that of the committed log at the time when this controller became active.
     Controller(ControllerOptions options, Image image);
 
     // Starts all sessions and timers. Called once, before on_timer(). A node that is broker and
-    // controller also sends heartbeats to itself (decision 0009).
+    // controller also sends heartbeats to itself.
     Decision begin(Instant now);
 
     // Decides a request. Changes only soft(). A request of a user that needs more than
@@ -87,7 +121,7 @@ public:
     // The first records of an empty log: the feature levels.
     std::vector<Record> bootstrap() const;
 
-    // The same with the records of a formatted directory, and what these feature levels require.
+    // Returns the records of a formatted directory, followed by what their feature levels require.
     std::vector<Record> bootstrap(std::vector<Record> formatted) const;
 
     // Applies the records of an appended batch. base: offset of the first.
@@ -181,9 +215,10 @@ private:
 
     ControllerOptions options_;
     Image image_;
-    PartitionsByBroker by_broker_;  // of image_
-    CollidingNames names_;          // of image_
-    TokenIndex tokens_;             // of image_
+    // These three are indexes into image_.
+    PartitionsByBroker by_broker_;
+    CollidingNames names_;
+    TokenIndex tokens_;
     SoftState soft_;
 };
 

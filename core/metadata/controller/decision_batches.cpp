@@ -46,7 +46,7 @@ private:
     std::int16_t level_;
     BatchLimits limits_;
     std::vector<DecisionBatch> batches_;
-    std::size_t bytes_ = 0;  // of the last one
+    std::size_t bytes_ = 0;  // in the last batch
 };
 
 }  // namespace
@@ -65,6 +65,8 @@ std::vector<DecisionBatch> batches_of(std::vector<Record> records,
     for (Record& record : records)
         cutter.add(std::move(record));
     std::vector<DecisionBatch> plain = cutter.finish();
+    // A controller can fail between two batches. Without a transaction, a broker could then be
+    // unfenced but lead only some of its partitions, and no later decision would elect the rest.
     if (plain.size() <= 1 || level < transactions_since) return plain;
     cutter.add(
         protocol::BeginTransactionRecord{fmt::format("a decision of {} records", records.size())});

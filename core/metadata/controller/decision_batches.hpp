@@ -16,7 +16,7 @@ namespace glasslog::metadata {
 // Kafka's MAX_RECORDS_PER_USER_OP, and the largest batch that its quorum accepts.
 struct BatchLimits {
     std::size_t records_max = 10'000;
-    std::size_t bytes_max = 8U << 20;  // of values; a larger record gets its own batch
+    std::size_t bytes_max = 8U << 20;  // counts values; a larger record gets its own batch
 };
 
 // values: the encoded records, in the same order.

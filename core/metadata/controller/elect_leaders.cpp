@@ -33,6 +33,7 @@ bool for_each_partition(const Topic& topic, Visit visit) {
 
 }  // namespace
 
+// The settings of a single broker are left out: the controller and all leaders must use one value.
 std::int64_t Controller::min_isr(const Topic& topic) const {
     return topic_number(cluster_layers(), topic.name, "min.insync.replicas");
 }
@@ -112,7 +113,7 @@ ElectLeadersResponse::Partition election_answer(PartitionIndex index,
     return answer;
 }
 
-// The election type is invalid: the error for the request and each of its partitions.
+// Answers an invalid election type with an error for the request and for each of its partitions.
 ElectLeadersResponse unknown_election(const ElectLeadersRequest& request) {
     ElectLeadersResponse response;
     response.error_code = WireError::invalid_request;
@@ -143,7 +144,7 @@ Response Controller::decide(const ElectLeadersRequest& request,
     const ElectionKind kind = is_preferred ? ElectionKind::preferred : ElectionKind::unclean;
     ElectLeadersResponse response;
     if (!request.topic_partitions) {
-        // All partitions. The response omits those that need no election.
+        // The request means all partitions. The response omits those that need no election.
         image_.topics.for_each([&](const std::string& name, const TopicPtr& topic) {
             auto& answer = response.replica_election_results.emplace_back();
             answer.topic = name;
@@ -163,7 +164,8 @@ Response Controller::decide(const ElectLeadersRequest& request,
         answer.topic = asked.topic;
         const Topic* topic = image_.find_topic(asked.topic);
         for (const PartitionIndex index : asked.partitions) {
-            // Without the name: a request can have one long name and a million partitions.
+            // The message omits the name, because a request can have one long name and a million
+            // partitions.
             Outcome outcome{WireError::unknown_topic_or_partition, "unknown topic"};
             if (elected.contains({asked.topic, index})) {
                 outcome = {WireError::election_not_needed, "the partition is listed twice"};

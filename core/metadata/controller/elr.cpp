@@ -5,6 +5,8 @@
 namespace glasslog::metadata {
 
 std::vector<NodeId> next_elr(const ElrStep& step) {
+    // An ISR of this size commits records that the eligible replicas do not get. If one of them
+    // stayed eligible and were elected later, these records would be lost.
     if (static_cast<std::int64_t>(step.isr_after.size()) >= step.min_isr) return {};
     std::vector<NodeId> eligible = step.elr;
     eligible.insert(eligible.end(), step.isr_before.begin(), step.isr_before.end());

@@ -1,10 +1,10 @@
 #pragma once
 
-// Eligible leader replicas: can become leader if the ISR is empty, because they have all committed
-// records. Records are only committed while |ISR| >= min.insync.replicas. So if the
-// ISR has fewer members than this after a replica leaves, that replica has all committed records,
-// and stays eligible. Source: KIP-966; docs/explanation/controller.md,
-// "Eligible leader replicas".
+// Eligible leader replicas (ELR) can become leader if the ISR is empty, because they have all
+// committed records. Records are only committed while the ISR has at least min.insync.replicas
+// members. So if it has fewer after a replica leaves, nothing is committed without that replica,
+// and it stays eligible. Source: KIP-966; docs/explanation/controller.md, "Eligible leader
+// replicas".
 
 #include "core/base/ids.hpp"
 

@@ -20,7 +20,7 @@ bool is_among(const std::vector<Uuid>& directories, const Uuid& directory) {
     return std::find(directories.begin(), directories.end(), directory) != directories.end();
 }
 
-// More than fit into a registration.
+// Returns true if the request lists more directories than fit into a registration.
 bool has_too_many_directories(const BrokerHeartbeatRequest& request) {
     constexpr std::size_t directory_count_max = 1'024;
     const std::size_t cordoned = request.cordoned_log_dirs ? request.cordoned_log_dirs->size() : 0;
@@ -41,11 +41,16 @@ Controller::BrokerStep Controller::next_step(const BrokerHeartbeatRequest& reque
     const Broker& broker = *image_.find_broker(id);
     if (broker.is_fenced) {
         if (request.want_shut_down) return BrokerStep::shut_down_now;
-        // First remove the replicas in offline directories, which must not become leaders.
+        // A broker that is unfenced before it has applied its own registration would act on the
+        // metadata of its former process, and serve partitions that it no longer leads. Its
+        // replicas in offline directories must also leave their ISRs first, or this decision could
+        // elect them.
         const bool may = is_caught_up && !has_news_of_offline(broker, request);
         return may && !request.want_fence ? BrokerStep::unfence : BrokerStep::stay;
     }
     if (broker.is_in_controlled_shutdown) {
+        // The broker may stop when all active brokers know the new leaders. Until then they send
+        // clients and fetches to it, and these would find it gone.
         if (by_broker_.leads_anything(id)) return BrokerStep::stay;
         const bool is_known = soft_.sessions.at(id).shutdown_offset <= lowest_active_offset();
         return is_known ? BrokerStep::shut_down_now : BrokerStep::stay;
@@ -70,7 +75,8 @@ Offset Controller::lowest_active_offset() const {
 }
 
 // Removes the replicas in directories that went offline from their ISRs, and records which
-// directories are online and cordoned. Other steps than `stay` handle all partitions of the broker.
+// directories are online and cordoned. Steps other than `stay` change the partitions themselves,
+// and two changes would be based on the same state.
 void Controller::take_directories(const BrokerHeartbeatRequest& request,
                                   BrokerStep step,
                                   Records& records) const {
@@ -92,8 +98,8 @@ void Controller::take_directories(const BrokerHeartbeatRequest& request,
         change.log_dirs = broker.log_directories;
         std::erase_if(change.log_dirs, is_offline);
     }
-    const bool is_told = request.cordoned_log_dirs.has_value();
-    if (is_told && request.cordoned_log_dirs != broker.cordoned_directories) {
+    const bool reports_cordons = request.cordoned_log_dirs.has_value();
+    if (reports_cordons && request.cordoned_log_dirs != broker.cordoned_directories) {
         change.cordoned_log_dirs = request.cordoned_log_dirs;
     }
     if (!change.log_dirs.empty() || change.cordoned_log_dirs) {
@@ -152,7 +158,8 @@ Response Controller::decide(const BrokerHeartbeatRequest& request,
     session.is_extended = false;
     session.is_connected = true;
     session.metadata_offset = request.current_metadata_offset;
-    // After a fail-over, the offset of the shutdown's records is unknown.
+    // After a fail-over, the offset of the shutdown's records is unknown. The end of the image is
+    // at least as high, so waiting for it is safe.
     const bool is_leaving = broker.is_in_controlled_shutdown;
     if (is_leaving && session.shutdown_offset == no_offset) session.shutdown_offset = image_.offset;
     const Offset registered = std::max(session.registered_at, Offset(broker.epoch.value()));
@@ -169,6 +176,7 @@ Response Controller::decide(const BrokerHeartbeatRequest& request,
             response.is_fenced = true;
             break;
         case BrokerStep::unfence:
+            CHECK(response.is_caught_up, "a broker is unfenced after it has read its registration");
             unfence(broker, records);
             response.is_fenced = false;
             break;

@@ -17,32 +17,32 @@ using Finding = std::optional<std::string>;
 
 Finding shape_finding(const PartitionState& one) {
     if (one.replicas.empty() || has_repeats(one.replicas))
-        return "K16: the replica list is empty or has duplicates";
-    if (has_repeats(one.isr)) return "K16: the ISR has duplicates";
-    if (!contains_all(one.replicas, one.isr)) return "K16: the ISR is not a subset of the replicas";
+        return "replica-sets: the replica list is empty or has duplicates";
+    if (has_repeats(one.isr)) return "replica-sets: the ISR has duplicates";
+    if (!contains_all(one.replicas, one.isr)) return "replica-sets: the ISR is not a subset of the replicas";
     if (one.leader != no_node && !contains(one.isr, one.leader)) {
-        return "K16: the leader is not in the ISR";
+        return "replica-sets: the leader is not in the ISR";
     }
     if (!contains_all(one.replicas, one.eligible_leader_replicas)) {
-        return "K16: the ELR is not a subset of the replicas";
+        return "replica-sets: the ELR is not a subset of the replicas";
     }
     for (const NodeId node : one.eligible_leader_replicas) {
-        if (contains(one.isr, node)) return "K16: a replica is in the ISR and in the ELR";
+        if (contains(one.isr, node)) return "replica-sets: a replica is in the ISR and in the ELR";
     }
     if (!contains_all(one.replicas, one.adding_replicas) ||
         !contains_all(one.replicas, one.removing_replicas)) {
-        return "K16: a reassignment has a broker that is not a replica";
+        return "replica-sets: a reassignment has a broker that is not a replica";
     }
     for (const NodeId node : one.removing_replicas) {
-        if (contains(one.adding_replicas, node)) return "K16: a replica is both added and removed";
+        if (contains(one.adding_replicas, node)) return "replica-sets: a replica is both added and removed";
     }
     if (one.directories.size() != one.replicas.size()) {
-        return "K16: the number of directories is not that of the replicas";
+        return "replica-sets: the number of directories is not that of the replicas";
     }
     return std::nullopt;
 }
 
-// Everything but the epochs is equal.
+// Returns true if everything but the partition epoch is equal.
 bool is_same_content(PartitionState before, const PartitionState& after) {
     before.partition_epoch = after.partition_epoch;
     return before == after;
@@ -52,31 +52,31 @@ Finding partition_finding(const PartitionState& before,
                           const PartitionState& after,
                           const Image& image) {
     const std::int32_t rise = after.partition_epoch - before.partition_epoch;
-    if (rise < 0) return "M10: the partition epoch has decreased";
+    if (rise < 0) return "partition-epochs: the partition epoch has decreased";
     if (rise == 0 && !is_same_content(before, after)) {
-        return "M10: a change did not raise the partition epoch";
+        return "partition-epochs: a change did not raise the partition epoch";
     }
-    if (after.leader_epoch < before.leader_epoch) return "M11: the leader epoch has decreased";
+    if (after.leader_epoch < before.leader_epoch) return "leader-epochs: the leader epoch has decreased";
     if (after.leader != before.leader && after.leader_epoch == before.leader_epoch) {
-        return "M11: the leader changed without a new leader epoch";
+        return "leader-epochs: the leader changed without a new leader epoch";
     }
     const bool lost_replica = !contains_all(after.replicas, before.replicas);
     if (lost_replica && after.leader_epoch == before.leader_epoch) {
-        return "M11: a replica was removed without a new leader epoch";
+        return "leader-epochs: a replica was removed without a new leader epoch";
     }
     for (const NodeId node : after.isr) {
         const bool has_joined = !contains(before.isr, node) && after.leader != no_node;
         if (has_joined && !is_active(image, node)) {
-            return fmt::format("K16: broker {} joined an ISR, but is not active", node);
+            return fmt::format("replica-sets: broker {} joined an ISR, but is not active", node);
         }
     }
     return std::nullopt;
 }
 
 Finding topic_finding(const Topic& before, const Topic& after, const Image& image) {
-    if (before.name != after.name) return "M12: the topic of an id has changed";
+    if (before.name != after.name) return "topic-ids: the topic of an id has changed";
     if (after.partitions.size() < before.partitions.size()) {
-        return fmt::format("M12: topic {} lost a partition", before.name);
+        return fmt::format("topic-ids: topic {} lost a partition", before.name);
     }
     for (std::size_t at = 0; at < before.partitions.size(); ++at) {
         auto finding = partition_finding(before.partitions[at], after.partitions[at], image);
@@ -89,12 +89,12 @@ Finding broker_finding(const Image& before, const Broker* old_broker, const Brok
     if (old_broker != nullptr && old_broker->epoch == broker.epoch) {
         const bool is_same = old_broker->incarnation_id == broker.incarnation_id;
         if (is_same) return std::nullopt;
-        return fmt::format("M8: two incarnations of broker {} have the same epoch", broker.id);
+        return fmt::format("broker-epochs: two incarnations of broker {} have the same epoch", broker.id);
     }
     Finding finding;
     before.brokers.for_each([&](NodeId id, const BrokerPtr& other) {
         if (other->epoch < broker.epoch) return;
-        finding = fmt::format("M8: the epoch of broker {} is not greater than that of broker {}",
+        finding = fmt::format("broker-epochs: the epoch of broker {} is not greater than that of broker {}",
                               broker.id,
                               id);
     });
@@ -126,15 +126,15 @@ Finding accepted_finding(const Image& before,
                          const Uuid& topic,
                          const AlterPartitionRequest::Partition& wanted) {
     const PartitionState* known = before.find_partition(topic, wanted.partition_index);
-    if (known == nullptr) return "M12: the ISR of an unknown partition was replaced";
+    if (known == nullptr) return "topic-ids: the ISR of an unknown partition was replaced";
     if (wanted.partition_epoch != known->partition_epoch) {
-        return "M10: an ISR was replaced by a leader with outdated metadata";
+        return "partition-epochs: an ISR was replaced by a leader with outdated metadata";
     }
     for (const auto& state : wanted.new_isr_with_epochs) {
         const Broker* broker = before.find_broker(state.broker_id);
         const bool is_meant = broker != nullptr && (state.broker_epoch == BrokerEpoch(-1) ||
                                                     state.broker_epoch == broker->epoch);
-        if (!is_meant) return "K16: another incarnation joined an ISR";
+        if (!is_meant) return "replica-sets: another incarnation joined an ISR";
     }
     return std::nullopt;
 }
@@ -160,14 +160,14 @@ Finding producer_id_finding(const Image& before,
                             const Decision& decision) {
     if (response.error_code != protocol::WireError::none) return std::nullopt;
     if (response.producer_id_start < before.next_producer_id) {
-        return "M14: producer ids were allocated twice";
+        return "producer-ids: producer ids were allocated twice";
     }
     const ProducerId end = response.producer_id_start + response.producer_id_len;
     for (const Record& record : decision.records) {
         const auto* block = std::get_if<protocol::ProducerIdsRecord>(&record);
         if (block != nullptr && block->next_producer_id >= end) return std::nullopt;
     }
-    return "M14: a block of producer ids was allocated without a record";
+    return "producer-ids: a block of producer ids was allocated without a record";
 }
 
 }  // namespace
@@ -177,7 +177,7 @@ Finding check_invariants(const Image& image) {
     image.topics_by_id.for_each([&](const Uuid& id, const TopicPtr& topic) {
         const Topic* named = image.find_topic(topic->name);
         if (topic->id != id || named == nullptr || named->id != id) {
-            finding = fmt::format("M12: topic {} is not found by its id", topic->name);
+            finding = fmt::format("topic-ids: topic {} is not found by its id", topic->name);
         }
         for (std::size_t at = 0; at < topic->partitions.size(); ++at) {
             const Finding shape = shape_finding(topic->partitions[at]);
@@ -185,12 +185,12 @@ Finding check_invariants(const Image& image) {
         }
     });
     if (image.topics.size() != image.topics_by_id.size())
-        finding = "M12: a topic is only found by its name or its id";
+        finding = "topic-ids: a topic is only found by its name or its id";
     std::set<BrokerEpoch> epochs;
     image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
         if (broker->id != id)
-            finding = fmt::format("M8: broker {} is registered as {}", broker->id, id);
-        if (!epochs.insert(broker->epoch).second) finding = "M8: two brokers have the same epoch";
+            finding = fmt::format("broker-epochs: broker {} is registered as {}", broker->id, id);
+        if (!epochs.insert(broker->epoch).second) finding = "broker-epochs: two brokers have the same epoch";
     });
     return finding;
 }
@@ -198,7 +198,7 @@ Finding check_invariants(const Image& image) {
 Finding check_step(const Image& before, const Image& after) {
     Finding finding;
     if (after.next_producer_id < before.next_producer_id)
-        finding = "M14: the next producer id has decreased";
+        finding = "producer-ids: the next producer id has decreased";
     PersistentMap<Uuid, TopicPtr>::for_each_change(
         before.topics_by_id,
         after.topics_by_id,
@@ -222,7 +222,7 @@ Finding check_decision(const Image& before, const Request& request, const Decisi
         const Broker* broker = before.find_broker(sender->first);
         const bool is_current = broker != nullptr && broker->epoch == sender->second;
         if (!is_current && !decision.records.empty()) {
-            return fmt::format("M8: a request of an earlier incarnation of broker {} had an effect",
+            return fmt::format("broker-epochs: a request of an earlier incarnation of broker {} had an effect",
                                sender->first);
         }
     }

@@ -1,8 +1,18 @@
 #pragma once
 
-// The invariants of an image, of a step from one image to the next, and of a decision. Names as in
-// docs/explanation/controller.md, "Rules and invariants". The simulator and the tests check them
-// after every step.
+// The invariants of an image, of a step from one image to the next, and of a decision. The
+// simulator and the tests check them after every step. Each function returns nothing, or a text
+// that begins with the name of the violated invariant:
+//
+//   broker-epochs     they only grow, and a request with an earlier one has no effect
+//   partition-epochs  every change raises the epoch, and a new ISR must name the current one
+//   leader-epochs     they never decrease, and grow when the leader changes or a replica is removed
+//   topic-ids         an id belongs to one topic, which never loses a partition
+//   producer-ids      blocks do not overlap, and each is in the log
+//   replica-sets      ISR and ELR are disjoint subsets of the replicas, and the leader is in the
+//                     ISR; only the current process of an active broker joins it
+//
+// See docs/explanation/controller.md, "Rules and invariants".
 
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/image.hpp"
@@ -12,18 +22,13 @@
 
 namespace glasslog::metadata {
 
-// K16, and the consistency of topics, partitions and brokers. Returns the broken rule, if any.
+// Checks the consistency of the topics, partitions and brokers of one image.
 std::optional<std::string> check_invariants(const Image& image);
 
-// M8: broker epochs only grow. M10: each change of a partition raises its epoch. M11: leader epochs
-// never go back, and grow with each change of the leader. M12: a topic id belongs to one topic.
-// M14: the next producer id never goes back. K16: only active brokers join the ISR of a partition
-// with a leader.
+// Checks what the records of one batch have changed.
 std::optional<std::string> check_step(const Image& before, const Image& after);
 
-// M8: requests of an earlier incarnation of a broker have no effect. M10: a leader replaces an ISR
-// only if it has the current partition epoch. M14: allocated producer ids are in the records. K16:
-// the incarnation that joins an ISR is the one that the leader has named.
+// Checks the records and replies of a decision against the image on which it was made.
 std::optional<std::string> check_decision(const Image& before,
                                           const Request& request,
                                           const Decision& decision);
@@ -32,11 +37,11 @@ std::optional<std::string> check_decision(const Image& before,
 struct ControllerStep {
     const Image& before;
     const Image& after;
-    const Request* request = nullptr;    // of handle()
-    const Decision* decision = nullptr;  // of handle() and on_timer()
+    const Request* request = nullptr;  // set by handle()
+    const Decision* decision = nullptr;  // set by handle() and on_timer()
 };
 
-// All checks that apply to the step.
+// Runs all checks that apply to the step.
 std::optional<std::string> check(const ControllerStep& step);
 
 }  // namespace glasslog::metadata

@@ -63,7 +63,9 @@ public:
             after_.eligible_leader_replicas);
         set(record.last_known_elr, before_.last_known_elr, after_.last_known_elr);
         set(record.leader, before_.leader, after_.leader);
-        // A leader must not count a removed replica for the high watermark, so it gets a new epoch.
+        // A removed replica deletes its log, so the leader must not count it for the high watermark
+        // any longer. Naming the leader raises the leader epoch: the leader starts afresh with the
+        // new replicas, and rejects fetches from before the removal.
         const bool loses_replica = !contains_all(after_.replicas, before_.replicas);
         const bool bumps = scope_.rules.reassignment_epoch == ReassignmentEpochRule::removal_bumps;
         if (loses_replica && bumps) record.leader = after_.leader;
@@ -71,8 +73,11 @@ public:
     }
 
 private:
-    // Complete if the added replicas are in sync, and the ISR is not empty without the removed
-    // ones. If fewer replicas remain than there were, all of them must be in sync (KAFKA-19975).
+    // A removed replica deletes its log. If a move from [1, 2] to [3, 4] ended before 3 and 4 were
+    // in sync, the only copies would be deleted. So the added replicas must be in the ISR, and it
+    // must not be empty without the removed ones. If fewer replicas remain than there were, all of
+    // them must be in sync (KAFKA-19975): going from [1, 2, 3] to [1, 2] with the ISR {1, 3} would
+    // leave one copy.
     void complete_reassignment() {
         if (!is_reassigning(after_)) return;
         const auto replicas = without(after_.replicas, after_.removing_replicas);
@@ -91,6 +96,8 @@ private:
         }
     }
 
+    // A partition with fewer replicas than min.insync.replicas commits when all are in sync. The
+    // ELR must use the same number as the leader, or it would keep replicas that miss commits.
     std::int64_t min_isr() const {
         return std::min(scope_.min_isr, static_cast<std::int64_t>(after_.replicas.size()));
     }
@@ -102,6 +109,7 @@ private:
             return;
         }
         std::vector<NodeId> unclean;
+        // A broker that has restarted uncleanly may lack records that it had when it left the ISR.
         if (scope_.rules.unclean_restart == UncleanRestartRule::loses_eligibility) {
             unclean.push_back(scope_.presence.unclean);
         }
@@ -151,6 +159,7 @@ private:
                                                         .min_isr = min_isr()});
         } else if (election.is_unclean()) {
             after_.isr = {election.leader};
+            // The new leader's log replaces the others, so none of them is known to match it.
             after_.eligible_leader_replicas.clear();
             after_.leader_recovery_state = leader_recovering;
         }
@@ -158,14 +167,16 @@ private:
     }
 
     // Without eligible leader replicas, the last member stays in the ISR while the partition has no
-    // leader.
+    // leader. It alone has all that was committed, and with an empty ISR nobody would know whom to
+    // wait for. This trusts its disk, though: if it loses unsynced records in a power loss, it is
+    // elected without them. The ELR closes that gap.
     void keep_last_member() {
         if (!after_.isr.empty()) return;
         const bool stays = scope_.rules.last_member == LastMemberRule::stays_in_sync;
         if (scope_.has_elr && !stays) return;
         after_.isr = before_.isr;
         std::erase_if(after_.isr, [&](NodeId node) { return !contains(after_.replicas, node); });
-        // A cancelled reassignment, with none of the original replicas in sync.
+        // A reassignment was cancelled although none of the original replicas is in sync.
         if (after_.isr.empty() && !before_.isr.empty()) after_.isr = {after_.replicas.front()};
         after_.eligible_leader_replicas = without(after_.eligible_leader_replicas, after_.isr);
     }
@@ -200,6 +211,9 @@ private:
         CHECK(contains_all(replicas, elr), "the ELR is a subset of the replicas");
         CHECK(contains_all(replicas, after_.last_known_elr), "the last leader is a replica");
         CHECK(without(elr, isr) == elr, "a replica is in the ISR or in the ELR");
+        CHECK(scope_.rules.unclean_restart != UncleanRestartRule::loses_eligibility ||
+                  !contains(elr, scope_.presence.unclean),
+              "a replica that may have lost records is not eligible");
         CHECK(contains_all(replicas, after_.adding_replicas));
         CHECK(contains_all(replicas, after_.removing_replicas));
         CHECK(without(after_.adding_replicas, after_.removing_replicas) == after_.adding_replicas,

@@ -1,8 +1,8 @@
 #pragma once
 
 // Computes the PartitionChange record for a change of one partition. This can complete a
-// reassignment, make replicas eligible, elect a leader, and raise the leader epoch. Pure. Sources:
-// KIP-455, KIP-631, KIP-858, KIP-966; docs/explanation/controller.md.
+// reassignment, make replicas eligible, elect a leader, and raise the leader epoch. The functions
+// are pure. Sources: KIP-455, KIP-631, KIP-858, KIP-966; docs/explanation/controller.md.
 
 #include "core/metadata/controller/choose_leader.hpp"
 #include "core/metadata/controller/rules.hpp"
@@ -18,7 +18,8 @@ namespace glasslog::metadata {
 inline constexpr std::int8_t leader_recovered = 0;
 inline constexpr std::int8_t leader_recovering = 1;  // elected uncleanly, truncation not confirmed
 
-// The broker whose state changes in the same decision: one of the three; no_node: none.
+// Names the broker whose state changes in the same decision, which the image does not show yet. At
+// most one member is set.
 struct Presence {
     NodeId leaves = no_node;   // cannot become leader, although the image has it as active
     NodeId returns = no_node;  // can become leader, although the image has it as fenced
@@ -52,7 +53,7 @@ struct PartitionTarget {
     std::optional<std::pair<NodeId, Uuid>> directory;  // the new directory of this replica
 };
 
-// nullopt if nothing changes.
+// Returns the record that leads from `before` to `target`; nullopt if nothing changes.
 std::optional<protocol::PartitionChangeRecord> change_partition(const PartitionRef& which,
                                                                 const PartitionState& before,
                                                                 const PartitionTarget& target,

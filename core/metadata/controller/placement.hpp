@@ -1,8 +1,8 @@
 #pragma once
 
-// Chooses the brokers for new partitions. Pure. Leaders are distributed round-robin over the racks,
-// and over the brokers of each rack. The other replicas are placed on the next racks. Source:
-// Kafka's StripedReplicaPlacer (KIP-631); docs/explanation/controller.md.
+// Chooses the brokers for new partitions, as a pure function. Leaders are distributed round-robin
+// over the racks, and over the brokers of each rack. The other replicas are placed on the next
+// racks. Source: Kafka's StripedReplicaPlacer (KIP-631); docs/explanation/controller.md.
 
 #include "core/base/ids.hpp"
 

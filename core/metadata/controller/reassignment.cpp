@@ -50,9 +50,10 @@ PartitionTarget towards(const PartitionState& before, const std::vector<NodeId>&
             .removing = removing};
 }
 
-// True if a clean election is possible only with the adding replicas. While the ISR is empty, both
-// an eligible replica and the last leader must remain: an eligible one may return without its
-// unsynced records, and only the last leader can be elected then.
+// Returns true if a clean election is possible only with the adding replicas. A cancellation would
+// then delete the only replicas that are known to have all committed records. While the ISR is
+// empty, both an eligible replica and the last leader must remain: an eligible one may return
+// without its unsynced records, and only the last leader can be elected then.
 bool needs_adding_replicas(const PartitionState& partition) {
     const auto loses_all = [&](const std::vector<NodeId>& nodes) {
         return !nodes.empty() && without(nodes, partition.adding_replicas).empty();
@@ -96,7 +97,8 @@ Controller::Outcome Controller::reassign(const AlterPartitionReassignmentsReques
                                          const Wanted& wanted,
                                          Records& records) const {
     const Topic* topic = image_.find_topic(name);
-    // Without the name: a request can have one long name and a million partitions.
+    // The message omits the name, because a request can have one long name and a million
+    // partitions.
     if (topic == nullptr) return {WireError::unknown_topic_or_partition, "unknown topic"};
     const PartitionState* before = topic->find(wanted.partition_index);
     if (before == nullptr) return {WireError::unknown_topic_or_partition, "unknown partition"};

@@ -28,10 +28,10 @@ using RequestToken = Strong<struct RequestTokenTag, std::uint64_t>;
 
 inline constexpr std::int64_t producer_id_block_size = 1'000;
 
-// draw: a random number for the placement.
+// `draw` is a random number for the placement of the replicas.
 struct CreateTopics {
     protocol::CreateTopicsRequest body;
-    std::vector<Uuid> topic_ids;  // one per topic of the body
+    std::vector<Uuid> topic_ids;  // one for each topic of the body
     std::uint64_t draw = 0;
 };
 
@@ -157,7 +157,7 @@ typename Body::Response refuse_all(const Body& request,
     }
 }
 
-// The same for any request. An empty message is replaced by the name of the error.
+// Refuses a request of any type. An empty message is replaced by the name of the error.
 Response refuse_all(const Request& request,
                     protocol::WireError error,
                     std::string_view message = {});

@@ -24,18 +24,17 @@ enum class UncleanRestartRule : std::uint8_t { loses_eligibility, keeps_eligibil
 // incarnations (Kafka before KIP-841 and KIP-903).
 enum class IsrRule : std::uint8_t { live_incarnation, any_replica };
 
-// ignored: requests of an earlier incarnation are accepted (invariant M8).
+// ignored: requests of an earlier incarnation are accepted.
 enum class BrokerEpochRule : std::uint8_t { must_match, ignored };
 
-// ignored: an ISR that is based on an outdated one overwrites the changes since (invariant M10; the
+// ignored: an ISR that is based on an outdated one overwrites the changes since (it lacks the
 // compare-and-set of KIP-497).
 enum class PartitionEpochRule : std::uint8_t { must_match, ignored };
 
 // name: a topic that is deleted and created again keeps its identity (Kafka before KIP-516).
 enum class TopicIdentity : std::uint8_t { id, name };
 
-// answered_only: a block of producer ids is allocated without a record, so it is allocated twice
-// (invariant M14).
+// answered_only: a block of producer ids is allocated without a record, so it is allocated twice.
 enum class ProducerIdRule : std::uint8_t { logged, answered_only };
 
 // by_leader_only: removing a replica does not change the leader epoch, so a leader with old

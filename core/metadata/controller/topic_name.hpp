@@ -9,8 +9,8 @@
 
 namespace glasslog::metadata {
 
-// nullopt if the name is valid: 1 to 249 of [a-zA-Z0-9._-], not "." or "..". Otherwise an error
-// message.
+// Returns an error message unless the name is valid: 1 to 249 characters of [a-zA-Z0-9._-], and
+// neither "." nor "..".
 std::optional<std::string> topic_name_complaint(std::string_view name);
 
 // Names that differ only in '.' and '_' collide, because metrics replace both by '_'.

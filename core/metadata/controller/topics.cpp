@@ -28,7 +28,7 @@ std::optional<Refusal> name_refusal(std::string_view name) {
     return Refusal{WireError::invalid_topic_exception, std::move(*complaint)};
 }
 
-// All its directories are cordoned: they take no new replicas.
+// Returns true if all directories of the broker are cordoned, and so take no new replicas.
 bool is_cordoned(const Broker& broker) {
     if (!broker.cordoned_directories || broker.log_directories.empty()) return false;
     const auto& cordoned = *broker.cordoned_directories;
@@ -104,7 +104,9 @@ std::int64_t default_number(const ConfigLayers& layers, std::string_view key) {
     return value;
 }
 
-// For TopicIdentity::name: the same id for the same name.
+// A topic normally gets a random id (KIP-516). Suppose that it is deleted and created again while
+// broker B is down. With the same id, B would serve its old log as that of the new topic, and a
+// late request of the old leader would change the new ISR. This function is that planted mistake.
 Uuid id_of_name(std::string_view name) {
     const std::uint64_t hash = StableHash().add(name).value();
     return Uuid::version_4(hash, ~hash);
@@ -300,7 +302,7 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
     for (std::size_t at = 0; at < topics.size(); ++at) {
         const std::string& name = topics[at].name;
         if (twice.contains(name)) {
-            // One error for all entries with this name.
+            // All entries with this name share one error.
             if (repeated.erase(name) == 0) continue;
             refuse(name, WireError::invalid_request, "duplicate topic");
         } else if (name == metadata_topic) {
@@ -361,7 +363,7 @@ Deleted deletion_answer(const DeletionTarget& target, WireError error, std::stri
     return answer;
 }
 
-// The error if the target does not have either a name or an id.
+// Returns an error unless the target has exactly one of name and id.
 std::optional<Deleted> malformed_target(const DeletionTarget& target) {
     if (target.name && !target.id.is_zero()) {
         return deletion_answer(target,
@@ -376,7 +378,7 @@ std::optional<Deleted> malformed_target(const DeletionTarget& target) {
     return std::nullopt;
 }
 
-// The error if tiered topics would lose their records in the store with this topic.
+// Returns an error if tiered topics would lose their records in the store with this topic.
 std::optional<Deleted> needed_target(const Image& image, const DeletionTarget& target) {
     if (target.name != remote_log_metadata_topic) return std::nullopt;
     bool is_needed = false;
@@ -411,7 +413,7 @@ Response Controller::decide(const DeleteTopics& request, const Moment& /*at*/, R
     std::map<DeletionTarget, int> times;
     for (const DeletionTarget& target : targets)
         ++times[target];
-    // Topics that are listed by name and by id: the response has an error for the name only.
+    // If a topic is listed by name and by id, the response has an error for the name only.
     std::set<Uuid> by_id;
     std::set<Uuid> by_both;
     for (const DeletionTarget& target : targets)
@@ -510,6 +512,8 @@ std::optional<Refusal> growth_refusal(const Topic* topic, std::int32_t count) {
     if (topic == nullptr || topic->partitions.empty()) {
         return Refusal{WireError::unknown_topic_or_partition, "unknown topic"};
     }
+    // A key's partition is its hash modulo the number of partitions. With another number, a group
+    // would get a coordinator that has none of its committed offsets.
     if (is_internal_topic(topic->name))
         return Refusal{WireError::invalid_partitions, "coordinators would not find their records"};
     if (topic->name == remote_log_metadata_topic)

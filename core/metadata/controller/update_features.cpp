@@ -33,7 +33,8 @@ bool is_type(FeatureUpgradeType type) {
            type == FeatureUpgradeType::unsafe_downgrade;
 }
 
-// The first node that does not support the level; nullopt if all do.
+// Names a node that does not support the level; nullopt if all do. Every node reads the log, and
+// one that is too old could not decode the records of the new level.
 std::optional<std::string> support_complaint(const Image& image, const Update& update) {
     const auto supported = supported_features();
     const auto own = std::find_if(supported.begin(), supported.end(), [&](const auto& one) {
@@ -102,6 +103,8 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
                            present,
                            level);
     }
+    // Disabling the feature clears the ELR, which is all that such a partition knows about who has
+    // its committed records.
     if (update.feature == elr_version && has_empty_isr(image_)) {
         return "some partitions have an empty ISR; without eligible leader replicas they cannot "
                "elect a leader";

@@ -29,7 +29,7 @@ namespace glasslog::metadata {
 
 inline constexpr std::string_view bootstrap_file_name = "bootstrap.checkpoint";
 
-// metadata.version first, the others sorted by name.
+// Returns a record for each level: metadata.version first, and the others sorted by name.
 std::vector<Record> level_records(const FeatureLevels& levels);
 
 // now: milliseconds since 1970.

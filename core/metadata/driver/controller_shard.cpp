@@ -54,6 +54,8 @@ ControllerShard::Decision ControllerShard::begin(Instant now) {
     metadata::Decision decision = controller_.begin(now);
     CHECK(decision.records.empty(), "a new controller only starts sessions and timers");
     std::vector<DecisionBatch> batches;
+    // The last controller failed within a decision. Unless its transaction is aborted first, all
+    // new records would count as a part of it, and would not take effect.
     if (std::exchange(has_open_transaction_, false)) {
         batches =
             batches_for({protocol::AbortTransactionRecord{"another controller became active"}});

@@ -33,8 +33,8 @@ public:
     // The state of the committed log, and the records to append before the first decision.
     struct Start {
         Image image;
-        bool has_open_transaction = false;  // of records (KIP-868); it is aborted
-        std::vector<Record> bootstrap;      // of an empty log
+        bool has_open_transaction = false;  // if so, begin() aborts it (KIP-868)
+        std::vector<Record> bootstrap;  // the first records, if the log is empty
     };
 
     // The options must outlive it.

@@ -24,7 +24,7 @@ public:
     // reactor is full.
     void subscribe(ReactorId reactor, MetadataFeed feed);
 
-    // For all later images.
+    // Sets the cluster id of all later images.
     void set_cluster_id(std::string id) { cluster_id_ = std::move(id); }
 
     // is_traced: the changes are already in the trace of an earlier incarnation.

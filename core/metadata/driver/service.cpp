@@ -255,6 +255,8 @@ private:
         return {.bytes = options_.snapshot_after_bytes, .age = options_.snapshot_after};
     }
 
+    // The image lacks the records of an open transaction. A snapshot in its middle would replace
+    // them in the log, and the second half would later be applied without the first.
     void snapshot_if_due() {
         if (is_stopped_ || has_failed_ || fold_.is_in_transaction()) return;
         snapshots_.take_if_due(
@@ -279,6 +281,9 @@ private:
     }
 
     void lead(LeaderEpoch epoch, std::vector<Record> bootstrap) {
+        // The controller starts from the committed log. It must not keep its image from an earlier
+        // epoch that this node led, because the records that it appended then may have been
+        // truncated.
         ControllerShard controller(
             shard_options_,
             {fold_.image(), fold_.is_in_transaction(), std::move(bootstrap)});
@@ -303,7 +308,7 @@ private:
     storage::JobRunner reader_;
     raft::ReplicatedLog log_;
     Publisher publisher_;
-    ImageFold fold_;  // of all committed records
+    ImageFold fold_;  // has applied all committed records
     Offset traced_end_{0};
     raft::SnapshotSchedule snapshots_;
 

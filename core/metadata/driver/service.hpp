@@ -27,8 +27,9 @@ struct ServiceOptions {
     ControllerOptions controller;
     raft::QuorumOptions quorum;
     BatchLimits batch;  // larger decisions become transactions; those of users are rejected
-    std::int64_t snapshot_after_bytes = 20 << 20;  // of batches since the last snapshot
-    // If records were committed since the last snapshot; 0: never.
+    std::int64_t snapshot_after_bytes = 20 << 20;  // appended since the last snapshot
+    // A snapshot is due after this time if records were committed since the last one; 0 means
+    // never.
     Duration snapshot_after = Duration::seconds(3'600);
     std::size_t waiting_requests_max = 10'000;  // further requests get REQUEST_TIMED_OUT
     StepObserver on_step = {};                  // for the simulator
@@ -95,7 +96,8 @@ public:
     // needs more bytes than a batch can have.
     void ask(Request request, Answer<Response> done);
 
-    // The same with the types of the protocol: handle<CreateTopicsResponse>(body, version, done).
+    // Calls ask() with the types of the protocol: handle<CreateTopicsResponse>(body, version,
+    // done).
     template <typename Answered, typename Body>
     void handle(Body body, protocol::Version version, Answer<Answered> done) {
         ask(request_of(random_, std::move(body), version),

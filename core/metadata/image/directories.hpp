@@ -27,14 +27,15 @@ std::optional<Uuid> directory_of(const PartitionState& partition, NodeId broker)
 // True if the broker has a replica of the partition in a directory that is lost or was replaced.
 bool is_replica_offline(const Image& image, const PartitionState& partition, NodeId broker);
 
-// The same, except for a replica that has failed alone on a broker with one directory.
+// Like is_replica_offline(), but false for a replica that has failed alone on a broker with one
+// directory.
 bool is_in_offline_directory(const Image& image, const PartitionState& partition, NodeId broker);
 
 // The directory of a new replica on this broker: its only directory, or unassigned_directory if it
 // has several; migrating_directory without has_directory_ids().
 Uuid default_directory(const Image& image, NodeId broker);
 
-// Registered, not fenced, and not in controlled shutdown.
+// True if the broker is registered, and neither fenced nor in controlled shutdown.
 bool is_active(const Image& image, NodeId broker);
 
 }  // namespace glasslog::metadata

@@ -10,10 +10,10 @@ namespace glasslog::metadata {
 
 namespace {
 
-// More than any cluster has. Limits what a corrupt record can allocate.
+// This is more than any cluster has, and limits what a corrupt record can allocate.
 constexpr std::int32_t partitions_per_topic_max = 1'000'000;
 
-// In a PartitionChangeRecord.
+// This value stands for "unchanged" in a PartitionChangeRecord.
 constexpr NodeId leader_unchanged{-2};
 
 }  // namespace
@@ -241,6 +241,9 @@ void apply_change(PartitionState& partition, const protocol::PartitionChangeReco
     if (change.leader_recovery_state >= 0) {
         partition.leader_recovery_state = change.leader_recovery_state;
     }
+    // The epochs are not in the record: every node counts them alike. A new leader always gets a
+    // new leader epoch. If two leaders shared one, followers could not tell their records apart,
+    // and would not truncate where the logs differ (KIP-101).
     ++partition.partition_epoch;
     if (change.leader == leader_unchanged) return;
     partition.leader = change.leader;

@@ -19,7 +19,7 @@ inline bool contains_all(const std::vector<NodeId>& nodes, const std::vector<Nod
     });
 }
 
-// In the order of `nodes`.
+// The result keeps the order of `nodes`.
 inline std::vector<NodeId> without(std::vector<NodeId> nodes, const std::vector<NodeId>& gone) {
     std::erase_if(nodes, [&](NodeId node) { return contains(gone, node); });
     return nodes;

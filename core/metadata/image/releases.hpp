@@ -17,16 +17,17 @@ namespace glasslog::metadata {
 
 struct Release {
     std::string_view name;   // "4.3-IV0"
-    std::int16_t level = 0;  // of metadata.version
+    std::int16_t level = 0;  // its level of metadata.version
 };
 
-// Oldest first.
+// Returns all known releases, the oldest first.
 std::span<const Release> releases();
 
-// By "4.3-IV0", or "4.3" and "4.3.1" for the last one of 4.3; nullptr if there is no such release.
+// Finds a release by its name, such as "4.3-IV0"; "4.3" and "4.3.1" mean the last one of 4.3.
+// Returns nullptr if there is no such release.
 const Release* find_release(std::string_view name);
 
-// By its metadata.version.
+// Finds a release by its level of metadata.version.
 const Release* find_release(std::int16_t level);
 
 // Levels by name, without those that are 0.

@@ -54,7 +54,7 @@ TEST(MachineChecksTest, ABrokenControllerRuleEndsTheRun) {
 
     EXPECT_EQ(report.code, RunCode::violated);
     EXPECT_THAT(report.verdict, HasSubstr("controller-invariants violated at "));
-    EXPECT_THAT(report.verdict, HasSubstr("controller on b1: M14"));
+    EXPECT_THAT(report.verdict, HasSubstr("controller on b1: producer-ids"));
 }
 
 TEST(MachineChecksTest, ARunWithoutAMistakeBreaksNoRule) {
@@ -109,7 +109,7 @@ TEST(MachineChecksTest, ReportsABrokenRuleOfTheController) {
     ASSERT_EQ(broken.size(), 1U);
     EXPECT_EQ(broken[0].invariants, "controller-invariants");
     EXPECT_EQ(broken[0].machine, "controller on c1");
-    EXPECT_THAT(broken[0].text, HasSubstr("M14"));
+    EXPECT_THAT(broken[0].text, HasSubstr("producer-ids"));
 }
 
 }  // namespace

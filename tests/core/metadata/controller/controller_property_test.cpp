@@ -228,11 +228,11 @@ TEST(ControllerPropertyTest, InvariantsHoldAfterEveryDecision) {
 // Shows that the test above can fail.
 TEST(ControllerPropertyTest, RandomRequestsFindEveryMistake) {
     const std::vector<std::pair<std::string, Rules>> mistakes{
-        {"M8", {.broker_epoch = BrokerEpochRule::ignored}},
-        {"M10", {.partition_epoch = PartitionEpochRule::ignored}},
-        {"M11", {.reassignment_epoch = ReassignmentEpochRule::by_leader_only}},
-        {"M14", {.producer_ids = ProducerIdRule::answered_only}},
-        {"K16", {.isr = IsrRule::any_replica}},
+        {"broker-epochs", {.broker_epoch = BrokerEpochRule::ignored}},
+        {"partition-epochs", {.partition_epoch = PartitionEpochRule::ignored}},
+        {"leader-epochs", {.reassignment_epoch = ReassignmentEpochRule::by_leader_only}},
+        {"producer-ids", {.producer_ids = ProducerIdRule::answered_only}},
+        {"replica-sets", {.isr = IsrRule::any_replica}},
     };
     for (const auto& mistake : mistakes) {
         const std::string& invariant = mistake.first;

@@ -50,26 +50,26 @@ void expect_finding(const Rules& wrong,
     EXPECT_EQ(found({}, play), "");
 }
 
-TEST(ControllerRulesTest, IgnoringTheBrokerEpochBreaksM8) {
-    expect_finding({.broker_epoch = BrokerEpochRule::ignored}, "M8", [](Story& story) {
+TEST(ControllerRulesTest, IgnoringTheBrokerEpochBreaksAnInvariant) {
+    expect_finding({.broker_epoch = BrokerEpochRule::ignored}, "broker-epochs", [](Story& story) {
         auto late = story.lab.in_sync("t", {1, 2});
         late.broker_epoch = BrokerEpoch(0);
         story.lab.alter(late);
     });
 }
 
-TEST(ControllerRulesTest, IgnoringThePartitionEpochBreaksM10) {
-    expect_finding({.partition_epoch = PartitionEpochRule::ignored}, "M10", [](Story& story) {
+TEST(ControllerRulesTest, IgnoringThePartitionEpochBreaksAnInvariant) {
+    expect_finding({.partition_epoch = PartitionEpochRule::ignored}, "partition-epochs", [](Story& story) {
         const auto delayed = story.lab.in_sync("t", {1, 2, 3});
         story.lab.alter(story.lab.in_sync("t", {1, 2}));
         story.lab.alter(delayed);
     });
 }
 
-TEST(ControllerRulesTest, KeepingTheLeaderEpochAfterARemovalBreaksM11) {
+TEST(ControllerRulesTest, KeepingTheLeaderEpochAfterARemovalBreaksAnInvariant) {
     expect_finding(
         {.reassignment_epoch = ReassignmentEpochRule::by_leader_only},
-        "M11",
+        "leader-epochs",
         [](Story& story) {
             protocol::AlterPartitionReassignmentsRequest request;
             request.topics.push_back({"t", {{PartitionIndex(0), std::vector{one, two}}}});
@@ -77,8 +77,8 @@ TEST(ControllerRulesTest, KeepingTheLeaderEpochAfterARemovalBreaksM11) {
         });
 }
 
-TEST(ControllerRulesTest, AllocatingProducerIdsWithoutARecordBreaksM14) {
-    expect_finding({.producer_ids = ProducerIdRule::answered_only}, "M14", [](Story& story) {
+TEST(ControllerRulesTest, AllocatingProducerIdsWithoutARecordBreaksAnInvariant) {
+    expect_finding({.producer_ids = ProducerIdRule::answered_only}, "producer-ids", [](Story& story) {
         protocol::AllocateProducerIdsRequest request;
         request.broker_id = one;
         request.broker_epoch = story.lab.epoch_of(1);
@@ -87,7 +87,7 @@ TEST(ControllerRulesTest, AllocatingProducerIdsWithoutARecordBreaksM14) {
 }
 
 TEST(ControllerRulesTest, AddingAnyReplicaToTheIsrBreaksK16) {
-    expect_finding({.isr = IsrRule::any_replica}, "K16", [](Story& story) {
+    expect_finding({.isr = IsrRule::any_replica}, "replica-sets", [](Story& story) {
         const auto late = story.lab.in_sync("t", {1, 2, 3});
         story.lab.fence(3);
         auto again = story.lab.in_sync("t", {1, 2, 3});
@@ -97,7 +97,7 @@ TEST(ControllerRulesTest, AddingAnyReplicaToTheIsrBreaksK16) {
     });
 }
 
-// M12: a late request of the deleted topic's leader is applied to the new topic.
+// A late request of the deleted topic's leader is applied to the new topic.
 TEST(ControllerRulesTest, IdentityByNameAppliesRequestsOfADeletedTopic) {
     const auto answer_to_the_dead = [](Rules rules) {
         Story story(rules);
