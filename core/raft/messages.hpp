@@ -15,9 +15,9 @@ namespace glasslog::raft {
 struct VoteRequest {
     LeaderEpoch epoch;
     ReplicaKey candidate;
-    ReplicaKey voter;  // the receiver
+    ReplicaKey voter;        // the receiver
     LeaderEpoch last_epoch;  // the epoch of the candidate's last record
-    Offset end;  // the candidate's log end
+    Offset end;              // the candidate's log end
     bool is_pre_vote = false;
 
     friend bool operator==(const VoteRequest&, const VoteRequest&) = default;

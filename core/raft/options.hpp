@@ -27,7 +27,7 @@ struct Timing {
 inline constexpr Duration observer_session = Duration::seconds(300);
 
 struct Limits {
-    std::size_t parked_max = 1'000;  // waiting fetches; also the limit of waiting reads
+    std::size_t parked_max = 1'000;      // waiting fetches; also the limit of waiting reads
     std::size_t observers_max = 10'000;  // tracked by the leader
 };
 

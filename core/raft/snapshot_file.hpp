@@ -59,7 +59,7 @@ struct Snapshot {
 
 // Options for encode_snapshot().
 struct SnapshotWriting {
-    LeaderEpoch epoch{0};  // the epoch in the snapshot's id
+    LeaderEpoch epoch{0};                    // the epoch in the snapshot's id
     std::int64_t written_at = 0;             // milliseconds since 1970
     std::size_t batch_bytes_max = 8U << 20;  // a larger record gets its own batch
 };

@@ -112,7 +112,7 @@ struct VotersAt {
 inline constexpr std::int16_t dynamic_voters = 1;  // kraft.version with voters in the log
 
 using RequestToken = Strong<struct RaftTokenTag, std::uint64_t>;  // names a received request
-using RequestId = Strong<struct RaftRequestTag, std::uint64_t>;  // names a sent request
+using RequestId = Strong<struct RaftRequestTag, std::uint64_t>;   // names a sent request
 
 // Requests with a higher epoch are rejected, so that a next epoch always exists.
 inline constexpr LeaderEpoch epoch_max{INT32_MAX - 1};

@@ -136,6 +136,7 @@ void ActiveController::decide(metadata::Request& request) {
         accept_repetitions(*image(), *isr);
         return write_decision(request);
     }
+    // If the last block cannot be read, any new one could repeat ids that are in use.
     if (std::holds_alternative<protocol::AllocateProducerIdsRequest>(request) &&
         !has_producer_ids_) {
         current_->refuse(WireError::unknown_server_error);
@@ -186,6 +187,7 @@ void ActiveController::write_decision(const metadata::Request& request) {
 void ActiveController::shut_down(const protocol::ControlledShutdownRequest& request) {
     const NodeId id = request.broker_id;
     const metadata::Broker* const broker = image()->find_broker(id);
+    // A late request of an earlier registration would take the running broker out of all ISRs.
     if (broker == nullptr ||
         (request.broker_epoch != BrokerEpoch(-1) && request.broker_epoch < broker->epoch)) {
         current_->refuse(broker == nullptr ? WireError::broker_not_available
@@ -216,6 +218,9 @@ void ActiveController::shut_down(const protocol::ControlledShutdownRequest& requ
 
 // ---------------------------------------------------------------------------------------- writes
 
+// Brokers and clients learn of a decision only after ZooKeeper has it. Otherwise a broker could
+// lead in an epoch that was never written, and the next controller would give that epoch to another
+// broker.
 void ActiveController::execute(Plan plan) {
     std::vector<Write> writes = plan.take_writes();
     if (current_ && is_oversized(writes)) {
@@ -257,7 +262,8 @@ void ActiveController::written(const Plan& plan) {
     finish();
 }
 
-// The image may now differ from the znodes. NOT_CONTROLLER makes the sender retry its request.
+// Some of the writes may have been executed, so the image can differ from the znodes, and no
+// further decision may be based on it. NOT_CONTROLLER makes the sender retry its request.
 void ActiveController::write_failed(const WriteResult& result) {
     if (result.outcome == WriteOutcome::fenced) {
         log(trace::LogLevel::warning,

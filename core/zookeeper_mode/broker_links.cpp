@@ -233,7 +233,7 @@ void BrokerLinks::send_first(NodeId broker) {
         link.queue.front().body);
 }
 
-// Once for each series of failures.
+// Logs once for each series of failures.
 void BrokerLinks::report_failure(NodeId broker, const rpc::RpcError& error) const {
     const Link& link = *links_.at(broker);
     if (link.is_failing) return;

@@ -11,7 +11,8 @@
 namespace glasslog::zookeeper::kafka {
 namespace {
 
-// As in Kafka. A broker that is away for longer has lost its session, and reads everything again.
+// This time is Kafka's. A broker that is away for longer has lost its session, and reads everything
+// again.
 constexpr Duration notification_lifetime = Duration::seconds(900);
 
 // The defaults could let retention delete records that such a setting was meant to keep.

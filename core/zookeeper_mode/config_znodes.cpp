@@ -23,7 +23,7 @@ constexpr std::string_view default_name = "<default>";
 constexpr std::array<std::pair<std::string_view, std::string_view>, 3> quota_folders{
     {{"users", "user"}, {"clients", "client-id"}, {"ips", "ip"}}};
 
-// By Kafka's numbers, which begin with 1.
+// These are in the order of Kafka's numbers, which begin with 1.
 constexpr std::array<std::string_view, 2> scram_keys{"SCRAM-SHA-256", "SCRAM-SHA-512"};
 
 std::string url_encoded(std::string_view name) {

@@ -41,7 +41,8 @@ public:
                                std::move(connected));
     }
 
-    // The sync is necessary: logs that an outdated server does not list would be set aside.
+    // The sync brings this broker's ZooKeeper server up to date. If a lagging one did not list a
+    // new topic, the broker would take its logs for strays, and set them aside.
     void load(metadata::Broker self, TopicIds on_disk, runtime::Task done) {
         self_ = std::move(self);
         on_disk_ = std::move(on_disk);
@@ -156,7 +157,7 @@ private:
         publisher_.publish(std::move(image), is_traced);
     }
 
-    // One image for all changes in this turn of the executor.
+    // Publishes one image for all changes in this turn of the executor.
     void publish_soon() {
         if (loaded_ || std::exchange(is_image_due_, true)) return;
         runtime_.executor.post(gate_.wrap([this] {
@@ -208,12 +209,17 @@ private:
     struct Sender {
         NodeId controller;
         std::int32_t controller_epoch = 0;
-        BrokerEpoch broker_epoch;  // of this broker, as the controller has read it
+        BrokerEpoch broker_epoch;  // this broker's, as the controller has read it
     };
 
     WireError refusal(std::string what, const Sender& sender) {
+        // The request was meant for an earlier registration (KIP-380). A late StopReplica from this
+        // broker's last shutdown would stop the replicas that it has just started.
         if (sender.broker_epoch != BrokerEpoch(-1) && sender.broker_epoch < self_.epoch)
             return WireError::stale_broker_epoch;
+        // ZooKeeper cannot fence requests that are on their way. Suppose that controller 1 begins
+        // to delete topic t and is paused. Controller 2 completes the deletion, and t is created
+        // again. When controller 1 wakes up, its StopReplica would delete the new topic's log.
         const std::int32_t newest = newest_controller_epoch_;
         const bool is_accepted = sender.controller_epoch >= newest ||
                                  options_.rules.controller_epoch == ControllerEpochRule::ignored;
@@ -253,6 +259,7 @@ private:
         log(trace::LogLevel::warning,
             "the session with ZooKeeper has expired, because this broker was paused or cut off for "
             "longer than zookeeper.session.timeout.ms; it registers again");
+        // /controller has gone with the session, so another broker may have the role already.
         elected(std::nullopt);
         if (cache_) configs_.load([] {});
         if (election_) election_->run();
@@ -419,11 +426,6 @@ SessionId Coordination::session() const {
 std::optional<std::int32_t> Coordination::controller_epoch() const {
     const ActiveController* const controller = core_->controller();
     return controller == nullptr ? std::nullopt : std::optional(controller->mandate().epoch);
-}
-
-const metadata::Image* Coordination::controller_image() const {
-    const ActiveController* const controller = core_->controller();
-    return controller == nullptr ? nullptr : controller->image();
 }
 
 }  // namespace glasslog::zookeeper::kafka

@@ -2,9 +2,34 @@
 
 // Coordination: a broker's part in a cluster in ZooKeeper mode, on reactor 0. It publishes metadata
 // images, as metadata::Service does in KRaft, and runs the controller while this broker has that
-// role. docs/explanation/zookeeper.md.
+// role.
 //
 //   connect -> load -> (the broker opens its logs) -> join -> … -> close
+//
+//                  creates /brokers/ids/N                  creates /controller
+//   unregistered ─────────────────────────> registered ──────────────────────────> controller
+//        ^                                    │    ^                                 │   │
+//        │                                    │    └── a write of it is fenced, or ──┘   │
+//        │                                    │        /controller is deleted            │
+//        └──────── its session expires ───────┴──────────────────────────────────────────┘
+//
+// Safety: a deposed controller must have no effect. It cannot always know that it is deposed: it
+// can be paused for longer than its session, and wake up in the middle of a decision. It might then
+// elect a replica that has left the ISR meanwhile, and acknowledged records would be lost.
+//
+// 1. Each election raises the number in /controller_epoch, in the transaction that creates
+//    /controller (Election::compete).
+// 2. Each write of a controller checks the version of that znode, so ZooKeeper rejects it after the
+//    next election (write_fenced). A decision is announced only after it is written
+//    (ActiveController::execute).
+// 3. A broker rejects requests with a lower controller epoch than it has seen, and those for an
+//    earlier registration of itself (refusal, in coordination.cpp).
+// 4. A partition's state is replaced only in the version that the controller has read
+//    (Plan::write_state), and a broker never goes back to an older state (MetadataCache::update).
+// 5. A controller resigns when its session expires (session_renewed). This only shortens the time
+//    in which the other rules are needed.
+//
+// Sources: KAFKA-6082, KIP-380; docs/explanation/zookeeper.md, "Fencing".
 
 #include "core/metadata/driver/service.hpp"
 #include "core/protocol/messages/control/control.hpp"
@@ -43,7 +68,8 @@ public:
     // Resigns and ends the session. May be called at any time, once.
     void close(runtime::Task done);
 
-    // Requests of a controller to this broker.
+    // Handles the requests of a controller to this broker. They fail with STALE_CONTROLLER_EPOCH or
+    // STALE_BROKER_EPOCH if they are fenced.
     protocol::LeaderAndIsrResponse take(const protocol::LeaderAndIsrRequest& request);
     protocol::StopReplicaResponse take(const protocol::StopReplicaRequest& request);
     protocol::UpdateMetadataResponse take(const protocol::UpdateMetadataRequest& request);
@@ -56,7 +82,7 @@ public:
     // `feed` runs on `reactor`, first with the current image.
     void subscribe(ReactorId reactor, metadata::MetadataFeed feed);
 
-    // Never null. Its offset counts the images of this process.
+    // The image is never null. Its offset counts the images of this process.
     metadata::ImagePtr image() const;
 
     // The czxid of the last registration; -1 before the first.
@@ -66,9 +92,6 @@ public:
 
     // Set while this broker acts as the controller.
     std::optional<std::int32_t> controller_epoch() const;
-
-    // What the controller has read and written. Null on other brokers, and while it reads.
-    const metadata::Image* controller_image() const;
 
 private:
     class Core;

@@ -36,15 +36,18 @@ void Election::decide(const Reply& registration, const Reply& controller, const 
     }
     if (registration.error != Error::ok) {
         const std::string path = paths::broker(self_.id);
-        // Two parts, as in Kafka, which takes the czxid from the reply to setData.
+        // The registration has two parts, as in Kafka, which takes the czxid from the reply to
+        // setData.
         return write(multi({create(path, std::nullopt, CreateMode::ephemeral),
                             set_data(path, broker_text(self_, runtime_.clock.wall()), 0)}),
                      [](Error) {});
     }
+    // Two processes with one id would both lead the same partitions, so this one waits.
     if (registration.stat.ephemeral_owner != session_.id()) {
         listener_.on_id_taken();
         return end_round();
     }
+    // Zxids only grow, so each registration has a higher broker epoch than the last.
     listener_.on_registered(BrokerEpoch(registration.stat.czxid.value()));
     const auto number = parse_digits<std::int32_t>(epoch.data.value_or(""));
     if (!number || *number == INT32_MAX) {
@@ -54,7 +57,9 @@ void Election::decide(const Reply& registration, const Reply& controller, const 
                         paths::controller_epoch));
     }
     const bool is_owner = controller.stat.ephemeral_owner == session_.id();
-    // One transaction creates /controller and raises the epoch.
+    // One transaction creates /controller and raises the epoch, so both znodes have its zxid. They
+    // were read in two requests, though. If another broker was elected in between, this one would
+    // take that broker's epoch for its own, and both would pass every fence.
     const bool has_won = is_owner && epoch.stat.mzxid == controller.stat.czxid;
     listener_.on_result(has_won ? std::optional(Mandate{*number, epoch.stat.version})
                                 : std::nullopt);
@@ -67,6 +72,7 @@ void Election::decide(const Reply& registration, const Reply& controller, const 
         gate_.wrap([this, version = epoch.stat.version](const Replies& read) {
             is_due_ = true;
             if (read.front().stat.ephemeral_owner != session_.id()) return end_round();
+            // The check keeps this removal from hitting the /controller of a later winner.
             write(multi({check(paths::controller_epoch, version), remove(paths::controller)}),
                   [](Error) {});
         }));
@@ -76,6 +82,8 @@ void Election::compete(std::int32_t epoch, std::int32_t version) {
     trace::emit(runtime_.trace,
                 trace::kinds::RoleClaimed{paths::controller, trace::ClaimState::trying, epoch});
     const std::string claim = controller_text(self_.id, runtime_.clock.wall());
+    // Both parts succeed or neither does. So no two controllers get the same epoch, and the last
+    // one is fenced at the moment at which the new one exists.
     write(multi({create(paths::controller, claim, CreateMode::ephemeral),
                  set_data(paths::controller_epoch, std::to_string(epoch), version)}),
           [this, epoch](Error error) {

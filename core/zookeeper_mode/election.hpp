@@ -9,7 +9,8 @@
 
 namespace glasslog::zookeeper::kafka {
 
-// What a controller has won. version: of the znode /controller_epoch, which all its writes check.
+// What a controller has won. `version` is that of the znode /controller_epoch, which all its writes
+// check.
 struct Mandate {
     std::int32_t epoch = 0;
     std::int32_t version = 0;
@@ -17,7 +18,7 @@ struct Mandate {
     friend bool operator==(const Mandate&, const Mandate&) = default;
 };
 
-// Called after each round in which they apply, also if nothing has changed.
+// The callbacks run after each round in which they apply, also if nothing has changed.
 struct ElectionListener {
     UniqueFunction<void(BrokerEpoch)> on_registered;
     UniqueFunction<void()> on_id_taken;  // by another session; the election waits for its end

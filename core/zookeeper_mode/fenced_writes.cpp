@@ -7,8 +7,8 @@
 namespace glasslog::zookeeper::kafka {
 namespace {
 
-// Far below the limit, because the reply has a Stat for each part, and a chroot lengthens each
-// path.
+// This is far below ZooKeeper's limit, because the reply has a Stat for each part, and a chroot
+// lengthens each path.
 constexpr std::size_t packed_bytes_max = 256 << 10;
 
 std::vector<Write> pack(std::vector<Write> writes) {
@@ -62,6 +62,10 @@ void write_fenced(BrokerSession& session,
     std::vector<bool> are_optional;
     for (Write& write : pack(std::move(writes))) {
         if (rule == WriteRule::fenced) {
+            // The check and the write are one transaction. Suppose that another broker is elected
+            // while this one is paused, and takes C out of an ISR. This controller would wake up
+            // and write its old decision, which makes C the leader. A check in a separate request
+            // would not help, because the pause can come between the two.
             write.parts.insert(write.parts.begin(),
                                check(paths::controller_epoch, mandate.version));
         } else {

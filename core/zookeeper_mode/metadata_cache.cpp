@@ -70,7 +70,8 @@ MetadataCache::Known* MetadataCache::find_or_add(const std::string& name, const 
     return &known;
 }
 
-// Epochs never go back, whichever request arrives first.
+// Epochs never go back, whichever request arrives first. An older state could make this broker lead
+// again in an epoch that has ended, and accept records that its successor never gets.
 WireError MetadataCache::update(Known& known,
                                 PartitionIndex index,
                                 metadata::PartitionState state) {
@@ -127,6 +128,8 @@ protocol::LeaderAndIsrResponse MetadataCache::take(const protocol::LeaderAndIsrR
 WireError MetadataCache::stop(Known& known, const protocol::StopReplicaRequest::Partition& sent) {
     const metadata::PartitionState* const state = known.topic.find(sent.partition_index);
     if (state == nullptr) return WireError::none;
+    // The replica may have been assigned to this broker again since that request was made
+    // (KIP-570).
     if (sent.leader_epoch.value() >= 0 && sent.leader_epoch < state->leader_epoch)
         return WireError::fenced_leader_epoch;
     if (!metadata::contains(state->replicas, self_)) return WireError::none;

@@ -1,8 +1,8 @@
 #pragma once
 
-// MetadataCache: what a broker has received from controllers, as a metadata image. No I/O. A
-// request never changes what it does not name, so a log is only deleted when a controller has sent
-// the end of its topic or of its replica.
+// MetadataCache: what a broker has received from controllers, as a metadata image. It does no I/O.
+// A request never changes what it does not name, so a log is only deleted when a controller has
+// sent the end of its topic or of its replica.
 
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/messages/control/control.hpp"

@@ -255,6 +255,7 @@ bool Plan::hand_over(const metadata::Topic& topic, PartitionIndex index, NodeId 
 void Plan::take_out(const PartitionRef& which, NodeId broker) {
     PartitionState next = current(which);
     if (next.leader == broker) next.leader = no_node;
+    // The last member stays, because it alone is known to have all committed records.
     if (next.isr.size() > 1) std::erase(next.isr, broker);
     if (next != current(which)) write_next_epoch(which, std::move(next));
 }
@@ -265,9 +266,14 @@ void Plan::remove_topic(const Uuid& topic) {
 
 // ---------------------------------------------------------------------------------------- writes
 
+// The partition epoch is the version of the znode, so the write is a compare-and-set. If the state
+// has changed since it was read, as when one of Kafka's controllers or a tool has written it, the
+// write fails instead of restoring an ISR with replicas that have fallen behind.
 void Plan::write_state(const PartitionRef& which, PartitionState next) {
     Edited& edited = edit(which.topic);
     PartitionState& state = edited.topic.partitions[static_cast<std::size_t>(which.index.value())];
+    CHECK(next.leader == state.leader || next.leader_epoch != state.leader_epoch,
+          "a new leader gets a new leader epoch");
     edited.parts.push_back(set_data(paths::state(edited.topic.name, which.index),
                                     state_text(next, controller_epoch_),
                                     state.partition_epoch));
@@ -276,6 +282,8 @@ void Plan::write_state(const PartitionRef& which, PartitionState next) {
     state = std::move(next);
 }
 
+// Within a leader epoch, Kafka's leaders take no change from a controller that they have not asked
+// for. Without a new epoch, the leader would keep the old ISR and the old version of the znode.
 void Plan::write_next_epoch(const PartitionRef& which, PartitionState next) {
     next.leader_epoch = current(which).leader_epoch + 1;
     write_state(which, std::move(next));

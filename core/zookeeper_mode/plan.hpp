@@ -1,9 +1,9 @@
 #pragma once
 
-// Plan: one decision of the controller, as writes to ZooKeeper. No I/O. It translates the records
-// of metadata::Controller, and adds what differs in this mode: the leader epoch grows with every
-// write that the leader has not asked for. docs/explanation/zookeeper.md, "What the controller
-// writes".
+// Plan: one decision of the controller, as writes to ZooKeeper. It does no I/O. It translates the
+// records of metadata::Controller, and adds what differs in this mode: the leader epoch grows with
+// every write that the leader has not asked for. docs/explanation/zookeeper.md, "What the
+// controller writes".
 
 #include "core/zookeeper_mode/config_watch.hpp"
 #include "core/zookeeper_mode/options.hpp"
@@ -72,10 +72,10 @@ public:
 
     void add_write(Write write) { others_.push_back(std::move(write)); }
 
-    // In the order in which they must be sent. Called once.
+    // Returns the writes in the order in which they must be sent. Called once.
     std::vector<Write> take_writes();
 
-    // They bring the image up to date after the writes.
+    // These records bring the image up to date after the writes.
     const std::vector<metadata::Record>& records() const { return records_; }
 
     const PartitionChanges& changes() const { return changes_; }
@@ -91,7 +91,7 @@ private:
         metadata::Topic topic;
         bool is_new = false;
         bool is_reassigned = false;
-        std::vector<Request> parts;  // of its partitions
+        std::vector<Request> parts;  // the writes for its partitions
     };
 
     void add_record(const metadata::Record& record, AskedBy asker);

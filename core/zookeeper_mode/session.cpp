@@ -17,7 +17,8 @@ bool is_unanswered(const Reply& reply) {
            reply.error == Error::throttled;
 }
 
-// Logs an error if so. Taken for an empty list, it would mean that all brokers or topics are gone.
+// Returns true, and logs an error, if an ACL hides a list of children. Taken for an empty list, it
+// would mean that all brokers or topics are gone.
 bool is_list_denied(runtime::Trace& trace,
                     const std::vector<Request>& requests,
                     const Replies& replies) {

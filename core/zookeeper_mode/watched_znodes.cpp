@@ -112,7 +112,8 @@ void ActiveController::take_cluster(StoredCluster cluster,
         if (bytes_of(repair) <= multi_bytes_max) plan.add_write({{std::move(repair)}, true});
     }
     // A broker that has registered after the state was written has restarted without a controller
-    // noticing, and may have lost records.
+    // noticing. It may have lost unsynced records, so it must leave the ISR; as leader it would
+    // make the others truncate them.
     settle_all(std::move(plan), [&](const metadata::PartitionRef& which, NodeId id) {
         return image()->find_broker(id)->epoch.value() > cluster.written_at.at(which).value();
     });
@@ -275,6 +276,8 @@ bool ActiveController::complete_deletions() {
     return true;
 }
 
+// The znodes of a topic stay until every replica has deleted its log, also one that is down.
+// Otherwise nobody would ever send it that request, and the name could be used again meanwhile.
 bool ActiveController::is_deleted_everywhere(const metadata::Topic& topic) const {
     return std::ranges::all_of(topic.partitions, [&](const metadata::PartitionState& partition) {
         return std::ranges::all_of(partition.replicas, [&](NodeId replica) {

@@ -17,11 +17,11 @@ namespace {
 
 using Nodes = std::vector<NodeId>;
 
-// By Kafka's numbers.
+// The index is Kafka's number.
 constexpr std::array<std::string_view, 4> security_protocols{
     "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
 
-// Without members if the data is not a JSON object.
+// The result has no members if the data is not a JSON object.
 JsonMembers members_of(const Buffer& data) {
     return parse_json_object(data.value_or("")).value_or(JsonMembers{});
 }

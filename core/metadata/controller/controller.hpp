@@ -78,7 +78,7 @@ struct ControllerOptions {
     std::string cluster_id;
     StaticConfigs file;  // defaults: num.partitions, …
     std::int32_t partitions_per_request_max = 10'000;
-    std::size_t records_per_request_max = 10'000;  // for a user's request; must fit one batch
+    std::size_t records_per_request_max = 10'000;     // for a user's request; must fit one batch
     Duration session_timeout = Duration::seconds(9);  // broker.session.timeout.ms
     Duration balance_interval = Duration::seconds(300);
     Duration unclean_interval = Duration::seconds(300);

@@ -19,7 +19,8 @@ Finding shape_finding(const PartitionState& one) {
     if (one.replicas.empty() || has_repeats(one.replicas))
         return "replica-sets: the replica list is empty or has duplicates";
     if (has_repeats(one.isr)) return "replica-sets: the ISR has duplicates";
-    if (!contains_all(one.replicas, one.isr)) return "replica-sets: the ISR is not a subset of the replicas";
+    if (!contains_all(one.replicas, one.isr))
+        return "replica-sets: the ISR is not a subset of the replicas";
     if (one.leader != no_node && !contains(one.isr, one.leader)) {
         return "replica-sets: the leader is not in the ISR";
     }
@@ -34,7 +35,8 @@ Finding shape_finding(const PartitionState& one) {
         return "replica-sets: a reassignment has a broker that is not a replica";
     }
     for (const NodeId node : one.removing_replicas) {
-        if (contains(one.adding_replicas, node)) return "replica-sets: a replica is both added and removed";
+        if (contains(one.adding_replicas, node))
+            return "replica-sets: a replica is both added and removed";
     }
     if (one.directories.size() != one.replicas.size()) {
         return "replica-sets: the number of directories is not that of the replicas";
@@ -56,7 +58,8 @@ Finding partition_finding(const PartitionState& before,
     if (rise == 0 && !is_same_content(before, after)) {
         return "partition-epochs: a change did not raise the partition epoch";
     }
-    if (after.leader_epoch < before.leader_epoch) return "leader-epochs: the leader epoch has decreased";
+    if (after.leader_epoch < before.leader_epoch)
+        return "leader-epochs: the leader epoch has decreased";
     if (after.leader != before.leader && after.leader_epoch == before.leader_epoch) {
         return "leader-epochs: the leader changed without a new leader epoch";
     }
@@ -89,14 +92,16 @@ Finding broker_finding(const Image& before, const Broker* old_broker, const Brok
     if (old_broker != nullptr && old_broker->epoch == broker.epoch) {
         const bool is_same = old_broker->incarnation_id == broker.incarnation_id;
         if (is_same) return std::nullopt;
-        return fmt::format("broker-epochs: two incarnations of broker {} have the same epoch", broker.id);
+        return fmt::format("broker-epochs: two incarnations of broker {} have the same epoch",
+                           broker.id);
     }
     Finding finding;
     before.brokers.for_each([&](NodeId id, const BrokerPtr& other) {
         if (other->epoch < broker.epoch) return;
-        finding = fmt::format("broker-epochs: the epoch of broker {} is not greater than that of broker {}",
-                              broker.id,
-                              id);
+        finding = fmt::format(
+            "broker-epochs: the epoch of broker {} is not greater than that of broker {}",
+            broker.id,
+            id);
     });
     return finding;
 }
@@ -190,7 +195,8 @@ Finding check_invariants(const Image& image) {
     image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
         if (broker->id != id)
             finding = fmt::format("broker-epochs: broker {} is registered as {}", broker->id, id);
-        if (!epochs.insert(broker->epoch).second) finding = "broker-epochs: two brokers have the same epoch";
+        if (!epochs.insert(broker->epoch).second)
+            finding = "broker-epochs: two brokers have the same epoch";
     });
     return finding;
 }
@@ -222,8 +228,9 @@ Finding check_decision(const Image& before, const Request& request, const Decisi
         const Broker* broker = before.find_broker(sender->first);
         const bool is_current = broker != nullptr && broker->epoch == sender->second;
         if (!is_current && !decision.records.empty()) {
-            return fmt::format("broker-epochs: a request of an earlier incarnation of broker {} had an effect",
-                               sender->first);
+            return fmt::format(
+                "broker-epochs: a request of an earlier incarnation of broker {} had an effect",
+                sender->first);
         }
     }
     for (const Reply& reply : decision.replies) {

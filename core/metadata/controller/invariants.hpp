@@ -37,7 +37,7 @@ std::optional<std::string> check_decision(const Image& before,
 struct ControllerStep {
     const Image& before;
     const Image& after;
-    const Request* request = nullptr;  // set by handle()
+    const Request* request = nullptr;    // set by handle()
     const Decision* decision = nullptr;  // set by handle() and on_timer()
 };
 

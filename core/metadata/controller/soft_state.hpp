@@ -16,7 +16,7 @@ struct BrokerSession {
     Offset metadata_offset = no_offset;  // the last record that the broker has applied
     Offset registered_at = no_offset;    // offset of its registration; unknown after a fail-over
     Offset shutdown_offset = no_offset;  // offset of the last record of its controlled shutdown
-    bool is_extended = false;  // a late timer has extended it since the last heartbeat
+    bool is_extended = false;            // a late timer has extended it since the last heartbeat
     bool is_connected = false;           // a heartbeat arrived, and its connection still exists
 };
 

@@ -34,7 +34,7 @@ public:
     struct Start {
         Image image;
         bool has_open_transaction = false;  // if so, begin() aborts it (KIP-868)
-        std::vector<Record> bootstrap;  // the first records, if the log is empty
+        std::vector<Record> bootstrap;      // the first records, if the log is empty
     };
 
     // The options must outlive it.

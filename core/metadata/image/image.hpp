@@ -120,10 +120,10 @@ struct Image {
     std::map<std::string, std::int16_t> features;  // finalized levels; a level of 0 is absent
     std::map<NodeId, RegisteredController> controllers;
     ProducerId next_producer_id{0};       // first of the next block
-    Offset offset = no_offset;  // the last record that was applied
+    Offset offset = no_offset;            // the last record that was applied
     LeaderEpoch epoch = no_leader_epoch;  // the epoch in which that record was written
     NodeId controller = no_node;          // the leader of the metadata log
-    std::string cluster_id;  // set in published images; no record has it
+    std::string cluster_id;               // set in published images; no record has it
 
     // nullptr if it does not exist. The result lives as long as this image.
     const Topic* find_topic(std::string_view name) const;

@@ -230,7 +230,8 @@ void ReplicatedLog::Driver::execute(Effects effects, const Input& input) {
     }
 }
 
-// The messages that do not wait for a sync must contain no vote, and acknowledge no unsynced record.
+// The messages that do not wait for a sync must contain no vote, and acknowledge no unsynced
+// record.
 void ReplicatedLog::Driver::check_immediate_messages(const Effects& effects) const {
     const Rules& rules = options_.machine.rules;
     const bool saves_votes = rules.vote == VoteRule::persist_before_reply;
@@ -244,7 +245,8 @@ void ReplicatedLog::Driver::check_immediate_messages(const Effects& effects) con
     for (const Reply& one : effects.reply) {
         const auto* vote = std::get_if<VoteResponse>(std::get_if<Response>(&one.answer));
         if (vote == nullptr || !vote->is_granted || !saves_votes) continue;
-        CHECK(pending_replies_.at(one.token).vote->is_pre_vote, "a vote is saved before it is sent");
+        CHECK(pending_replies_.at(one.token).vote->is_pre_vote,
+              "a vote is saved before it is sent");
     }
 }
 

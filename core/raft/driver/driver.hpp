@@ -84,7 +84,7 @@ private:
     // The messages of one step that wait for a sync.
     struct Held {
         std::uint64_t sync_number = 0;  // the sync that releases them
-        Offset appended_end;  // end of the records that the step appended; 0: none
+        Offset appended_end;            // end of the records that the step appended; 0: none
         std::vector<Send> sends;
         std::vector<Reply> replies;
     };

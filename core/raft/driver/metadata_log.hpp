@@ -125,7 +125,7 @@ private:
     };
 
     std::optional<Round> round_;
-    Offset requested_end_;  // the log end after all requested appends and truncations
+    Offset requested_end_;            // the log end after all requested appends and truncations
     std::uint64_t change_count_ = 0;  // appends and truncations
     std::uint64_t synced_count_ = 0;  // those covered by a completed sync
     std::uint64_t saves_requested_ = 0;

@@ -244,7 +244,7 @@ struct Effects {
     std::optional<Offset> log_start;   // records below can be deleted
     std::optional<Offset> apply_upto;  // records below are committed
     std::optional<Instant> wake_at;    // send Tick then; replaces the previous wake_at
-    bool has_role_changed = false;  // role, epoch, leader, vote or voters have changed
+    bool has_role_changed = false;     // role, epoch, leader, vote or voters have changed
     std::optional<Fatal> fatal;
 };
 

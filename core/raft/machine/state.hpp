@@ -59,7 +59,7 @@ struct VoterChange {
     Voter added;  // while probing
     bool answers_when_committed = true;
     std::optional<std::int16_t> kraft_version;  // set if the change raises it
-    Offset offset = no_offset;  // where the log has the Voters record
+    Offset offset = no_offset;                  // where the log has the Voters record
     Instant deadline;
 };
 
@@ -88,7 +88,7 @@ struct Outstanding {
     NodeId to;
     RequestId id;
     std::uint8_t kind = 0;  // index in Request
-    LeaderEpoch epoch;  // this node's epoch when it sent the request
+    LeaderEpoch epoch;      // this node's epoch when it sent the request
     Instant deadline;
 };
 
@@ -105,7 +105,7 @@ struct State {
     LeaderEpoch epoch{0};
     NodeId leader = no_node;
     std::vector<Endpoint> leader_endpoints;
-    ReplicaKey voted;  // the vote in this epoch; its id is no_node without one
+    ReplicaKey voted;             // the vote in this epoch; its id is no_node without one
     bool has_fetched = false;     // follower: a fetch from this leader has succeeded
     bool is_leader_gone = false;  // follower: the leader refuses connections, or has resigned
 
@@ -132,7 +132,7 @@ struct State {
     std::uint64_t draw_count = 0;
     Instant next_wake_up = Instant::never();  // the last Effects::wake_at
     QuorumState saved;                        // the last Effects::save
-    bool is_failed = false;  // set by Effects::fatal; later events are ignored
+    bool is_failed = false;                   // set by Effects::fatal; later events are ignored
 
     const VoterSet& voters() const { return voter_history.back().voters; }
 

@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::uint16_t usual_port = 2181;
 
-// Of the paths in one setWatches request, as in ZooKeeper's own client.
+// Limits the paths in one setWatches request, as in ZooKeeper's own client.
 constexpr std::size_t set_watches_bytes_max = 128U << 10;
 
 // The pause after each round of failed connections doubles within these bounds.
@@ -161,7 +161,7 @@ private:
     void drop_connection() {
         connection_gate_.close();
         timer_.cancel();
-        // Its callback may be running.
+        // The connection is destroyed later, because its callback may be running.
         runtime_.executor.post([connection = std::move(connection_)] {});
         frames_ = rpc::FrameBuffer(options_.reply_bytes_max);
     }
@@ -196,7 +196,9 @@ private:
         timer_ = runtime_.executor.at(now() + pause, [this] { connect(); });
     }
 
-    // Pings after a third of the timeout, and leaves a server that is silent for two thirds.
+    // Pings after a third of the timeout, and leaves a server that is silent for two thirds. So the
+    // program learns of the loss before the session can expire, and has time to stop using its
+    // locks.
     void keep_alive() {
         const Instant silence_end = last_received_ + timeout * 2 / 3;
         if (now() >= silence_end) return time_out();
@@ -271,7 +273,8 @@ private:
         if (!reply) return false;
         Call call = std::move(in_flight_.front());
         in_flight_.pop_front();
-        // After a setWatches the zxid must not advance: the next one may be lost.
+        // After a setWatches the zxid must not advance. The next one may be lost, and its watches
+        // would then be restored with a zxid that hides the changes that they have missed.
         if (!call.done) return true;
         last_zxid = std::max(last_zxid, reply->zxid);
         note_watches(call.request, *reply);

@@ -66,16 +66,16 @@ public:
 
     SessionState state() const;
 
-    // no_session before the first connection.
+    // Returns no_session before the first connection.
     SessionId session() const;
 
-    // As negotiated with the server.
+    // Returns the timeout that the server has granted.
     Duration session_timeout() const;
 
     // The newest zxid in any reply.
     Zxid last_zxid_seen() const;
 
-    // Of the current or last connection.
+    // Returns the server of the current or last connection.
     const runtime::Endpoint& server() const;
 
     // Why the last connection failed or ended, with the server's address; empty if none has.

@@ -115,11 +115,14 @@ bool Member::is_ready_for(ConnectionId id, ByteView frame) const {
     const ClientConnection& connection = found->second;
     const bool has_room = state_.unanswered_count < options_.unanswered_count_max &&
                           state_.unanswered_bytes < options_.unanswered_bytes_max;
+    // A request needs the offset at which the log has attached its connection.
     if (connection.stage == Stage::attaching) return false;
     if (connection.stage == Stage::greeting) return true;
     const auto header = peek_request(frame);
     // With a planted mistake, a connection is open before the log has resumed its session.
     const bool has_writes = !connection.unanswered.empty() && connection.attached_at != no_offset;
+    // A client may send a read without waiting for the reply to its write. The read is answered at
+    // once from the tree, so it would overtake that write and return the old data.
     if (!header || !is_logged(header->op)) return !has_writes;
     // A small write does not wait for those of other connections.
     if (connection.unanswered.empty()) return has_room || frame.size() <= small_write_bytes_max;
@@ -131,6 +134,7 @@ MemberEffects Member::receive(Instant now, ConnectionId id, const Bytes& frame) 
     if (!client) return {};
     ClientConnection& connection = client->connection;
     CHECK(connection.stage == Stage::open);
+    CHECK(is_ready_for(id, frame.view()), "a read waits for the writes of its connection");
     ++connection.traffic.received_count;
     ++state_.traffic.received_count;
     connection.last_received = now;
@@ -193,9 +197,14 @@ MemberEffects Member::apply(Instant now, const Command& command, const Stamp& st
 }
 
 void Member::apply_command(Instant now, const Command& command, const Stamp& stamp) {
+    const Zxid before = tree_.state().zxid;
     const Outcome outcome = tree_.apply(command, stamp);
     if (outcome.verdict == Verdict::skipped) return;
+    CHECK(outcome.changes.empty() || tree_.state().zxid > before, "every change has a new zxid");
     if (is_traced_) trace_outcome(command, outcome);
+    // Events are sent before any reply that can show the change. Suppose that a client watches
+    // /ready, and another one deletes it and rewrites the settings that it guards. If the event
+    // were late, the first could read half-written settings and still believe that they are ready.
     fire_watches(outcome.changes);
     if (options_.rules.watch == WatchRule::after_next_write) {
         for (auto& [id, connection] : state_.connections) {
@@ -209,6 +218,7 @@ void Member::apply_command(Instant now, const Command& command, const Stamp& sta
     if (outcome.verdict == Verdict::attached) restart_timeout(now, outcome.session);
     if (outcome.verdict == Verdict::closed) {
         state_.expiry.remove(outcome.session);
+        // Otherwise the client could go on reading, and believe that it still holds its locks.
         close_connections_of(outcome.session, ConnectionId());
     }
 }
@@ -218,6 +228,8 @@ void Member::answer_write(Instant now, const Command& command, const Outcome& ou
     if (!client || client->connection.unanswered.empty()) return;
     Reply answer = outcome.reply;
     if (outcome.verdict == Verdict::rejected) {
+        // The session has ended, or has moved to another connection. All later writes on this one
+        // would be rejected, too, so the client must connect again (ZOOKEEPER-710).
         if (options_.rules.moved == MovedRule::closes_connection) return close(client->id);
         const RequestHeader header = peek_request(command.payload.view()).value_or(RequestHeader{});
         constexpr Error session_moved{-118};
@@ -226,6 +238,8 @@ void Member::answer_write(Instant now, const Command& command, const Outcome& ou
     reply(*client, answer, now - take_unanswered(*client));
 }
 
+// A snapshot skips changes, so watches would not fire and writes would not be answered. The clients
+// must reconnect; restore_watches() then finds what they have missed.
 MemberEffects Member::load(Instant now, Tree tree) {
     close_all();
     tree_ = std::move(tree);

@@ -1,14 +1,39 @@
 #pragma once
 
 // Member: one server of the ensemble, as a machine without I/O: its copy of the tree, its clients'
-// connections and watches, and on the leader the timeouts of all sessions.
+// connections and watches, and on the leader the timeouts of all sessions. Writes go through the
+// Raft log, and reads are answered from this server's tree, which can lag.
 //
 //   client ──frame──> receive ──Command──> the leader's log ──> apply, on every server
 //      ^                 │ reads                                  │
 //      └─────────────────┴────────── events, then the reply ──────┘
 //
-// Replies keep the order of the requests, because a read is not received while writes of its
-// connection are unanswered: see is_ready_for().
+// A server has a role (enter), and each of its connections has a stage:
+//
+//                          a majority has a leader                    it is elected
+//   looking or read_only <─────────────────────────> follower <───────────────────────> leader
+//
+//               ConnectRequest               the log has opened
+//   greeting ─────────────────> attaching ── or resumed the session ──> open ──> closed
+//
+// Safety: a client must see one history of the tree, never go back in it, and never lose its
+// session early or go on in one that has ended. Raft orders the commands, and Tree (tree.hpp)
+// applies each once. The member adds these rules:
+//
+// 1. A client's requests take effect in its order: a read waits for the earlier writes of its
+//    connection (is_ready_for).
+// 2. A client never sees an older state after a newer one: a server refuses a client that has seen
+//    more than it has (greet).
+// 3. A watch misses no change, and its event arrives before the changed data. It is set in the step
+//    of the read (read), fired in the step of the write (apply_command), and compared with the tree
+//    after a reconnection (restore_watches).
+// 4. Only the log opens, resumes and ends a session (greet, expire_sessions). A server that is cut
+//    off from the log closes its connections (enter).
+// 5. A session expires only after a whole timeout in which the current leader has heard nothing of
+//    it (enter, on_timer, Expiry::restart).
+//
+// Sources: "ZooKeeper: Wait-free coordination for Internet-scale systems" (2010), section 2.3; the
+// ZooKeeper Programmer's Guide; docs/explanation/zookeeper.md.
 
 #include "core/zookeeper/member/state.hpp"
 #include "core/zookeeper/tree/tree.hpp"
@@ -27,13 +52,13 @@ public:
     // False if the frame must wait until a command is applied.
     bool is_ready_for(ConnectionId id, ByteView frame) const;
 
-    // The first frame of a connection. password: random, for a new session.
+    // Handles the first frame of a connection. `password` is random, and is used for a new session.
     MemberEffects greet(Instant now, ConnectionId id, ByteView frame, const std::string& password);
 
-    // A further frame, for which it is ready.
+    // Handles a further frame, for which is_ready_for() must be true.
     MemberEffects receive(Instant now, ConnectionId id, const Bytes& frame);
 
-    // The client or the driver has closed it. Its session lives on.
+    // The client or the driver has closed the connection. Its session lives on.
     MemberEffects disconnect(ConnectionId id);
 
     // --- the log
@@ -46,7 +71,8 @@ public:
     // the changes in between.
     MemberEffects load(Instant now, Tree tree);
 
-    // To submit again after a change of the leader, or after a failure to reach it.
+    // Returns the commands to submit again after a change of the leader, or after a failure to
+    // reach it.
     std::vector<Command> unanswered() const;
 
     // --- time and roles
@@ -54,7 +80,7 @@ public:
     // Call it with Role::leader for each epoch that this server leads.
     MemberEffects enter(Instant now, Role role);
 
-    // On the leader: these sessions have sent something.
+    // Reports to the leader that these sessions have sent something.
     MemberEffects renew(Instant now, std::span<const SessionId> sessions);
 
     // Call it every timer_interval(). wall: the time for znodes with a TTL.
@@ -129,7 +155,7 @@ private:
     MemberOptions options_;
     Tree tree_;
     MemberState state_;
-    MemberEffects effects_;  // of the current step
+    MemberEffects effects_;  // collected during the current step
     bool is_traced_ = false;
 };
 

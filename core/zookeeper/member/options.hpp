@@ -11,14 +11,14 @@
 
 namespace glasslog::zookeeper {
 
-// What needs cryptography, which machines do not link.
+// The parts of authentication that need cryptography, which machines do not link.
 struct Authentication {
     // base64(SHA-1("user:password")). Empty, as in the simulator: the password itself is the
     // digest.
     std::function<std::string(std::string_view credentials)> digest;
     std::function<protocol::SaslExchange()> begin_sasl;  // empty: SASL is not configured
     std::string super_digest;                            // "super:…" passes every ACL check
-    std::string super_user;                              // the same for a user of SASL
+    std::string super_user;                              // this SASL user passes them, too
     bool requires_sasl = false;                          // sessionRequireClientSASLAuth
 };
 
@@ -34,7 +34,7 @@ struct MemberOptions {
     std::size_t unanswered_count_max = 1'000;  // globalOutstandingLimit
     std::size_t unanswered_bytes_max = 32U << 20;
 
-    // Beyond it, the connection with the most watches is closed.
+    // Above this limit, the connection with the most watches is closed.
     std::size_t watch_bytes_max = 512U << 20;
 
     Policy policy;

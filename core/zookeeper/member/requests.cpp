@@ -100,6 +100,8 @@ Reply Member::read(const Client& client, const Request& request) {
         const auto type = watch_set_by(one, error);
         if (!type) return;
         const WatchEntry entry{one.path.empty() ? "/" : one.path, client.id, *type};
+        // The watch is set in the step of the read. Suppose that a client sees that a lock exists,
+        // and the lock is deleted before the watch is set: the client would wait forever.
         if (options_.rules.watch == WatchRule::with_the_read) return set_watch(client, entry);
         client.connection.late_watches.push_back(entry);
     };
@@ -112,7 +114,7 @@ Reply Member::read(const Client& client, const Request& request) {
 Error Member::authenticate(const Client& client, const Request& request) {
     std::vector<Identity>& identities = client.connection.identities;
     const std::string scheme = request.texts.at(0).value_or("");
-    // The connection itself is the proof of these.
+    // The connection itself proves these two identities.
     if (scheme == "ip" || scheme == "x509")
         return has_scheme(identities, scheme) ? Error::ok : Error::auth_failed;
     if (scheme != "digest") return Error::auth_failed;

@@ -10,7 +10,7 @@
 namespace glasslog::zookeeper {
 namespace {
 
-// Of one check; the others are deleted at the following timers.
+// One timer deletes at most so many unused znodes; the following timers delete the others.
 constexpr std::size_t unused_per_timer_max = 10'000;
 
 // The log never makes such an id: its epoch would be above 2^23.
@@ -41,6 +41,8 @@ MemberEffects Member::greet(Instant now,
         close(id);
         return finish();
     }
+    // Suppose that a client has written x on server 1, and reconnects to server 2, which has not
+    // applied that write yet. It would read the value from before its own write.
     if (checks_zxid && request->last_zxid_seen > tree_.state().zxid) {
         close(id,
               fmt::format("the client has seen zxid {}, and this server only {}; it must try "
@@ -59,6 +61,9 @@ MemberEffects Member::greet(Instant now,
         begin_local_session(*client, password);
         return finish();
     }
+    // A resumption goes through the log, too. This server's tree can lag: it could accept a session
+    // that has expired, or reject one that was just opened. The command also fences the writes that
+    // are still on their way from the former connection (Tree::execute).
     const bool is_new = request->session == no_session;
     connection.stage = Stage::attaching;
     connection.session = request->session;
@@ -95,6 +100,9 @@ void Member::attach(const Client& client, SessionId session) {
 }
 
 void Member::answer_greeting(const Client& client, const std::string& password) {
+    CHECK(options_.rules.last_zxid != LastZxidRule::closes_connection ||
+              client.connection.greeting.last_zxid_seen <= tree_.state().zxid,
+          "a client never goes back in time");
     ClientConnection& connection = client.connection;
     connection.stage = Stage::open;
     ConnectResponse response{static_cast<std::int32_t>(connection.timeout.milliseconds()),
@@ -122,7 +130,7 @@ void Member::answer_attachment(const Command& command, const Outcome& outcome, O
         if (options_.rules.resume == ResumeRule::the_log) close(client->id);
         return;
     }
-    // Like ZooKeeper, even if the password is wrong.
+    // The session's other connections are closed even if the password is wrong, as in ZooKeeper.
     close_connections_of(command.session, client->id);
     ConnectResponse expired;
     if (connection.greeting.accepts_read_only) expired.is_read_only = false;
@@ -144,9 +152,13 @@ void Member::close_connections_of(SessionId session, ConnectionId except) {
 
 MemberEffects Member::enter(Instant now, Role role) {
     const Role before = std::exchange(state_.role, role);
+    // A server without a leader cannot renew sessions, nor learn that they have expired. If it went
+    // on answering pings, its client would keep using a lock that the majority has given to
+    // another. Sessions of the read-only mode are unknown to the log, and end with that mode.
     if (role != before && (role <= Role::read_only || before == Role::read_only)) close_all();
     if (role != Role::leader) return finish();
-    // The clients may have been unable to reach any server.
+    // Signs of life went to the last leader, and during the election clients may have reached no
+    // server at all. With its old deadlines, a new leader would expire sessions that are alive.
     if (options_.rules.new_leader == NewLeaderRule::restarts_timeouts) {
         for (const auto& [id, session] : tree_.state().sessions)
             restart_timeout(now, id);
@@ -172,7 +184,8 @@ MemberEffects Member::renew(Instant now, std::span<const SessionId> sessions) {
 }
 
 MemberEffects Member::on_timer(Instant now, WallTime wall) {
-    // This process was paused: what the clients have sent meanwhile is still unread.
+    // If this process was paused, what the clients have sent meanwhile is still unread. The pause
+    // must not count against them, or a leader that wakes up would expire every session.
     if (const Instant last = std::exchange(state_.last_timer, now); last + options_.tick < now) {
         state_.expiry.postpone(now - last);
         for (auto& [id, connection] : state_.connections)
@@ -197,7 +210,8 @@ MemberEffects Member::on_timer(Instant now, WallTime wall) {
     return finish();
 }
 
-// The end of a session closes its connections. These have no session, or it lives on elsewhere.
+// The end of a session closes its connections. This function closes the silent connections that
+// have no session, or whose session lives on elsewhere.
 void Member::close_silent_connections(Instant now) {
     std::vector<ConnectionId> silent;
     for (auto& [id, connection] : state_.connections) {
@@ -209,12 +223,17 @@ void Member::close_silent_connections(Instant now) {
         close(id);
 }
 
+// Only the leader hears of every session, and its decision takes effect through the log. If a
+// follower expired a session by itself, it would delete ephemeral znodes that the others keep, and
+// two clients could each see that they hold the same lock.
 void Member::expire_sessions(Instant now) {
     const bool is_leader = state_.role == Role::leader;
     if (!is_leader && options_.rules.expiry == ExpiryRule::the_leader) return;
     for (const SessionId session : state_.expiry.take_expired(now)) {
         const Command command{.kind = CommandKind::expire_session, .session = session};
         if (is_leader) {
+            // This is never forwarded or repeated: a deposed leader misses signs of life, so its
+            // decision must be lost with its leadership.
             effects_.propose.push_back(command);
         } else {
             apply_command(now, command, {});

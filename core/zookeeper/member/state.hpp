@@ -14,9 +14,9 @@
 namespace glasslog::zookeeper {
 
 enum class Role : std::uint8_t {
-    looking,    // for a leader; it serves no client
-    read_only,  // likewise, but it serves reads to clients that accept this
-    follower,   // or observer
+    looking,    // it has no leader, and serves no client
+    read_only,  // it has no leader, but serves reads to clients that accept this
+    follower,   // it follows a leader, as a voter or as an observer
     leader,
 };
 
@@ -55,7 +55,7 @@ struct ClientConnection {
     SessionId session;
     Duration timeout;
     bool is_local = false;           // a session of a read-only server; the log does not have it
-    Offset attached_at = no_offset;  // see Session
+    Offset attached_at = no_offset;  // see Session::attached_at
     std::int64_t next_sequence = 0;
     std::deque<Unanswered> unanswered;
     std::vector<Identity> identities;
@@ -86,7 +86,8 @@ struct MemberState {
     Traffic traffic;
 };
 
-// header: of the request that the frame answers; `notification` for a watch event.
+// A frame for a client. `header` is that of the request that it answers, or `notification` for a
+// watch event.
 struct Output {
     ConnectionId connection;
     RequestHeader header;
@@ -106,7 +107,7 @@ using MemberEvent = std::variant<trace::kinds::ZnodeChanged,
                                  trace::kinds::WatchChanged,
                                  trace::kinds::WatchFired>;
 
-// In the order of their execution.
+// What a step asks of the driver, which executes the members in this order.
 struct MemberEffects {
     std::vector<MemberEvent> events;  // for the trace
     std::vector<Output> outputs;

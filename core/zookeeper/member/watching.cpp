@@ -36,7 +36,7 @@ void Member::trace_watch(const WatchEntry& watch, SessionId session, bool is_set
         trace::kinds::WatchChanged{session.value(), watch.path, name(watch.type), is_set});
 }
 
-// Also for checkWatches, which only looks for them.
+// Also handles checkWatches, which only looks for the watches.
 Error Member::remove_watches(const Client& client, const Request& request) {
     const std::span<const WatchType> types = watch_types_of(request.mode);
     Error result = types.empty() ? Error::marshalling_error : Error::no_watcher;
@@ -48,6 +48,10 @@ Error Member::remove_watches(const Client& client, const Request& request) {
     return result;
 }
 
+// Watches end with their connection. Suppose that a znode changes while its watcher reconnects: a
+// watch that was simply set again would never report this. So the client names the last zxid that
+// it has seen, and a watch whose znode is newer fires at once. As in ZooKeeper, a znode that was
+// created and deleted in between goes unnoticed, and persistent watches report nothing.
 void Member::restore_watches(const Client& client, const Request& request) {
     for (std::size_t index = 0; index < request.watches.size(); ++index) {
         const auto type = static_cast<WatchType>(index);
@@ -90,6 +94,7 @@ void Member::fire_watches(const Change& change, const std::vector<Acl>* deleted_
         if (fires_once(watch.type)) remove_watch(watch, client.connection.session);
         if (std::exchange(notified, client.id) == client.id) continue;
         const std::vector<Identity>& identities = client.connection.identities;
+        // An event reveals a path, so the client must be allowed to read the znode.
         if (options_.policy.skips_acl || permits(acl, Permission::read, identities))
             notify(client, event, frame);
     }

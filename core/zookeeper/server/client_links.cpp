@@ -16,10 +16,11 @@ constexpr std::size_t word_bytes = 4;
 // While more is unsent, the requests of a connection wait.
 constexpr std::size_t unsent_bytes_max = 256U << 10;
 
-// For the buffers of all connections. Beyond it, the connection with the largest ones is closed.
+// The buffers of all connections share this limit. Beyond it, the connection with the largest ones
+// is closed.
 constexpr std::size_t link_bytes_max = 256U << 20;
 
-// Of one connection, before the others have their turn.
+// One connection may pass this much to the member before the others have their turn.
 constexpr int frames_per_turn_max = 256;
 
 // How long a closed connection stays, so that its client can read the last reply.
@@ -33,7 +34,7 @@ std::string random_password(runtime::Random& random) {
     return std::string(as_text(bytes));
 }
 
-// A few bytes that can cost as much as a snapshot.
+// Such a request has a few bytes, but can cost as much as a snapshot.
 bool walks_a_subtree(const Bytes& frame) {
     const auto header = peek_request(frame.view());
     return header && header->op == OpCode::get_all_children_number;
@@ -315,7 +316,7 @@ void ClientLinks::drop(ConnectionId id, const std::string& reason) {
     bytes_ -= link.counted_bytes;
     const std::string host = link.connection->peer().host;
     if (--count_by_host_[host] == 0) count_by_host_.erase(host);
-    // Its callback may be running.
+    // The socket is destroyed later, because its callback may be running.
     runtime_.executor.post([connection = std::move(link.connection)] {});
     links_.erase(id);
     held_.erase(id);

@@ -55,8 +55,8 @@ private:
         Phase phase = Phase::first_bytes;
         std::vector<std::uint8_t> first_bytes = {};
         std::optional<Bytes> waiting = {};      // a frame for which the member is not ready
-        std::vector<std::uint8_t> unsent = {};  // of this turn
-        runtime::MessageTag tag = {};           // of the first frame in `unsent`
+        std::vector<std::uint8_t> unsent = {};  // the output of this turn
+        runtime::MessageTag tag = {};           // describes the first frame in `unsent`
         std::size_t counted_bytes = 0;          // its part of bytes_
         bool is_reading = false;
         runtime::Timer timer = {};  // closes it before the first frame, and after the last

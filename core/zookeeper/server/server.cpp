@@ -197,6 +197,7 @@ private:
     }
 
     void submit(const Command& command) {
+        // An earlier command may be lost, and the tree would skip this one for overtaking it.
         if (resubmit_timer_.is_armed()) return;
         if (log_->is_active()) return propose(encode(command));
         if (find_leader()) return forwarder_.add(encode(command));

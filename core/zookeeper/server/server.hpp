@@ -15,7 +15,7 @@
 
 namespace glasslog::zookeeper {
 
-// For the simulator. ZooKeeper's own mistakes are in Config::member.
+// Only the simulator sets these. ZooKeeper's own mistakes are in Config::member.
 struct ServerRules {
     raft::Rules quorum;
     raft::StepObserver on_quorum_step = {};

@@ -41,7 +41,7 @@ enum class VoterProgress : std::uint8_t {
     complete,
 };
 
-// On any server of the ensemble.
+// May be called on any server of the ensemble.
 VoterProgress voter_progress(const Servers& wanted, const raft::ReplicatedLog& log);
 
 }  // namespace glasslog::zookeeper

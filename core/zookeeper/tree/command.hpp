@@ -2,8 +2,9 @@
 
 // Command: one record of the ensemble's log. The log contains requests, not their results, and
 // every server computes the result when it applies the command (decision 0021). So a command
-// carries all that the result depends on besides the tree: the client's identities, the server's
-// settings.
+// carries all that the result depends on besides the tree: the client's identities, and the
+// server's settings. If each server used its own zoo.cfg, one with skipACL would execute a write
+// that the others reject, and their trees would differ forever.
 
 #include "core/base/bytes.hpp"
 #include "core/base/errors.hpp"
@@ -22,7 +23,7 @@ struct Policy {
     bool allows_reconfig = false;        // reconfigEnabled
     bool enforces_quota = false;         // enforceQuota
     bool skips_acl = false;              // skipACL
-    std::int64_t bytes_max = 512 << 20;  // of all znodes; must leave room in a snapshot of 1 GiB
+    std::int64_t bytes_max = 512 << 20;  // for all znodes; a snapshot may have at most 1 GiB
     std::int32_t session_count_max = 1'000'000;
 
     friend bool operator==(const Policy&, const Policy&) = default;
@@ -32,17 +33,17 @@ enum class CommandKind : std::int8_t {
     open_session,    // payload: the password
     resume_session,  // payload: the password that the client has sent
     request,         // payload: the client's frame
-    expire_session,  // by the leader, like the following two
+    expire_session,  // only the leader makes this and the following two
     remove_unused,   // payload: the path of an empty container or an expired TTL znode
     configure,       // payload: the servers in the leader's zoo.cfg
 };
 
 struct Command {
     CommandKind kind = CommandKind::request;
-    NodeId server = no_node;  // has the connection
+    NodeId server = no_node;  // the server that has the connection
     ConnectionId connection;
     SessionId session;
-    std::int32_t timeout_ms = 0;  // of a session that is opened or resumed
+    std::int32_t timeout_ms = 0;  // for a session that is opened or resumed
 
     // A request is applied only if these match the session, so each is applied once and in order,
     // however often it is forwarded. attached_at: see Session. sequence: 0, 1, … on a connection.

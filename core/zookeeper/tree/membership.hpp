@@ -17,7 +17,7 @@ inline constexpr std::string_view config_path = "/zookeeper/config";
 struct ServerAddress {
     std::string host;
     std::uint16_t quorum_port = 0;
-    std::uint16_t election_port = 0;  // not used: Raft needs one port
+    std::uint16_t election_port = 0;  // unused, because Raft needs only one port
     bool is_observer = false;
     std::string client_host;
     std::uint16_t client_port = 0;  // 0: not listed

@@ -80,8 +80,8 @@ void Transaction::count_usage(std::string_view path, Usage more) {
                                 quota_number(stats, "bytes=") + more.bytes));
 }
 
-// Counts the subtree if the new znode is that of its statistics. Not in a multi, which could have
-// the whole tree counted thousands of times.
+// Counts the subtree if the new znode is that of its statistics. A multi does not do this, because
+// it could have the whole tree counted thousands of times.
 void Transaction::begin_counting(const std::string& stats_path) {
     const std::string_view quota = parent_of(stats_path);
     const bool is_stats =

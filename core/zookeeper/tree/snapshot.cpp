@@ -10,6 +10,7 @@ namespace glasslog::zookeeper {
 
 void walk(MaybeConst<Session> auto& session, auto& io) {
     io(session.password, session.timeout_ms, session.connection);
+    // A server that starts from the snapshot must skip the same duplicates as the others.
     io(session.attached_at, session.next_sequence);
 }
 

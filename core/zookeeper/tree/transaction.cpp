@@ -51,6 +51,8 @@ Expected<void, Error> check_path(std::string_view path) {
     return {};
 }
 
+// This makes a write a compare-and-set. Of two clients that have read version 3, only the first may
+// write; the second would overwrite a change that it has never seen.
 Expected<void, Error> check_version(const Request& request, std::int32_t current) {
     if (request.version == any_version || request.version == current) return {};
     return Unexpected{Error::bad_version};
@@ -97,6 +99,8 @@ Expected<Znode, Error> Transaction::new_znode(const Request& request) const {
         return Unexpected{Error::bad_arguments};
     const bool has_ttl = mode >= CreateMode::persistent_with_ttl;
     if (has_ttl && !command.policy.allows_ttl) return Unexpected{Error::unimplemented};
+    // The command is committed already. If it stopped this server, it would stop every server, at
+    // every restart, so it must get an error instead. The CHECK is that planted mistake.
     if (request.op == OpCode::create_ttl &&
         context_.rules.invalid_write != InvalidWriteRule::rejected)
         CHECK(has_ttl, "a committed createTTL request has no TTL mode");
@@ -125,10 +129,13 @@ Transaction::Result Transaction::create(const Request& request) {
     Znode znode = TRY(new_znode(request));
     const Znode* const parent = TRY(access(parent_path, Permission::create));
     std::string path = request.path;
+    // The number counts all children that were ever created. The number of present children would
+    // repeat, and a new contender for a lock could sort before its holder.
     if (is_sequential(static_cast<CreateMode>(request.mode)))
         path += fmt::format("{:010}", parent->created_count);
     TRY(check_path(path));
     if (znodes_.find(path) != nullptr) return Unexpected{Error::node_exists};
+    // An ephemeral znode is deleted with its session in any case, which would orphan its children.
     if (parent->kind == ZnodeKind::ephemeral) return Unexpected{Error::no_children_for_ephemerals};
     const Usage usage{1, bytes_of(znode.data)};
     TRY(check_quota(path, usage));
@@ -241,6 +248,9 @@ void Transaction::save(std::string_view path) {
     saved_.emplace(path, znode ? std::optional(*znode) : std::nullopt);
 }
 
+// Restores every znode that the multi has touched, with its counters. A multi that begins with a
+// version check is a fence only if its failure leaves no trace: it must fire no watch, and use up
+// no sequence number (ZOOKEEPER-1624).
 void Transaction::roll_back() {
     for (auto& [path, before] : std::exchange(saved_, {})) {
         if (znodes_.find(path) != nullptr) {

@@ -10,7 +10,7 @@
 
 namespace glasslog::zookeeper {
 
-// What a watch can report. acl: of a deleted znode, as it was stored.
+// What a watch can report. `acl` is the stored ACL of a deleted znode.
 struct Change {
     EventType type = EventType::created;
     std::string path;
@@ -37,7 +37,7 @@ public:
     // Deletes a znode without children, with no checks.
     void erase(const std::string& path);
 
-    // In their order. A parent's change follows that of its child.
+    // Returns the changes in their order. A parent's change follows that of its child.
     std::vector<Change> take_changes() { return std::move(changes_); }
 
 private:
@@ -76,7 +76,7 @@ private:
     Context context_;
     std::vector<Change> changes_;
     bool is_multi_ = false;
-    std::map<std::string, std::optional<Znode>, std::less<>> saved_;  // as before the multi
+    std::map<std::string, std::optional<Znode>, std::less<>> saved_;  // znodes before the multi
 };
 
 }  // namespace glasslog::zookeeper

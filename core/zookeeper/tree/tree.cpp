@@ -45,7 +45,8 @@ Tree::Tree(const Rules& rules) : rules_(rules) {
 }
 
 void Tree::enter_epoch(LeaderEpoch epoch) {
-    // A full counter has carried into the epoch; the zxid must not go back then.
+    // A counter of 2^32 transactions carries into the epoch. The zxid must not go back then,
+    // because clients use it as a fencing token and to compare servers.
     state_.zxid = std::max(state_.zxid, Zxid(std::int64_t{epoch.value()} << 32));
 }
 
@@ -76,6 +77,8 @@ Transaction Tree::begin(const Command& command, const Stamp& stamp) {
 Outcome Tree::open_session(const Command& command, const Stamp& stamp) {
     const bool is_full = std::ssize(state_.sessions) >= command.policy.session_count_max;
     if (is_full || command.payload.size() != password_bytes) return {Verdict::rejected};
+    // The id is made of the zxid, so every server computes the same one, and a new session does not
+    // get that of an ended one.
     const auto zxid = static_cast<std::uint64_t>((++state_.zxid).value());
     const auto server = static_cast<std::uint64_t>(command.server.value());
     const SessionId id(static_cast<std::int64_t>(server << 56 | (zxid << 8 >> 8)));
@@ -94,11 +97,14 @@ Outcome Tree::resume_session(const Command& command, const Stamp& stamp) {
     Session& session = found->second;
     if (!is_same_password(session.password, as_text(command.payload.view())))
         return {Verdict::rejected, command.session};
+    // This is a duplicate. Attaching the connection again would reject its requests under way.
     if (session.connection == command.connection) return {};
     session = {session.password, command.timeout_ms, command.connection, stamp.offset};
     return {Verdict::attached, command.session};
 }
 
+// The session and its ephemeral znodes go in one transaction. If a znode outlived its session,
+// nobody would ever delete it, and the lock that it stands for would be held forever.
 Outcome Tree::close_session(const Command& command, const Stamp& stamp) {
     if (state_.sessions.erase(command.session) == 0) return {};
     Transaction transaction = begin(command, stamp);
@@ -111,8 +117,14 @@ Outcome Tree::close_session(const Command& command, const Stamp& stamp) {
 
 Outcome Tree::execute(const Command& command, const Stamp& stamp) {
     const auto found = state_.sessions.find(command.session);
+    // Suppose that a client sends "set x=1" through server 1, loses that connection, resumes on
+    // server 2 and sets x=2. If the first write reached the leader late and were applied, it would
+    // undo the second. The write of an ended session could create an ephemeral znode without owner.
     if (found == state_.sessions.end() || found->second.attached_at != command.attached_at)
         return {Verdict::rejected, command.session};
+    // After a lost message or a change of the leader, a server submits all unanswered commands
+    // again. A lower number is a duplicate, which would create a second sequential znode. A higher
+    // one has overtaken a lost command, and will be submitted again after it.
     if (command.sequence != found->second.next_sequence) return {};
     ++found->second.next_sequence;
 
@@ -131,6 +143,8 @@ Outcome Tree::execute(const Command& command, const Stamp& stamp) {
         outcome.reply = transaction.execute(*request);
         outcome.failed_path = failed_path_of(*request, outcome.reply);
         outcome.changes = transaction.take_changes();
+        CHECK(outcome.changes.empty() || outcome.reply.first_error() == Error::ok,
+              "a write that fails changes nothing");
     }
     outcome.reply.op = header.op;
     outcome.reply.xid = header.xid;
@@ -138,7 +152,8 @@ Outcome Tree::execute(const Command& command, const Stamp& stamp) {
     return outcome;
 }
 
-// A client may have used the znode since the leader looked at it.
+// The condition is checked again, because a client may have written the znode, or given it a child,
+// since the leader looked at it. The time is that of the log, so all servers decide alike.
 Outcome Tree::remove_unused(const Command& command, const Stamp& stamp) {
     const std::string path(as_text(command.payload.view()));
     const Znode* const znode = state_.znodes.find(path);

@@ -1,8 +1,29 @@
 #pragma once
 
-// Tree: the state that the ensemble replicates: znodes, sessions and the last zxid. A machine
-// without I/O. Every server applies the committed commands in order, and gets the same state and
-// results. Every command can be applied: one that makes no sense has an error as its result.
+// Tree: the state that the ensemble replicates: znodes, sessions and the last zxid. It is a machine
+// without I/O, to which every server applies the committed commands in order. A session lives so:
+//
+//               open_session                      closeSession, or expire_session
+//   (absent) ────────────────> attached to one ───────────────────────────────────> ended, and its
+//                              connection ──┐                                       ephemeral
+//                              znodes
+//                                  ^        │ resume_session: another connection    are deleted
+//                                  └────────┘
+//
+// Safety: all servers must compute the same tree, in which each write has taken effect at most
+// once, in the order of its client, and completely or not at all.
+//
+// 1. A result depends only on the tree, the Command and its Stamp; never on this server's clock or
+//    settings (apply).
+// 2. Every command can be applied: one that makes no sense has an error as its result (execute).
+// 3. A request counts only if it comes from the session's newest connection, and is the next one in
+//    that connection's sequence (execute).
+// 4. A write that fails changes no znode (Transaction::roll_back).
+// 5. A session and its ephemeral znodes end in one transaction (close_session).
+// 6. The zxid never decreases, and grows with every change that a watch can see (enter_epoch,
+//    begin).
+//
+// See docs/explanation/zookeeper.md, "The ensemble".
 
 #include "core/zookeeper/tree/transaction.hpp"
 
@@ -14,14 +35,14 @@ struct Session {
     std::string password;
     std::int32_t timeout_ms = 0;
     ConnectionId connection;         // the newest; only its writes are applied
-    Offset attached_at;              // of the command that attached this connection
-    std::int64_t next_sequence = 0;  // of its requests
+    Offset attached_at;              // where the log has attached this connection
+    std::int64_t next_sequence = 0;  // the number of its next request
 
     friend bool operator==(const Session&, const Session&) = default;
 };
 
 struct TreeState {
-    Zxid zxid;  // of the last transaction
+    Zxid zxid;  // names the last transaction
     std::map<SessionId, Session> sessions;
     Znodes znodes;
 
@@ -36,12 +57,13 @@ enum class Verdict : std::uint8_t {
     closed,    // a session has ended
 };
 
-// reply: to a request that was executed, or has closed its session.
+// The result of a command. `reply` is set for a request that was executed, or has closed its
+// session.
 struct Outcome {
     Verdict verdict = Verdict::skipped;
     SessionId session;
     Reply reply = {};
-    std::string failed_path = {};  // of the write, or its part, that has failed
+    std::string failed_path = {};  // the path in the write, or its part, that has failed
     std::vector<Change> changes = {};
 };
 
@@ -57,7 +79,7 @@ inline constexpr std::int64_t multi_read_bytes_max = 16 << 20;
 
 class Tree {
 public:
-    // Has the root, /zookeeper, /zookeeper/config and /zookeeper/quota.
+    // A new tree has the root, /zookeeper, /zookeeper/config and /zookeeper/quota.
     explicit Tree(const Rules& rules = {});
 
     // Errors: a malformed record, a znode without its parent.

@@ -25,7 +25,7 @@ struct Znode {
     std::int64_t ttl_ms = 0;  // if it has a TTL
     std::int32_t version = 0;
     std::int32_t aversion = 0;
-    std::int32_t created_count = 0;  // of children, ever: the next sequence number
+    std::int32_t created_count = 0;  // children ever created: the next sequence number
     std::int32_t child_count = 0;
     ZnodeKind kind = ZnodeKind::persistent;
 
@@ -41,7 +41,7 @@ public:
     // Null if it does not exist. The empty path is the root, too.
     const Znode* find(std::string_view path) const;
 
-    // For changes of counters, zxids and times only. The znode must exist.
+    // The caller may change only counters, zxids and times. The znode must exist.
     Znode& edit(std::string_view path);
 
     // Adds a znode that does not exist, or removes one that does; neither changes the parent.
@@ -51,7 +51,7 @@ public:
     void set_data(std::string_view path, Buffer data);
     void set_acl(std::string_view path, std::vector<Acl> acl);
 
-    // Sorted.
+    // Both lists are sorted.
     std::vector<std::string> children_of(std::string_view path) const;
     std::vector<std::string> ephemerals_of(SessionId session) const;
 
@@ -63,7 +63,7 @@ public:
 
     const std::set<std::pair<SessionId, std::string>>& ephemerals() const { return ephemerals_; }
 
-    // For SnapshotRule::drops_owners.
+    // Only the planted mistake SnapshotRule::drops_owners calls this.
     void drop_owners() { ephemerals_.clear(); }
 
     std::size_t size() const { return by_key_.size(); }

@@ -44,7 +44,7 @@ std::optional<std::int32_t> peek_xid(ByteView frame);
 // Rejects unknown opcodes, and a multi inside a multi.
 Expected<Request, DecodeError> decode_request(ByteView frame);
 
-// op: of the request with this xid; `notification` for notification_xid.
+// `op` is the operation of the request with this xid, or `notification` for notification_xid.
 Expected<Reply, DecodeError> decode_reply(ByteView frame, OpCode op);
 
 Reply notification(const WatchEvent& event);

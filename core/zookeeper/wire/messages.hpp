@@ -49,15 +49,15 @@ struct Request {
     std::int32_t mode = 0;  // a CreateMode; the mode of addWatch; the type of removeWatches
     bool watch = false;
     std::int64_t ttl_ms = 0;
-    std::vector<Request> parts;  // of multi and multiRead
+    std::vector<Request> parts;  // in multi and multiRead
     Zxid zxid;                   // setWatches: the last one seen; reconfig: the expected version
-    std::vector<std::vector<std::string>> watches;  // of setWatches, by WatchType
+    std::vector<std::vector<std::string>> watches;  // in setWatches, by WatchType
     std::vector<Buffer> texts;  // auth: the scheme; reconfig: joining, leaving, new members
 };
 
 // Only xid, zxid and error are set unless error is ok.
 struct Reply {
-    OpCode op = OpCode::ping;  // of the request
+    OpCode op = OpCode::ping;  // the request's operation
     std::int32_t xid = 0;
     Zxid zxid;  // the last one that the server has applied
     Error error = Error::ok;
@@ -67,7 +67,7 @@ struct Reply {
     std::vector<std::string> names;  // children; or paths of ephemeral znodes
     std::vector<Acl> acl;
     std::vector<Identity> identities;
-    std::int32_t number = 0;  // of descendants; the EventType of a notification
+    std::int32_t number = 0;  // a count of descendants, or the EventType of a notification
     std::vector<Reply> parts;
 
     // Like `error`, but for a multi the error of the part that failed.

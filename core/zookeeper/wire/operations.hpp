@@ -26,7 +26,7 @@ enum class Field : std::uint8_t {
     names,
     identities,
     number,
-    state,  // of a notification; always "connected"
+    state,  // in a notification; always "connected"
 };
 
 struct Operation {

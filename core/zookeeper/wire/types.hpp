@@ -153,7 +153,8 @@ struct Stat {
     friend bool operator==(const Stat&, const Stat&) = default;
 };
 
-// zxid: of the change; -1 if the watch fired when it was set again after a reconnection.
+// `zxid` is that of the change, or -1 if the watch fired when it was set again after a
+// reconnection.
 struct WatchEvent {
     EventType type = EventType::created;
     std::string path;

@@ -59,11 +59,13 @@ TEST(ControllerRulesTest, IgnoringTheBrokerEpochBreaksAnInvariant) {
 }
 
 TEST(ControllerRulesTest, IgnoringThePartitionEpochBreaksAnInvariant) {
-    expect_finding({.partition_epoch = PartitionEpochRule::ignored}, "partition-epochs", [](Story& story) {
-        const auto delayed = story.lab.in_sync("t", {1, 2, 3});
-        story.lab.alter(story.lab.in_sync("t", {1, 2}));
-        story.lab.alter(delayed);
-    });
+    expect_finding({.partition_epoch = PartitionEpochRule::ignored},
+                   "partition-epochs",
+                   [](Story& story) {
+                       const auto delayed = story.lab.in_sync("t", {1, 2, 3});
+                       story.lab.alter(story.lab.in_sync("t", {1, 2}));
+                       story.lab.alter(delayed);
+                   });
 }
 
 TEST(ControllerRulesTest, KeepingTheLeaderEpochAfterARemovalBreaksAnInvariant) {
@@ -78,15 +80,17 @@ TEST(ControllerRulesTest, KeepingTheLeaderEpochAfterARemovalBreaksAnInvariant) {
 }
 
 TEST(ControllerRulesTest, AllocatingProducerIdsWithoutARecordBreaksAnInvariant) {
-    expect_finding({.producer_ids = ProducerIdRule::answered_only}, "producer-ids", [](Story& story) {
-        protocol::AllocateProducerIdsRequest request;
-        request.broker_id = one;
-        request.broker_epoch = story.lab.epoch_of(1);
-        story.lab.ask<protocol::AllocateProducerIdsResponse>(request);
-    });
+    expect_finding({.producer_ids = ProducerIdRule::answered_only},
+                   "producer-ids",
+                   [](Story& story) {
+                       protocol::AllocateProducerIdsRequest request;
+                       request.broker_id = one;
+                       request.broker_epoch = story.lab.epoch_of(1);
+                       story.lab.ask<protocol::AllocateProducerIdsResponse>(request);
+                   });
 }
 
-TEST(ControllerRulesTest, AddingAnyReplicaToTheIsrBreaksK16) {
+TEST(ControllerRulesTest, AddingAnyReplicaToTheIsrBreaksAnInvariant) {
     expect_finding({.isr = IsrRule::any_replica}, "replica-sets", [](Story& story) {
         const auto late = story.lab.in_sync("t", {1, 2, 3});
         story.lab.fence(3);
