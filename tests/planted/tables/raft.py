@@ -83,8 +83,8 @@ MUTANTS = {
         "if (state_.high_watermark < read.barrier) return false;"),
     "a role change discards the vote": (
         "core/raft/machine/roles.cpp",
-        "    state_.role = Role::unattached;\n    if (epoch > state_.epoch) state_.voted = {};",
-        "    state_.role = Role::unattached;\n    state_.voted = {};"),
+        "    if (epoch > state_.epoch) state_.voted = {};",
+        "    state_.voted = {};"),
     "a role change discards a snapshot that is being installed": (
         "core/raft/machine/roles.cpp",
         "    if (state_.snapshot_fetch && !state_.snapshot_fetch->is_installing)\n"
