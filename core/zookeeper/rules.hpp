@@ -1,7 +1,7 @@
 #pragma once
 
 // Known mistakes of coordination services, which a simulation can plant. The first enumerator is
-// always correct. docs/explanation/zookeeper.md lists the property that each mistake breaks.
+// always correct. docs/reference/mistakes.md lists the property that each mistake breaks.
 
 #include <cstdint>
 
