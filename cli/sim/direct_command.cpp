@@ -82,7 +82,7 @@ std::string json_line_of(const direct::RandomRun<M>& run) {
     for (const direct::EffectCount& effect : run.effects) {
         if (!effect.is_planned) continue;
         if (effect.count == 0) code = ExitCode::false_green;
-        faults.push_back({{"fault", effect.name}, {"bites", effect.count}});
+        faults.push_back({{"fault", effect.name}, {"effects", effect.count}});
     }
     return to_line({{"seed", run.seed},
                     {"strategy", run.strategy},
