@@ -3,6 +3,8 @@
 // The generated pages of docs/reference. Each function returns Markdown that begins with the title,
 // and derives it from one catalogue. `glasslog reference NAME` prints them.
 
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
 #include "core/manual/manual.hpp"
 
 #include <string>
@@ -17,5 +19,8 @@ std::string properties_page();
 std::string mistakes_page();
 std::string events_page();
 std::string metrics_page();
+
+// Returns an error if the files of the exhibits cannot be read.
+Expected<std::string, InputError> exhibits_page();
 
 }  // namespace glasslog::cli

@@ -177,8 +177,6 @@ public:
 
     const Uuid& directory_id() const { return directory_id_; }
 
-    void set_directory_id(const Uuid& id) { directory_id_ = id; }
-
     bool is_ready() const { return is_ready_; }
 
     bool is_stopping() const { return is_stopping_; }

@@ -177,10 +177,6 @@ public:
 
     bool is_compacted(const std::string& topic) const { return compacting_.contains(topic); }
 
-    bool removes_records(const std::string& topic) const {
-        return deleting_.contains(topic) || compacting_.contains(topic);
-    }
-
     // True if the topic is compacted, and the audit has found a later record with the same key,
     // or a tombstone for the key may be at this offset or a later one.
     bool is_replaced(const TopicPartition& partition, const SeenRecord& record) const;

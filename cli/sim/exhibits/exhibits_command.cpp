@@ -30,18 +30,12 @@ struct ExhibitFlags {
     int seconds = 60;
     bool is_corrected = false;
     bool has_window = false;
-    bool is_markdown = false;
     bool is_json = false;
 };
 
 using Outcome = Expected<ExitCode, InputError>;
 
 Outcome list_exhibits(const ExhibitFlags& flags, const std::vector<Exhibit>& exhibits) {
-    if (flags.is_markdown) {
-        const Matrix matrix = TRY(read_matrix(flags.directory + "/matrix.jsonl", exhibits));
-        fmt::print("{}", TRY(exhibits_page(exhibits, matrix)));
-        return ExitCode::done;
-    }
     std::string area;
     for (const Exhibit& one : exhibits) {
         if (flags.is_json) {
@@ -259,10 +253,7 @@ void add_exhibits_command(CLI::App& sim, Action& action) {
     auto flags = std::make_shared<ExhibitFlags>();
 
     CLI::App* command = exhibits->add_subcommand("list", "Print the names of all exhibits");
-    auto* json =
-        command->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
-    command->add_flag("--markdown", flags->is_markdown, "Print docs/reference/exhibits.md")
-        ->excludes(json);
+    command->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
     add_command(command, flags, action, list_exhibits)
         ->footer("Example: glasslog sim exhibits list --json");
 

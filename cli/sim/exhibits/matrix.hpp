@@ -63,8 +63,4 @@ Expected<Matrix, InputError> measure_matrix(const std::vector<Exhibit>& exhibits
 // "12 / 0.3 / 2": seeds, seconds and length.
 std::string cell_text(const Cell& cell);
 
-// docs/reference/exhibits.md.
-Expected<std::string, InputError> exhibits_page(const std::vector<Exhibit>& exhibits,
-                                                const Matrix& matrix);
-
 }  // namespace glasslog::cli

@@ -3,7 +3,7 @@
 // ClientQuotas: the quotas of clients, on one reactor. A quota is for the whole broker, and the
 // connections of a client can be on any reactor. So each reactor has its own ledger, decides
 // without waiting for the others, and sends them its charges a moment later. Without a quota no
-// call reads the clock, allocates or sends anything. docs/how-to/monitor.md.
+// call reads the clock, allocates or sends anything.
 
 #include "core/broker/quotas/ledger.hpp"
 #include "core/runtime/executor.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 // Consumer that shares the partitions of its topics with the other members of a group, and starts
-// at the offsets that the group has committed. See docs/how-to/produce-and-consume.md.
+// at the offsets that the group has committed.
 
 #include "core/base/expected.hpp"
 #include "core/base/unique_function.hpp"

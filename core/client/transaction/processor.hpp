@@ -1,8 +1,7 @@
 #pragma once
 
 // Processor: reads, processes and writes exactly once. The results of a poll and the offsets of
-// its records are one transaction. Sources: KIP-98, KIP-447; docs/how-to/produce-and-consume.md,
-// "Transactions".
+// its records are one transaction. Sources: KIP-98, KIP-447.
 
 #include "core/client/group/group_consumer.hpp"
 #include "core/client/producer/producer.hpp"

@@ -2,7 +2,7 @@
 
 // The part of a transactional Producer that sends requests to coordinators. With
 // transaction.version 2, leaders add the partitions, and each transaction has its own epoch.
-// Sources: KIP-98, KIP-360, KIP-447, KIP-890; docs/how-to/produce-and-consume.md, "Transactions".
+// Sources: KIP-98, KIP-360, KIP-447, KIP-890.
 
 #include "core/client/group/coordinator_link.hpp"
 #include "core/client/producer/accumulator.hpp"

@@ -33,7 +33,7 @@ def test_the_command_lists_and_runs_exhibits(copied):
     glasslog = copied("glasslog")
 
     assert "acks1-loss" in glasslog("sim exhibits list")
-    page = glasslog.stdout("sim exhibits list --markdown")
+    page = glasslog.stdout("reference exhibits")
     assert page == (ROOT / "docs/reference/exhibits.md").read_text()
     glasslog("sim exhibits run acks1-loss --trace run.trace")
     assert "invariant_violated" in glasslog("sim trace show run.trace --kind invariant_violated")

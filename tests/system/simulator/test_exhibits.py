@@ -1,5 +1,4 @@
 """`glasslog sim exhibits`, `replay` and `history`, as their pages describe them."""
-import os
 import re
 import shutil
 
@@ -25,11 +24,8 @@ def test_each_exhibit_fails_and_its_correction_holds(terminal):
 
 @pytest.mark.quick
 def test_the_page_lists_the_exhibits_as_they_were_measured(terminal):
-    page = terminal.stdout("sim exhibits list --markdown")
-    if os.environ.get("GLASSLOG_UPDATE"):
-        (ROOT / "docs/reference/exhibits.md").write_text(page)
+    page = terminal.stdout("reference exhibits")
 
-    assert page == (ROOT / "docs/reference/exhibits.md").read_text()
     assert "not measured" not in page, "an exhibit has changed; see docs/reference/exhibits.md to measure it"
 
 

@@ -1,5 +1,4 @@
-// Writes docs/reference/exhibits.md; see matrix.hpp.
-
+#include "cli/reference/pages.hpp"
 #include "cli/sim/exhibits/matrix.hpp"
 
 #include <fmt/format.h>
@@ -10,11 +9,10 @@
 namespace glasslog::cli {
 namespace {
 
-constexpr const char* page_introduction = R"(# Exhibits
+constexpr const char* exhibits_introduction = R"(# Exhibits
 
 Each exhibit is a known bug of a distributed log, or a legal setting that loses data. Its file shows
-it with as few steps as we could find, and passes when it is corrected. `glasslog sim exhibits list
---markdown` writes this page.
+it with as few steps as we could find, and passes when it is corrected.
 
     glasslog sim exhibits run unclean-election              # the steps, and what breaks
     glasslog sim exhibits run unclean-election --corrected  # the same steps without the bug
@@ -23,8 +21,8 @@ it with as few steps as we could find, and passes when it is corrected. `glasslo
 
 A *rule* is a mistake that can be switched on in the real code. A *config* is a legal setting, an
 *environment* a clock or disk that misbehaves, and an *application* what a client does. Files of the
-depth *full* are [scenarios](scenario.md). Those of *raft* and *partitions* are scripts of the
-[direct simulations](simulator.md#direct-simulation). To add an
+depth *full* are [scenarios](scenario-language.md). The others are scripts of the
+[direct simulations](../explanation/simulation.md). To add an
 exhibit, write its file, and an entry in `scenarios/exhibits/catalogue.json`.
 )";
 
@@ -44,7 +42,7 @@ std::string correction_of(const Exhibit& exhibit) {
     return fmt::format("`{}` in place of `{}`", exhibit.wrong, exhibit.right);
 }
 
-std::string table_head(const std::vector<std::string>& columns) {
+std::string exhibits_table_head(const std::vector<std::string>& columns) {
     std::string head = fmt::format("\n| {} |\n", fmt::join(columns, " | "));
     for (std::size_t i = 0; i < columns.size(); ++i)
         head += "|---";
@@ -71,7 +69,7 @@ Expected<std::string, InputError> hardest_tables(const std::vector<Exhibit>& exh
         const Specimen specimen = TRY(specimen_of(exhibit, Variant::wrong));
         std::vector<std::string> columns = specimen.strategies;
         columns.insert(columns.begin(), "depth " + specimen.depth);
-        std::string& table = tables.try_emplace(specimen.depth, table_head(columns)).first->second;
+        std::string& table = tables.try_emplace(specimen.depth, exhibits_table_head(columns)).first->second;
         table += matrix_row(exhibit, specimen.strategies, matrix);
     }
     std::string text = "\n### The ten hardest, with every strategy\n";
@@ -82,17 +80,19 @@ Expected<std::string, InputError> hardest_tables(const std::vector<Exhibit>& exh
 
 }  // namespace
 
-Expected<std::string, InputError> exhibits_page(const std::vector<Exhibit>& exhibits,
-                                                const Matrix& matrix) {
-    std::string page = page_introduction;
-    std::string all = table_head({"exhibit", "portfolio", "uniform"});
+Expected<std::string, InputError> exhibits_page() {
+    const std::string directory = exhibits_directory();
+    const std::vector<Exhibit> exhibits = TRY(read_exhibits(directory));
+    const Matrix matrix = TRY(read_matrix(directory + "/matrix.jsonl", exhibits));
+    std::string page = exhibits_introduction;
+    std::string all = exhibits_table_head({"exhibit", "portfolio", "uniform"});
     std::string area;
     for (const Exhibit& exhibit : exhibits) {
         if (std::exchange(area, exhibit.area) != exhibit.area) {
             page += fmt::format("\n## {}\n", area) +
-                    table_head({"exhibit", "what goes wrong", "cause", "detector", "source"});
+                    exhibits_table_head({"exhibit", "what goes wrong", "cause", "detector", "source"});
         }
-        page += fmt::format("| [{}](../scenarios/exhibits/{}) | {} | {}: {} | {} | {} |\n",
+        page += fmt::format("| [{}](../../scenarios/exhibits/{}) | {} | {}: {} | {} | {} |\n",
                             exhibit.name,
                             exhibit.file,
                             exhibit.explanation,
