@@ -4,6 +4,7 @@
 // file has one JSON line for each cell.
 
 #include "cli/sim/exhibits/specimen.hpp"
+#include "core/base/time.hpp"
 
 #include <map>
 
