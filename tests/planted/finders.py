@@ -165,16 +165,16 @@ def storage_tests(scratch, _mutant, options):
                           program_probe(scratch, "failed-sync.scenario", scenario)])
 
 
-def direct_properties(verb, seeds_default):
-    """The finder that counts the failing runs of `glasslog sim VERB`, and shrinks the first."""
+def direct_properties(model, seeds_default):
+    """The finder that counts the failing runs of `glasslog sim direct MODEL`, and shrinks the first."""
     def find(scratch, _mutant, options):
         seeds = range(1, (options.seeds or seeds_default) + 1)
-        probe = Probe(f"sim {verb}", lambda: verdicts(scratch, [verb], seeds))
+        probe = Probe(f"sim direct {model}", lambda: verdicts(scratch, ["direct", model], seeds))
         failed = probe.run()
         count = f"{len(failed):,} of {len(seeds):,}"
         if not failed:
             return [NOT_FOUND, count, "", ""], []
-        shrunk = scratch.run(GLASSLOG, "sim", verb, "--seed", str(min(failed)), "--shrink")
+        shrunk = scratch.run(GLASSLOG, "sim", "direct", model, "--seed", str(min(failed)), "--shrink")
         left = re.search(r"^reduced (\d+) commands to (\d+)", shrunk.stdout + shrunk.stderr, re.MULTILINE)
         return [f"{min(failed):,}", count, most_violated(failed), f"{left[2]} of {left[1]}" if left else ""], [probe]
     return find
@@ -202,7 +202,7 @@ def search_probe(scratch, search, seed_count):
     """Returns the first failing seed, and what it violates."""
     def run_direct():
         for first in range(1, seed_count, DIRECT_SEEDS_PER_ROUND):
-            if failed := verdicts(scratch, [search], range(first, first + DIRECT_SEEDS_PER_ROUND)):
+            if failed := verdicts(scratch, ["direct", search], range(first, first + DIRECT_SEEDS_PER_ROUND)):
                 return [f"{min(failed):,}", rule_of(failed[min(failed)])]
         return None
 

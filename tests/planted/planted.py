@@ -26,7 +26,7 @@ TABLES = {
     "basic": Table(basic.MUTANTS, finders.all_failing_tests, ["tests that fail"]),
     "simulator": Table(simulator.MUTANTS, finders.first_failing_run, ["room", "search", "seeds", "first violation"]),
     "storage": Table(storage.MUTANTS, finders.storage_tests, ["found by"]),
-    "raft": Table(raft.MUTANTS, finders.direct_properties("direct", 20_000), PROPERTY_COLUMNS),
+    "raft": Table(raft.MUTANTS, finders.direct_properties("raft", 20_000), PROPERTY_COLUMNS),
     "partitions": Table(partitions.MUTANTS, finders.direct_properties("partitions", 2_000), PROPERTY_COLUMNS),
     "transactions": Table(transactions.MUTANTS, finders.scenario_properties, ["found in", "first violation"]),
     "security": Table(security.MUTANTS, finders.access, ["found in", "first seed", "violation"]),

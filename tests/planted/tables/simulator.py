@@ -3,7 +3,7 @@ They were chosen from the code, before a run."""
 
 # What is searched for each room, in this order: a direct simulation or a swarm, and the number of its seeds.
 SEARCHES = {
-    "raft": [("direct", 20_000), ("quorum-swarm", 100)],
+    "raft": [("raft", 20_000), ("quorum-swarm", 100)],
     "replication": [("partitions", 2_000), ("replication-swarm", 100)],
     "metadata": [("partitions", 2_000), ("replication-swarm", 100)],
     "storage": [("short/storage-swarm", 200), ("compaction-swarm", 50)],

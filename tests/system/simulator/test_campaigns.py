@@ -16,16 +16,10 @@ REGRESSIONS = ROOT / "scenarios/regressions"
 SWARMS = {path.stem: path for pattern in ("", "*/")
           for path in sorted(REGRESSIONS.glob(f"{pattern}*-swarm.scenario"))}
 ZOOKEEPER_EXHIBITS = sorted(ROOT.glob("scenarios/exhibits/full/zookeeper/*.scenario"))
-# The mistakes of core/raft/rules.hpp, and those of core/replication and core/metadata/controller.
-RULES = {
-    "direct": """commit=any_epoch commit=reaches_epoch_start vote=reply_at_once vote_log=any_log
-        fetch_answer=cut_to_answer follower_commit=any_answer prefix=offset_only reconfigure=at_once
-        pre_vote=none check_quorum=none read=from_memory restart=leader_again flush=never""",
-    "partitions": """high_watermark=ahead_of_log_end commit=isr_before join=high_watermark
-        truncation=own_high_watermark epoch_end=next_start fetch_epoch=ignored min_isr=ignored
-        duplicates=forget election=any_live_replica last_member=stays_in_sync
-        unclean_restart=keeps_eligibility isr=any_replica broker_epoch=ignored
-        partition_epoch=ignored reassignment_epoch=by_leader_only"""}
+DIRECT_EXHIBITS = [(model, path.stem)
+                   for model, folder in (("raft", "direct"), ("partitions", "partitions"))
+                   for path in sorted((ROOT / "scenarios/exhibits" / folder).iterdir())
+                   if path.stem != "hw-truncation-divergence"]  # A second script of one mistake.
 
 
 def print_row(*cells):
@@ -71,17 +65,16 @@ def test_a_swarm_finds_the_zookeeper_mistake(terminal, options, tmp_path, exhibi
     print_row(f"`{exhibit.stem}`", seed, finder)
 
 
-@pytest.mark.parametrize("verb, rule", [(verb, rule) for verb, rules in RULES.items()
-                                        for rule in rules.split()])
-def test_random_commands_find_the_wrong_rule(terminal, options, verb, rule):
+@pytest.mark.parametrize("model, mistake", DIRECT_EXHIBITS)
+def test_random_commands_find_the_mistake(terminal, options, model, mistake):
+    command = f"sim direct {model} --mistake {mistake}"
     count = options.count(2000)
-    runs = terminal.stdout(f"sim {verb} --rule {rule} --seeds 1..{count} --jobs 1 --json",
-                           code=None)
+    runs = terminal.stdout(f"{command} --seeds 1..{count} --jobs 1 --json", code=None)
     found = [json.loads(run) for run in runs.splitlines() if '"code":1,' in run]
     assert found, f"0 of {count} seeds find the mistake"
 
-    seed, theorem = found[0]["seed"], " ".join(found[0]["verdict"].split()[:2])
-    report = terminal(f"sim {verb} --rule {rule} --seed {seed} --shrink", code=None)
+    seed, violated = found[0]["seed"], found[0]["verdict"].split()[0]
+    report = terminal(f"{command} --seed {seed} --shrink", code=None)
     shrunk = re.search(r"^reduced (\d+) commands to (\d+) ", report, re.M)
-    print_row(f"`{rule}`", f"{len(found)} of {count}", f"seed {seed}", theorem,
+    print_row(f"`{mistake}`", f"{len(found)} of {count}", f"seed {seed}", violated,
               shrunk.expand(r"\2 of \1") if shrunk else "")
