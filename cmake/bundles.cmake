@@ -43,7 +43,7 @@ glasslog_bundle(bundle_sim sim_world sim_specification sim_mistakes sim_language
 glasslog_bundle(bundle_cli core_os_security core_os_store cli_common cli_node cli_admin cli_client cli_sim cli_up
     cli_reference)
 glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_os core_schema)
-glasslog_bundle(bundle_protocol core_base core_runtime core_protocol)
+glasslog_bundle(bundle_protocol core_base core_runtime core_protocol core_config)
 if(GLASSLOG_GUI)
     glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_window)
 endif()

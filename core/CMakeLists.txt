@@ -57,6 +57,24 @@ set_target_properties(core_protocol PROPERTIES UNITY_BUILD_BATCH_SIZE 80)
 set_source_files_properties(protocol/unserved_list.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
     COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Og>)
 
+# --- config
+
+# The list of all settings is generated from their declarations, so that no one can forget to extend it.
+file(GLOB headers CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} config/settings/*.hpp)
+foreach(header ${headers})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${header})
+    cmake_path(GET header STEM subject)
+    file(READ ${PROJECT_SOURCE_DIR}/${header} text)
+    string(REGEX MATCHALL "Setting<[^>]+>[ \n]+[a-z0-9_]+" constants "${text}")
+    list(TRANSFORM constants REPLACE ".*[ \n]" "")
+    string(APPEND setting_includes "#include \"${header}\"\n")
+    foreach(constant ${constants})
+        string(APPEND setting_definitions "        definition_of(settings::${constant}, settings::${subject}_title),\n")
+    endforeach()
+endforeach()
+configure_file(config/declarations.cpp.in config/declarations.cpp @ONLY)
+target_sources(core_config PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/config/declarations.cpp)
+
 # --- the machines and the broker
 
 # It calls Controller::decide for every request. A specialization must not follow its use in one object, and

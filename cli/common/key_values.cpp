@@ -1,6 +1,6 @@
 #include "cli/common/key_values.hpp"
 
-#include "cli/node/doctor/settings_table.hpp"
+#include "core/config/advice.hpp"
 #include "core/protocol/codec/limits.hpp"
 
 #include <fmt/format.h>
@@ -39,7 +39,7 @@ void warn_of_ignored(const std::string& command,
                      protocol::ConfigResourceType type,
                      const std::map<std::string, std::string>& settings) {
     for (const auto& [key, value] : settings) {
-        if (const auto warning = dynamic_setting_warning(type, key))
+        if (const auto warning = config::dynamic_setting_warning(type, key))
             fmt::print(stderr, "glasslog {}: warning: {}\n", command, *warning);
     }
 }

@@ -3,10 +3,13 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/broker/security/mechanisms.hpp"
-#include "core/metadata/configs/values.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/values.hpp"
 #include "core/os/process.hpp"
 #include "core/os/security/jaas.hpp"
 #include "core/os/security/jwt_key_source.hpp"
+
+#include <tuple>
 
 namespace glasslog::cli {
 namespace {
@@ -27,11 +30,11 @@ Expected<os::LoginModule, InputError> read_login_module(const std::string& text,
     return modules.empty() ? os::LoginModule() : std::move(modules.front());
 }
 
-Expected<void, InputError> read_plain_users(broker::Properties& settings,
+Expected<void, InputError> read_plain_users(broker::Properties& file,
                                             const std::string& where,
                                             broker::ListenerSecurity& listener) {
     const std::string key = "plain.sasl.jaas.config";
-    const os::LoginModule module = TRY(read_login_module(settings[key], where + ": " + key));
+    const os::LoginModule module = TRY(read_login_module(file[key], where + ": " + key));
     for (const auto& [user, password] : module.users())
         listener.passwords.emplace(user, password);
     if (module.name.ends_with(".PlainLoginModule") && !listener.passwords.empty()) return {};
@@ -43,35 +46,40 @@ Expected<void, InputError> read_plain_users(broker::Properties& settings,
 }
 
 // unit_ms: of the setting.
-Expected<void, InputError> read_sasl_time(broker::Properties& settings,
+Expected<void, InputError> read_sasl_time(broker::Properties& file,
                                           const std::string& key,
                                           std::int64_t unit_ms,
                                           Duration& time) {
-    if (settings[key].empty()) return {};
-    const auto number = parse_digits<std::int64_t>(trim(settings[key]));
+    if (file[key].empty()) return {};
+    const auto number = parse_digits<std::int64_t>(trim(file[key]));
     if (!number) return sasl_error(key, "it is not valid", "set a number that is not negative");
     time = Duration::milliseconds(std::min<std::int64_t>(*number, INT32_MAX / unit_ms) * unit_ms);
     return {};
 }
 
-Expected<std::shared_ptr<os::JwtKeySource>, InputError> read_key_source(
-    broker::Properties& settings, const std::string& where) {
-    const std::string url(trim(settings["sasl.oauthbearer.jwks.endpoint.url"]));
+Expected<std::shared_ptr<os::JwtKeySource>, InputError> read_key_source(broker::Properties& file,
+                                                                        const std::string& where) {
+    const std::string url(trim(file[settings::sasl_oauthbearer_jwks_endpoint_url.key]));
     if (url.empty())
         return sasl_error(where,
                           "OAUTHBEARER has no keys",
                           "set sasl.oauthbearer.jwks.endpoint.url");
     // An issuer signs the tokens of many services with the same keys.
-    for (const std::string claim : {"audience", "issuer"}) {
-        const std::string expected = "sasl.oauthbearer.expected." + claim;
-        const std::string waiver = "sasl.oauthbearer.allow.unverified." + claim;
-        if (!trim(settings[expected]).empty() || metadata::is_true(settings[waiver])) continue;
+    constexpr std::tuple<const char*, const char*, const char*> claims[] = {
+        {"audience",
+         settings::sasl_oauthbearer_expected_audience.key,
+         settings::sasl_oauthbearer_allow_unverified_audience.key},
+        {"issuer",
+         settings::sasl_oauthbearer_expected_issuer.key,
+         settings::sasl_oauthbearer_allow_unverified_issuer.key}};
+    for (const auto& [claim, expected, waiver] : claims) {
+        if (!trim(file[expected]).empty() || config::is_true(file[waiver])) continue;
         return sasl_error(where,
-                          "OAUTHBEARER would not check the " + claim + " of tokens",
+                          fmt::format("OAUTHBEARER would not check the {} of tokens", claim),
                           fmt::format("set {}, or {}=true", expected, waiver));
     }
-    Duration interval = Duration::seconds(3'600);
-    TRY(read_sasl_time(settings, "sasl.oauthbearer.jwks.endpoint.refresh.ms", 1, interval));
+    Duration interval = settings::sasl_oauthbearer_jwks_endpoint_refresh.default_value;
+    TRY(read_sasl_time(file, settings::sasl_oauthbearer_jwks_endpoint_refresh.key, 1, interval));
     auto keys = os::fetch_jwt_keys(url);
     const std::string failure = "cannot read the keys of sasl.oauthbearer.jwks.endpoint.url: ";
     if (!keys) return sasl_error(where, failure + keys.error(), {});
@@ -86,20 +94,27 @@ Expected<std::shared_ptr<os::JwtKeySource>, InputError> read_key_source(
         });
 }
 
-Expected<void, InputError> read_bearer(broker::Properties& settings,
+Expected<void, InputError> read_bearer(broker::Properties& file,
                                        const std::string& where,
                                        broker::ListenerSecurity& listener) {
-    os::JwtRules rules{.issuer = settings["sasl.oauthbearer.expected.issuer"]};
-    for (const auto audience : split_list(settings["sasl.oauthbearer.expected.audience"], ','))
+    os::JwtRules rules{.issuer = file[settings::sasl_oauthbearer_expected_issuer.key]};
+    for (const auto audience :
+         split_list(file[settings::sasl_oauthbearer_expected_audience.key], ','))
         rules.audiences.emplace(audience);
     rules.ignores_audience =
         rules.audiences.empty() &&
-        metadata::is_true(settings["sasl.oauthbearer.allow.unverified.audience"]);
-    if (const std::string& claim = settings["sasl.oauthbearer.sub.claim.name"]; !claim.empty())
-        rules.subject_claim = claim;
-    TRY(read_sasl_time(settings, "sasl.oauthbearer.clock.skew.seconds", 1'000, rules.clock_skew));
+        config::is_true(file[settings::sasl_oauthbearer_allow_unverified_audience.key]);
+    rules.subject_claim = file[settings::sasl_oauthbearer_sub_claim_name.key];
+    if (rules.subject_claim.empty())
+        rules.subject_claim = settings::sasl_oauthbearer_sub_claim_name.default_value;
+    rules.clock_skew =
+        Duration::seconds(settings::sasl_oauthbearer_clock_skew_seconds.default_value);
+    TRY(read_sasl_time(file,
+                       settings::sasl_oauthbearer_clock_skew_seconds.key,
+                       1'000,
+                       rules.clock_skew));
     std::shared_ptr<os::JwtKeySource> source;
-    if (!accepts_unsigned_tokens(settings)) source = TRY(read_key_source(settings, where));
+    if (!accepts_unsigned_tokens(file)) source = TRY(read_key_source(file, where));
     listener.check_bearer = [rules, source](
                                 std::string_view token,
                                 WallTime now) -> Expected<broker::Identity, std::string> {
@@ -129,22 +144,23 @@ Expected<CredentialSource, InputError> read_bearer_file(const std::string& url,
 
 }  // namespace
 
-bool accepts_unsigned_tokens(const broker::Properties& settings) {
-    const auto handler = settings.find(bearer_handler_key);
-    return handler != settings.end() &&
+bool accepts_unsigned_tokens(const broker::Properties& file) {
+    const auto handler = file.find(bearer_handler_key);
+    return handler != file.end() &&
            trim(handler->second).ends_with(".OAuthBearerUnsecuredValidatorCallbackHandler");
 }
 
-Expected<broker::ListenerSecurity, InputError> read_sasl_listener(broker::Properties settings,
+Expected<broker::ListenerSecurity, InputError> read_sasl_listener(broker::Properties file,
                                                                   const std::string& where) {
-    for (const auto& [key, value] : settings) {
-        if (key.starts_with("listener.name.") || value.empty()) continue;
+    for (const auto& [key, value] : file) {
+        if (key.starts_with(config::listener_prefix) || value.empty()) continue;
         const bool is_known = key == bearer_handler_key &&
-                              (accepts_unsigned_tokens(settings) ||
+                              (accepts_unsigned_tokens(file) ||
                                trim(value).ends_with(".OAuthBearerValidatorCallbackHandler"));
         const bool is_own_validator =
             key.ends_with("jwt.validator.class") && !value.starts_with("org.apache.kafka.");
-        if ((key.ends_with("sasl.server.callback.handler.class") && !is_known) || is_own_validator)
+        if ((key.ends_with(settings::sasl_server_callback_handler_class.key) && !is_known) ||
+            is_own_validator)
             return sasl_error(where,
                               key + " is not supported",
                               "remove it if you can do without it");
@@ -154,38 +170,41 @@ Expected<broker::ListenerSecurity, InputError> read_sasl_listener(broker::Proper
     broker::ListenerSecurity listener;
     const std::string choose =
         fmt::format("set sasl.enabled.mechanisms to some of {}", all_mechanisms);
-    for (const std::string_view name : split_list(settings["sasl.enabled.mechanisms"], ',')) {
+    for (const std::string_view name :
+         split_list(file[settings::sasl_enabled_mechanisms.key], ',')) {
         if (!broker::is_supported_mechanism(name))
             return sasl_error(where,
                               fmt::format("the mechanism {} is not supported", name),
                               choose);
         listener.mechanisms.emplace_back(name);
-        if (name == "PLAIN") TRY(read_plain_users(settings, where, listener));
-        if (name == "OAUTHBEARER") TRY(read_bearer(settings, where, listener));
+        if (name == "PLAIN") TRY(read_plain_users(file, where, listener));
+        if (name == "OAUTHBEARER") TRY(read_bearer(file, where, listener));
     }
     if (listener.mechanisms.empty()) return sasl_error(where, "SASL has no mechanism", choose);
-    TRY(read_sasl_time(settings,
-                       "connection.failed.authentication.delay.ms",
+    TRY(read_sasl_time(file,
+                       settings::connection_failed_authentication_delay.key,
                        1,
                        listener.failure_delay));
-    TRY(read_sasl_time(settings, "connections.max.reauth.ms", 1, listener.session_max));
+    TRY(read_sasl_time(file, settings::connections_max_reauth.key, 1, listener.session_max));
     return listener;
 }
 
-Expected<CredentialSource, InputError> read_credentials(broker::Properties settings,
+Expected<CredentialSource, InputError> read_credentials(broker::Properties file,
                                                         const std::string& where) {
-    const std::string mechanism(trim(settings["sasl.mechanism"]));
+    const std::string mechanism(trim(file["sasl.mechanism"]));
     if (!broker::is_supported_mechanism(mechanism))
         return sasl_error(where,
                           "the mechanism is not set, or not supported",
                           fmt::format("set it to {}", all_mechanisms));
     if (mechanism == "OAUTHBEARER")
-        return read_bearer_file(std::string(trim(settings["sasl.oauthbearer.token.endpoint.url"])),
-                                where);
+        return read_bearer_file(
+            std::string(trim(file[settings::sasl_oauthbearer_token_endpoint_url.key])),
+            where);
     auto options =
-        TRY(read_login_module(settings["sasl.jaas.config"], where + ": sasl.jaas.config")).options;
-    options.try_emplace("username", settings["sasl.username"]);
-    options.try_emplace("password", settings["sasl.password"]);
+        TRY(read_login_module(file[settings::sasl_jaas_config.key], where + ": sasl.jaas.config"))
+            .options;
+    options.try_emplace("username", file["sasl.username"]);
+    options.try_emplace("password", file["sasl.password"]);
     const runtime::Credentials credentials{mechanism,
                                            options["username"],
                                            Secret(options["password"]),

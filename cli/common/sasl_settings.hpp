@@ -11,16 +11,16 @@ namespace glasslog::cli {
 // Empty: the client does not log in.
 using CredentialSource = std::function<runtime::Credentials()>;
 
-// settings: from broker::listener_settings(). With signed tokens it reads their keys, which blocks.
-Expected<broker::ListenerSecurity, InputError> read_sasl_listener(broker::Properties settings,
+// file: from broker::listener_settings(). With signed tokens it reads their keys, which blocks.
+Expected<broker::ListenerSecurity, InputError> read_sasl_listener(broker::Properties file,
                                                                   const std::string& where);
 
 // settings: with sasl.mechanism and sasl.jaas.config. librdkafka's sasl.username and sasl.password
 // can replace the latter. A bearer token is read from its file for each login.
-Expected<CredentialSource, InputError> read_credentials(broker::Properties settings,
+Expected<CredentialSource, InputError> read_credentials(broker::Properties file,
                                                         const std::string& where);
 
 // True if OAUTHBEARER takes tokens that anybody can write.
-bool accepts_unsigned_tokens(const broker::Properties& settings);
+bool accepts_unsigned_tokens(const broker::Properties& file);
 
 }  // namespace glasslog::cli

@@ -3,6 +3,9 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/config/catalogue.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/security.hpp"
 #include "core/os/security/tls_connection.hpp"
 
 #include <algorithm>
@@ -35,14 +38,15 @@ public:
     // With SASL, only the listener's own ssl.client.auth counts (KIP-684).
     TlsSettings(const broker::Config& config, const std::string& listener, const std::string& where)
         : where_(where + ": listener " + listener), values_(config.properties) {
-        if (has_sasl(broker::protocol_of(config, listener))) values_.erase("ssl.client.auth");
+        if (has_sasl(broker::protocol_of(config, listener)))
+            values_.erase(settings::ssl_client_auth.key);
         values_ = broker::listener_settings(std::move(values_), listener);
     }
 
     Expected<os::TlsContext, InputError> for_listening() const {
         os::TlsConfig config = TRY(common());
         if (!config.key_store) return error("TLS needs a key store", "set ssl.keystore.location");
-        const std::string auth = broker::normal_name(text("ssl.client.auth"));
+        const std::string auth = broker::normal_name(text(settings::ssl_client_auth.key));
         if (auth == "REQUIRED") config.client_auth = os::ClientAuth::need;
         if (auth == "REQUESTED") config.client_auth = os::ClientAuth::want;
         const bool asks = config.client_auth != os::ClientAuth::none;
@@ -56,7 +60,7 @@ public:
     }
 
     Expected<os::TlsContext, InputError> for_connecting() const {
-        const auto names = values_.find("ssl.endpoint.identification.algorithm");
+        const auto names = values_.find(settings::ssl_endpoint_identification_algorithm.key);
         if (names != values_.end() && broker::normal_name(names->second) != "HTTPS") {
             return error("the check of host names cannot be disabled",
                          "remove ssl.endpoint.identification.algorithm, and name the hosts in the "
@@ -71,11 +75,12 @@ public:
         // An old one that has expired, too, must not prevent the renewal of another listener.
         if (new_one.has_expired() && !old_one.has_expired())
             return error("the certificate has expired", "renew it");
-        if (old_one.subject() != new_one.subject() && text("ssl.allow.dn.changes") != "true")
+        if (old_one.subject() != new_one.subject() &&
+            text(settings::ssl_allow_dn_changes.key) != "true")
             return error("the new certificate has another subject",
                          "restart the node, or start it with ssl.allow.dn.changes=true");
         if (!std::ranges::includes(new_one.names(), old_one.names()) &&
-            text("ssl.allow.san.changes") != "true")
+            text(settings::ssl_allow_san_changes.key) != "true")
             return error("the new certificate lacks a host name of the old one",
                          "restart the node, or start it with ssl.allow.san.changes=true");
         return {};
@@ -87,32 +92,39 @@ public:
 
 private:
     Expected<os::TlsConfig, InputError> common() const {
-        if (!text("ssl.engine.factory.class").empty())
+        if (!text(settings::ssl_engine_factory_class.key).empty())
             return error("ssl.engine.factory.class is not supported", "remove it");
-        os::TlsConfig config{.protocols = list("ssl.enabled.protocols"),
-                             .cipher_suites = list("ssl.cipher.suites")};
-        const std::string of_store = text("ssl.keystore.password");
-        const std::string of_key = text("ssl.key.password");
+        os::TlsConfig config{.protocols = list(settings::ssl_enabled_protocols.key),
+                             .cipher_suites = list(settings::ssl_cipher_suites.key)};
+        const std::string of_store = text(settings::ssl_keystore_password.key);
+        const std::string of_key = text(settings::ssl_key_password.key);
         if (!of_store.empty() && !of_key.empty() && of_store != of_key) {
             return error("ssl.key.password differs from ssl.keystore.password",
                          "give the key the password of its store");
         }
         const Secret password(of_store.empty() ? of_key : of_store);
-        config.key_store = TRY(store("ssl.keystore", password, {".key", ".certificate.chain"}));
-        config.trust_store = TRY(
-            store("ssl.truststore", Secret(text("ssl.truststore.password")), {".certificates"}));
+        config.key_store = TRY(
+            store("ssl.keystore",
+                  settings::ssl_keystore_location.key,
+                  password,
+                  {settings::ssl_keystore_key.key, settings::ssl_keystore_certificate_chain.key}));
+        config.trust_store = TRY(store("ssl.truststore",
+                                       settings::ssl_truststore_location.key,
+                                       Secret(text(settings::ssl_truststore_password.key)),
+                                       {settings::ssl_truststore_certificates.key}));
         return config;
     }
 
     // parts: the settings that contain the store as PEM, in place of a file.
     Expected<std::optional<os::StoreFile>, InputError> store(
         const std::string& name,
+        const char* location,
         const Secret& password,
         std::initializer_list<const char*> parts) const {
         std::string content;
         for (const char* part : parts)
-            content += pem_lines(text(name + part));
-        const std::string path = text(name + ".location");
+            content += pem_lines(text(part));
+        const std::string path = text(location);
         if (!path.empty() && !content.empty())
             return error(name + " is set both as a file and as text", "remove one of them");
         if (path.empty() && content.empty()) return {std::nullopt};
@@ -140,7 +152,7 @@ bool has_tls(const broker::Config& config, const std::string& listener) {
 
 // Other settings, such as ssl.client.auth, could open a listener.
 bool is_store_setting(const std::string& key) {
-    return key.starts_with("listener.name.") &&
+    return key.starts_with(config::listener_prefix) &&
            (key.find(".ssl.keystore.") != key.npos || key.find(".ssl.truststore.") != key.npos);
 }
 
@@ -175,7 +187,7 @@ Expected<void, InputError> check_own_listeners(const broker::Config& config,
 std::vector<std::string> dialed_listeners(const broker::Config& config) {
     std::vector<std::string> names;
     if (!config.listeners.empty()) names.push_back(config.replication_listener);
-    if (config.properties.contains("controller.listener.names"))
+    if (config.properties.contains(settings::controller_listener_names.key))
         names.push_back(config.quorum.listener_name);
     return names;
 }
@@ -221,7 +233,7 @@ Expected<NodeTls, InputError> NodeTls::read_again(const metadata::ConfigValues& 
 
 std::optional<std::string> NodeTls::complaint(const metadata::ConfigValues& dynamic) const {
     for (const auto& [key, value] : dynamic) {
-        if (!key.starts_with("listener.name.") || key.find(".ssl.") == key.npos) continue;
+        if (!key.starts_with(config::listener_prefix) || key.find(".ssl.") == key.npos) continue;
         const std::string name = broker::normal_name(split_list(key, '.').at(2));
         if (!listening_.contains(name) && !dialing_.contains(name))
             return fmt::format("{:.200}: this node has no such listener with TLS", key);

@@ -2,6 +2,8 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/tiered_storage.hpp"
 #include "core/zookeeper/server/config.hpp"
 
 #include <fmt/format.h>
@@ -256,10 +258,8 @@ Expected<NodePlan, InputError> read_node(std::string_view text,
         node.broker = config.listeners.front().advertised;
     if (config.roles.is_controller && !config.quorum.listeners.empty())
         node.controller = config.quorum.listeners.front().advertised;
-    const auto rack = config.properties.find("broker.rack");
-    if (rack != config.properties.end()) node.rack = rack->second;
-    const auto tiered = config.properties.find("remote.log.storage.system.enable");
-    node.is_tiered = tiered != config.properties.end() && tiered->second == "true";
+    node.rack = config.get(settings::broker_rack);
+    node.is_tiered = config.get(settings::remote_log_storage_system_enable);
     return node;
 }
 

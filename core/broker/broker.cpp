@@ -10,6 +10,9 @@
 #include "core/broker/config/security.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/broker/start_watch.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/replication/directories/directory_set.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
@@ -224,7 +227,7 @@ private:
             if (!started) return refuse_log(std::move(started).error());
             start_watch_.set_metadata(*service_);
             start_watch_.enter(StartStep::controller);
-            if (config_.fences_fast) {
+            if (config_.get(settings::glasslog_fast_fence)) {
                 watch_ = std::make_unique<BrokerWatch>(runtimes_.front(), *service_);
             }
             reactor0().attach_control(channel_.get(), apis_.get(), watch_.get());
@@ -365,10 +368,7 @@ private:
                                          protocol_number(config_.listeners[i])});
         }
         request.features = registered_features(rules_);
-        if (const auto rack = config_.properties.find("broker.rack");
-            rack != config_.properties.end()) {
-            request.rack = rack->second;
-        }
+        if (const std::string* rack = config_.find(settings::broker_rack)) request.rack = *rack;
         return request;
     }
 
@@ -448,7 +448,7 @@ private:
         const metadata::Broker* const self = now->find_broker(config_.node_id);
         if (metadata::has_directory_ids(*now) && self != nullptr && !self->log_directories.empty())
             return registrar_->report_failed(directory);
-        lose({.subject = "log.dirs",
+        lose({.subject = settings::log_dirs.key,
               .detail = "the broker has registered with a metadata.version below 3.7, so only its "
                         "end moves the leadership; remove the cause, then restart the broker"});
     }
@@ -475,8 +475,9 @@ private:
 
     void apply_delete_delay(const metadata::Image& image) {
         const std::int64_t delay_ms =
-            metadata::broker_number({image, config_.properties, config_.node_id},
-                                    "log.segment.delete.delay.ms");
+            metadata::topic_value({image, config_.properties, config_.node_id},
+                                  "",
+                                  settings::file_delete_delay_ms);
         directories_.set_file_delete_delay(
             Duration::milliseconds(std::min<std::int64_t>(delay_ms, INT32_MAX)));
     }

@@ -14,6 +14,7 @@
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/quotas/connection_limits.hpp"
 #include "core/broker/verifier.hpp"
+#include "core/config/settings/connections.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/transaction/driver/transaction_service.hpp"
 #include "core/trace/log.hpp"
@@ -38,9 +39,10 @@ rpc::ServerLimits limits_of(const Config& config) {
     };
     rpc::ServerLimits limits;
     limits.connection_count_max = share(config.connection_count_max);
-    limits.request_bytes_max = static_cast<std::size_t>(config.request_bytes_max);
+    limits.request_bytes_max =
+        static_cast<std::size_t>(config.get(settings::socket_request_max_bytes));
     limits.memory_bytes_max =
-        std::max(share(config.queued_request_bytes_max), limits.request_bytes_max);
+        std::max(share(queued_request_bytes_max(config)), limits.request_bytes_max);
     limits.answer_bytes_max =
         std::max(limits.answer_bytes_max / static_cast<std::size_t>(config.reactor_count),
                  answer_bytes_min);
@@ -64,7 +66,8 @@ rpc::ServerLimits limits_of(const Config& config) {
 
 SessionLimits session_limits_of(const Config& config) {
     SessionLimits limits;
-    limits.session_count_max = share_of_reactor(config, config.fetch_session_count_max);
+    limits.session_count_max =
+        share_of_reactor(config, config.get(settings::max_incremental_fetch_session_cache_slots));
     limits.memory_bytes_max /= static_cast<std::size_t>(config.reactor_count);
     return limits;
 }

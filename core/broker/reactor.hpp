@@ -11,6 +11,7 @@
 #include "core/broker/handlers/fetch/follower_sessions.hpp"
 #include "core/broker/parked.hpp"
 #include "core/broker/security/logins.hpp"
+#include "core/metadata/configs/configs.hpp"
 #include "core/replication/replica_manager.hpp"
 #include "core/rpc/server.hpp"
 #include "core/runtime/gate.hpp"
@@ -124,6 +125,12 @@ public:
     const Config& config() const { return config_; }
 
     const metadata::Image& image() const { return *image_; }
+
+    // Returns the value of a broker setting: as set at run time, else in the file, else by default.
+    template <typename T>
+    config::Value<T> setting(const config::Setting<T>& declaration) const {
+        return metadata::broker_value({image(), config_.properties, config_.node_id}, declaration);
+    }
 
     // For a controller's listener that of the controller, which exists before the broker is ready.
     metadata::ImagePtr image_at(const std::string& listener) const;

@@ -1,6 +1,9 @@
 #include "core/broker/start_watch.hpp"
 
 #include "core/broker/config/node_options.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -32,9 +35,9 @@ std::string election_text(const Config& config, const raft::State* quorum) {
     if (is_static || quorum == nullptr || !quorum->is_voter()) {
         return fmt::format(
             "the election of a controller; start a majority of the controllers, or correct {}",
-            setting_text(
-                config,
-                is_static ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers"));
+            setting_text(config,
+                         is_static ? settings::controller_quorum_voters.key
+                                   : settings::controller_quorum_bootstrap_servers.key));
     }
     std::vector<std::string> voters;
     for (const raft::Voter& voter : quorum->voters().all())
@@ -55,7 +58,8 @@ std::string controller_text(const Config& config, const raft::State* quorum) {
         "controller {}, the last known leader; if it runs, but this machine cannot reach that "
         "address, correct {} of that controller; otherwise this node waits for {}",
         leader,
-        config.quorum.voters.empty() ? "advertised.listeners" : "controller.quorum.voters",
+        config.quorum.voters.empty() ? settings::advertised_listeners.key
+                                     : settings::controller_quorum_voters.key,
         election_text(config, quorum));
 }
 
@@ -75,7 +79,7 @@ std::string waiting_text(StartStep step, const Config& config, const raft::State
     switch (step) {
         case StartStep::zookeeper:
             return fmt::format("ZooKeeper; start a majority of its servers, or correct {}",
-                               setting_text(config, "zookeeper.connect"));
+                               setting_text(config, settings::zookeeper_connect.key));
         case StartStep::logs:
             return fmt::format(
                 "the logs in {} (log.dirs) to be read, which takes longer after a crash",
@@ -87,7 +91,7 @@ std::string waiting_text(StartStep step, const Config& config, const raft::State
                 "the registration of broker.id {} at {}; if no other broker has this id, the "
                 "session of its former process has to expire first",
                 config.node_id,
-                setting_text(config, "zookeeper.connect"));
+                setting_text(config, settings::zookeeper_connect.key));
         case StartStep::update_metadata:
             return update_metadata_text(config);
     }

@@ -2,9 +2,9 @@
 
 #include "core/base/clear_in_order.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/config/settings/transactions.hpp"
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/metadata/configs/configs.hpp"
-#include "core/metadata/configs/values.hpp"
 #include "core/protocol/messages/transactions/add_partitions_to_txn.hpp"
 
 #include <algorithm>
@@ -24,15 +24,6 @@ constexpr std::size_t waiting_count_max = 50'000;
 constexpr Duration ask_timeout = Duration::seconds(10);
 constexpr protocol::Version first_of_brokers{4};
 constexpr WireError ask_again = WireError::coordinator_load_in_progress;
-
-bool is_verification_enabled(const Reactor& reactor) {
-    const std::string key = "transaction.partition.verification.enable";
-    const auto& dynamic = reactor.image().configs_of({metadata::ConfigResourceType::broker, ""});
-    if (const auto found = dynamic.find(key); found != dynamic.end())
-        return metadata::is_true(found->second);
-    const auto found = reactor.config().properties.find(key);
-    return found == reactor.config().properties.end() || metadata::is_true(found->second);
-}
 
 WireError for_producer(WireError error) {
     switch (error) {
@@ -98,7 +89,9 @@ std::optional<VerifyReply> Verifier::begin(const Key& key) {
                                     .bumps_epoch = write.adds_partition,
                                     .guard = replication::Guard(++last_guard_)});
     if (reply.guard == replication::Guard(0)) return reply;
-    if (!write.adds_partition && !is_verification_enabled(reactor_)) return reply;
+    if (!write.adds_partition &&
+        !reactor_.setting(settings::transaction_partition_verification_enable))
+        return reply;
     queue.guard = reply.guard;
     queue.began = reactor_.runtime().clock.now();
     ask_soon(key);
@@ -182,20 +175,16 @@ void Verifier::ask(std::vector<Key> keys) {
 void Verifier::answered(const Key& key, WireError error) {
     Queue& queue = queues_.at(key);
     const Instant now = reactor_.runtime().clock.now();
+    const Duration wait_max = Duration::milliseconds(
+        reactor_.setting(settings::add_partitions_to_txn_retry_backoff_max_ms));
     const bool waits = error == WireError::concurrent_transactions &&
-                       queue.waiting.front().write.adds_partition &&
-                       now - queue.began < setting("add.partitions.to.txn.retry.backoff.max.ms");
+                       queue.waiting.front().write.adds_partition && now - queue.began < wait_max;
     if (!waits) return finish(key, {for_producer(error), queue.guard});
-    const Duration pause =
-        std::max(setting("add.partitions.to.txn.retry.backoff.ms"), Duration::milliseconds(1));
+    const std::int32_t pause_ms =
+        reactor_.setting(settings::add_partitions_to_txn_retry_backoff_ms);
+    const Duration pause = Duration::milliseconds(std::max(pause_ms, 1));
     queue.retry =
         reactor_.runtime().executor.at(now + pause, gate_.wrap([this, key] { ask_soon(key); }));
-}
-
-Duration Verifier::setting(std::string_view key) const {
-    const Config& config = reactor_.config();
-    return Duration::milliseconds(
-        metadata::broker_number({reactor_.image(), config.properties, config.node_id}, key));
 }
 
 }  // namespace glasslog::broker

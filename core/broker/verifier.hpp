@@ -73,7 +73,6 @@ private:
     void ask_all();
     void ask(std::vector<Key> keys);
     void answered(const Key& key, protocol::WireError error);
-    Duration setting(std::string_view key) const;
 
     Reactor& reactor_;
     metadata::BrokerChannel channel_;

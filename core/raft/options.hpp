@@ -2,24 +2,25 @@
 
 // Constructor arguments of the Raft machine: configuration, and the state found on the disk.
 
+#include "core/config/settings/controllers.hpp"
 #include "core/log/epoch_cache.hpp"
 #include "core/raft/rules.hpp"
 #include "core/raft/types.hpp"
 
 namespace glasslog::raft {
 
-// Named after Kafka's controller.quorum.* settings, with the same defaults.
+// The timeouts of elections and of requests within the quorum.
 struct Timing {
     // The actual timeout is random between this value and twice this value.
-    Duration election_timeout = Duration::milliseconds(1'000);
-    Duration fetch_timeout = Duration::milliseconds(2'000);
-    Duration request_timeout = Duration::milliseconds(2'000);
-    Duration retry_backoff = Duration::milliseconds(20);
-    Duration election_backoff_max = Duration::milliseconds(1'000);
+    Duration election_timeout = settings::controller_quorum_election_timeout.default_value;
+    Duration fetch_timeout = settings::controller_quorum_fetch_timeout.default_value;
+    Duration request_timeout = settings::controller_quorum_request_timeout.default_value;
+    Duration retry_backoff = settings::controller_quorum_retry_backoff.default_value;
+    Duration election_backoff_max = settings::controller_quorum_election_backoff_max.default_value;
     Duration fetch_wait_max = Duration::milliseconds(500);
     // After event Refused, a follower starts an election after a random delay of at most this time.
     // Zero: as in Kafka, it waits for the fetch timeout.
-    Duration fast_election_delay_max = Duration::milliseconds(50);
+    Duration fast_election_delay_max = settings::glasslog_quorum_fast_election.default_value;
     Duration change_voter_timeout = Duration::milliseconds(30'000);
 };
 

@@ -4,6 +4,8 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/replication.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/replication/follower/fetcher_options.hpp"
 #include "core/replication/partition/partition.hpp"
@@ -22,12 +24,15 @@ struct ReplicaOptions {
     Rules rules;
     storage::StorageRules storage_rules;
     StepObserver on_step = {};  // for the simulator; empty: steps are not observed
-    Duration retention_check_interval = Duration::seconds(300);
-    Duration high_watermark_checkpoint_interval = Duration::seconds(5);
-    Duration recovery_point_checkpoint_interval = Duration::seconds(60);
-    Duration log_start_checkpoint_interval = Duration::seconds(60);
-    Duration producer_expiration = Duration::seconds(86'400);
-    Duration replica_lag_max = Duration::seconds(30);  // replica.lag.time.max.ms
+    Duration retention_check_interval = settings::log_retention_check_interval.default_value;
+    Duration high_watermark_checkpoint_interval =
+        settings::replica_high_watermark_checkpoint_interval.default_value;
+    Duration recovery_point_checkpoint_interval =
+        settings::log_flush_offset_checkpoint_interval.default_value;
+    Duration log_start_checkpoint_interval =
+        settings::log_flush_start_offset_checkpoint_interval.default_value;
+    Duration producer_expiration = settings::producer_id_expiration.default_value;
+    Duration replica_lag_max = settings::replica_lag_time_max.default_value;
     FetcherOptions fetcher;
     std::shared_ptr<storage::TailBudget> tail_budget;  // set by the manager of each reactor
     std::size_t parked_fetches_max = 10'000;           // above it, a Fetch does not wait

@@ -10,6 +10,8 @@
 #include "core/base/payload.hpp"
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/security.hpp"
 #include "core/protocol/frame.hpp"
 #include "core/rpc/request_times.hpp"
 #include "core/runtime/runtime.hpp"
@@ -24,10 +26,11 @@
 
 namespace glasslog::rpc {
 
-// Limits of one reactor. Comments name the setting of Kafka, if it has one.
+// Limits of one reactor. 
 struct ServerLimits {
-    std::size_t connection_count_max = 10'000;          // max.connections; further ones are closed
-    std::size_t request_bytes_max = 100 * 1024 * 1024;  // socket.request.max.bytes
+    // Further connections are closed.
+    std::size_t connection_count_max = settings::max_connections.default_value;
+    std::size_t request_bytes_max = settings::socket_request_max_bytes.default_value;
 
     // For each connection: requests that the handler has not answered. Further frames are not read.
     // Only requests that Handler::may_overlap permits are unanswered together. A Fetch overlaps
@@ -62,8 +65,8 @@ struct ServerLimits {
     // most a quarter of this size.
     std::size_t reserve_bytes_max = 16 * 1024 * 1024;
 
-    // connections.max.idle.ms: for a connection without traffic and without an unanswered request.
-    Duration idle_max = Duration::seconds(600);
+    // Closes a connection without traffic and without an unanswered request.
+    Duration idle_max = settings::connections_max_idle.default_value;
 
     // Names of the listeners that the cluster itself needs. At connection_count_max, a connection
     // to one of them replaces the least recently used one, as in Kafka (KIP-402).
@@ -75,7 +78,8 @@ struct ServerLimits {
     // `stranger_count_max`, a new one replaces the oldest from the address that has most.
     std::vector<std::string> login_listeners = {};
     Duration login_time_max = Duration::seconds(10);
-    std::size_t login_bytes_max = 16 * 1024;  // of a request
+    // Limits the size of a request before the login.
+    std::size_t login_bytes_max = settings::sasl_server_max_receive_size.default_value;
     std::size_t stranger_count_max = 1'000;
 };
 

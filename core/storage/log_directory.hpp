@@ -9,6 +9,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/ids.hpp"
 #include "core/base/uuid.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/runtime/disk.hpp"
 #include "core/runtime/runtime.hpp"
 #include "core/storage/checkpoints.hpp"
@@ -33,7 +34,8 @@ struct OpenDirectory {
     // A single node writes this if meta.properties is missing. If it is empty, a missing
     // meta.properties is an error.
     std::optional<MetaProperties> format;
-    Duration file_delete_delay = Duration::seconds(60);
+    Duration file_delete_delay =
+        Duration::milliseconds(settings::file_delete_delay_ms.default_value);
 };
 
 // Returns why a directory with this meta.properties cannot be opened in this way, or nothing if it

@@ -1,6 +1,7 @@
 #include "core/zookeeper_mode/config_watch.hpp"
 
 #include "core/base/text/json.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/metadata/image/image_delta.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
@@ -41,10 +42,12 @@ bool is_readable(const std::string& entity, const Reply& znode) {
 
 // Stands in for settings that this broker has never been able to read.
 metadata::ConfigValues keeping_all_records(const std::string& entity) {
-    const std::string prefix = entity.starts_with("brokers/") ? "log." : "";
-    return {{prefix + "cleanup.policy", "delete"},
-            {prefix + "retention.bytes", "-1"},
-            {prefix + "retention.ms", "-1"}};
+    const auto key = [&](const auto& setting) {
+        return entity.starts_with("brokers/") ? setting.synonyms.front() : setting.key;
+    };
+    return {{key(settings::cleanup_policy), "delete"},
+            {key(settings::retention_bytes), "-1"},
+            {key(settings::retention_ms), "-1"}};
 }
 
 }  // namespace

@@ -4,8 +4,8 @@
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/base/text/json.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/configs/configs.hpp"
-#include "core/metadata/configs/values.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
 
 #include <fmt/format.h>
@@ -107,10 +107,10 @@ std::optional<metadata::Record> quota_record(const std::vector<std::string_view>
 std::optional<metadata::Record> setting_record(ConfigResourceType type,
                                                std::string_view name,
                                                const ConfigEdit& edit) {
-    const auto* const definition = type == ConfigResourceType::topic
-                                       ? metadata::find_topic_config(edit.key)
-                                       : metadata::find_broker_config(edit.key);
-    if (definition != nullptr && edit.value && metadata::complaint(*definition, *edit.value))
+    const auto* const definition =
+        config::find(type == ConfigResourceType::topic ? type : ConfigResourceType::broker,
+                     edit.key);
+    if (definition != nullptr && edit.value && config::complaint(*definition, *edit.value))
         return std::nullopt;
     return protocol::ConfigRecord{type, std::string(name), edit.key, edit.value};
 }

@@ -2,6 +2,9 @@
 
 // The options of a broker in ZooKeeper mode.
 
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/zookeeper/client/client.hpp"
 #include "core/zookeeper_mode/rules.hpp"
@@ -10,11 +13,13 @@ namespace glasslog::zookeeper::kafka {
 
 struct ModeOptions {
     ClientOptions client;
-    Duration connection_timeout = Duration::seconds(18);    // for the first connection
-    Duration registration_timeout = Duration::seconds(60);  // while another session has the id
+    // The first connection must succeed within this time.
+    Duration connection_timeout = settings::zookeeper_connection_timeout.default_value;
+    // The broker waits this long while another session has its id.
+    Duration registration_timeout = settings::initial_broker_registration_timeout.default_value;
     metadata::ControllerOptions controller;
     std::string listener;  // inter.broker.listener.name
-    bool deletes_topics = true;
+    bool deletes_topics = settings::delete_topic_enable.default_value;
     Rules rules;
     std::string cluster_id = {};  // read from ZooKeeper at the start
 };

@@ -1,5 +1,6 @@
 #include "core/zookeeper_mode/plan.hpp"
 
+#include "core/config/settings/topics.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/image_delta.hpp"
 #include "core/metadata/image/node_sets.hpp"
@@ -212,7 +213,7 @@ void Plan::settle(const metadata::Topic& topic,
     if (state.leader != no_node && !may_complete) return;
     const metadata::ConfigLayers layers{image_, options_.controller.file, no_node};
     const bool is_unclean =
-        metadata::topic_flag(layers, topic.name, "unclean.leader.election.enable");
+        metadata::topic_value(layers, topic.name, settings::unclean_leader_election_enable);
     const auto kind = is_unclean ? metadata::ElectionKind::unclean : metadata::ElectionKind::online;
     if (const auto change = metadata::change_partition(which, state, {}, scope(kind)))
         add_change(*change, AskedBy::other);

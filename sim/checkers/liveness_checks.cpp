@@ -1,5 +1,6 @@
 #include "sim/checkers/liveness_checks.hpp"
 
+#include "core/config/settings/replication.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "sim/properties/replication.hpp"
 
@@ -22,7 +23,8 @@ Duration recovery_time_max(const broker::Config& config) {
         quorum.fetch_timeout + quorum.election_timeout * 2 * election_rounds_max;
     const Duration discovery = quorum.request_timeout * std::ssize(config.quorum.bootstrap_servers);
     return election + discovery + config.life.session_timeout +
-           std::max(config.replica_lag_max, config.replica_socket_timeout);
+           std::max(config.get(settings::replica_lag_time_max),
+                    config.get(settings::replica_socket_timeout));
 }
 
 }  // namespace
@@ -54,8 +56,9 @@ void LivenessChecks::check() {
     for (const Shortfall& shortfall : found) {
         const Instant since = earlier.try_emplace(shortfall, now).first->second;
         since_.emplace(shortfall, since);
+        const Duration lag_max = config_.get(settings::replica_lag_time_max);
         const bool is_stall = shortfall.property == &property::no_commit_stall;
-        if (now - since > (is_stall ? config_.replica_lag_max / 2 : recovery_time_max(config_)))
+        if (now - since > (is_stall ? lag_max / 2 : recovery_time_max(config_)))
             report_(*shortfall.property,
                     fmt::format("{} (since {})", shortfall.text, since),
                     {.partition = shortfall.partition});

@@ -1,6 +1,6 @@
 #include "sim/checkers/queue_checks.hpp"
 
-#include "core/metadata/configs/values.hpp"
+#include "core/config/values.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "sim/properties/log_files.hpp"
 #include "sim/world/world.hpp"
@@ -17,7 +17,7 @@ void add_letters(const FileBatch& batch, ShareHistory::Letters& letters) {
         protocol::HeaderView header;
         for (protocol::HeaderIterator headers(records.record()); headers.next(header);)
             texts[header.key] = as_text(header.value.value_or(ByteView()));
-        const auto offset = metadata::parse_integer(texts["__dlq.errors.offset"]);
+        const auto offset = config::parse_integer(texts["__dlq.errors.offset"]);
         if (!offset) continue;
         letters[fmt::format("{} {}-{}",
                             texts["__dlq.errors.group"],

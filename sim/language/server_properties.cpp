@@ -1,5 +1,17 @@
 #include "sim/language/server_properties.hpp"
 
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/tiered_storage.hpp"
+#include "core/config/settings/transactions.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,32 +21,37 @@ namespace {
 
 // A scenario that was written for KRaft keeps the time after which a silent broker is gone.
 void use_zookeeper(const Scenario& scenario, broker::Properties& properties) {
-    properties["zookeeper.connect"] = connection_string(scenario.ensemble);
-    properties.try_emplace("zookeeper.connection.timeout.ms", "86400000");
-    const auto session = properties.find("broker.session.timeout.ms");
-    properties.try_emplace("zookeeper.session.timeout.ms",
-                           session == properties.end() ? "9000" : session->second);
+    properties[settings::zookeeper_connect.key] = connection_string(scenario.ensemble);
+    properties.try_emplace(settings::zookeeper_connection_timeout.key, "86400000");
+    const auto session = properties.find(settings::broker_session_timeout.key);
+    properties.try_emplace(
+        settings::zookeeper_session_timeout.key,
+        session == properties.end()
+            ? std::to_string(settings::broker_session_timeout.default_value.milliseconds())
+            : session->second);
 }
 
 void add_security_properties(const SecuritySpec& spec, broker::Properties& properties) {
     if (!spec.is_given) return;
     const std::string protocol = security_protocol(spec);
-    properties["listener.security.protocol.map"] =
+    properties[settings::listener_security_protocol_map.key] =
         fmt::format("{0}:{0},CONTROLLER:{0}{1}",
                     protocol,
                     spec.plaintext.empty() ? "" : ",PLAINTEXT:PLAINTEXT");
-    properties["inter.broker.listener.name"] = protocol;
+    properties[settings::inter_broker_listener_name.key] = protocol;
     if (!spec.has_acls) return;
-    properties["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-    properties["super.users"] = std::string("User:") + cluster_user;
-    properties["allow.everyone.if.no.acl.found"] = spec.allows_without_acl ? "true" : "false";
+    properties[settings::authorizer_class_name.key] =
+        "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    properties[settings::super_users.key] = std::string("User:") + cluster_user;
+    properties[settings::allow_everyone_if_no_acl_found.key] =
+        spec.allows_without_acl ? "true" : "false";
 }
 
 void use_store(std::size_t replica_count, broker::Properties& properties) {
-    const std::string topic = "rlmm.config.remote.log.metadata.topic.";
-    properties[topic + "num.partitions"] = "1";
-    properties[topic + "replication.factor"] = std::to_string(replica_count);
-    properties[topic + "min.isr"] = replica_count == 3 ? "2" : "1";
+    properties[settings::remote_log_metadata_topic_num_partitions.key] = "1";
+    properties[settings::remote_log_metadata_topic_replication_factor.key] =
+        std::to_string(replica_count);
+    properties[settings::remote_log_metadata_topic_min_isr.key] = replica_count == 3 ? "2" : "1";
 }
 
 }  // namespace
@@ -62,34 +79,35 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     const std::string quorum = fmt::format("CONTROLLER://{}:{}", name, controller_port);
     const auto offsets_replicas = std::min<std::size_t>(3, scenario.brokers.size());
     broker::Properties properties{
-        {"node.id", std::to_string(number)},
-        {"listeners", clients},
-        {"advertised.listeners", clients},
-        {"log.dirs", "data"},
-        {"auto.create.topics.enable", "false"},
-        {"offsets.topic.num.partitions", "1"},
-        {"offsets.topic.replication.factor", std::to_string(offsets_replicas)},
-        {"transaction.state.log.num.partitions", "1"},
-        {"transaction.state.log.replication.factor", std::to_string(offsets_replicas)},
-        {"transaction.state.log.min.isr", offsets_replicas == 3 ? "2" : "1"},
-        {"share.coordinator.state.topic.num.partitions", "1"},
-        {"share.coordinator.state.topic.replication.factor", std::to_string(offsets_replicas)},
-        {"share.coordinator.state.topic.min.isr", offsets_replicas == 3 ? "2" : "1"},
-        {"glasslog.reactors", std::to_string(is_broker ? scenario.reactors : 1)}};
+        {settings::node_id.key, std::to_string(number)},
+        {settings::listeners.key, clients},
+        {settings::advertised_listeners.key, clients},
+        {settings::log_dirs.key, "data"},
+        {settings::auto_create_topics_enable.key, "false"},
+        {settings::offsets_topic_num_partitions.key, "1"},
+        {settings::offsets_topic_replication_factor.key, std::to_string(offsets_replicas)},
+        {settings::transaction_state_log_num_partitions.key, "1"},
+        {settings::transaction_state_log_replication_factor.key, std::to_string(offsets_replicas)},
+        {settings::transaction_state_log_min_isr.key, offsets_replicas == 3 ? "2" : "1"},
+        {settings::share_coordinator_state_topic_num_partitions.key, "1"},
+        {settings::share_coordinator_state_topic_replication_factor.key,
+         std::to_string(offsets_replicas)},
+        {settings::share_coordinator_state_topic_min_isr.key, offsets_replicas == 3 ? "2" : "1"},
+        {settings::glasslog_reactors.key, std::to_string(is_broker ? scenario.reactors : 1)}};
     for (std::int32_t i = 2; is_broker && i <= scenario.directories; ++i)
-        properties["log.dirs"] += fmt::format(",data{}", i);
+        properties[settings::log_dirs.key] += fmt::format(",data{}", i);
     if (!scenario.controllers.empty()) {
-        properties["process.roles"] = "broker";
-        properties["controller.listener.names"] = "CONTROLLER";
+        properties[settings::process_roles.key] = "broker";
+        properties[settings::controller_listener_names.key] = "CONTROLLER";
         std::string servers;
         for (const std::string& one : scenario.controllers)
             servers += fmt::format("{}{}:{}", servers.empty() ? "" : ",", one, controller_port);
-        properties["controller.quorum.bootstrap.servers"] = servers;
+        properties[settings::controller_quorum_bootstrap_servers.key] = servers;
     }
     if (is_controller) {
-        properties["process.roles"] = is_broker ? "broker,controller" : "controller";
-        properties["listeners"] = is_broker ? clients + "," + quorum : quorum;
-        properties["advertised.listeners"] = properties["listeners"];
+        properties[settings::process_roles.key] = is_broker ? "broker,controller" : "controller";
+        properties[settings::listeners.key] = is_broker ? clients + "," + quorum : quorum;
+        properties[settings::advertised_listeners.key] = properties[settings::listeners.key];
     }
     if (has_store(scenario)) use_store(offsets_replicas, properties);
     add_security_properties(scenario.security, properties);

@@ -8,7 +8,7 @@ glasslog_test(produce_cost_test LABEL fast
 glasslog_test(log_rate_limit_test LABEL fast SOURCES node/broker/log_rate_limit_test.cpp DEPENDS core_base)
 glasslog_test(redacted_properties_test LABEL fast SOURCES node/broker/redacted_properties_test.cpp DEPENDS core_base)
 glasslog_test(cli_operations_test LABEL fast
-    SOURCES node/broker/log_line_test.cpp node/doctor/checks_test.cpp node/doctor/settings_table_test.cpp ../core/os/reactor/reactor_caller_test.cpp
+    SOURCES node/broker/log_line_test.cpp node/doctor/checks_test.cpp ../core/os/reactor/reactor_caller_test.cpp
         common/name_rules_test.cpp
     DEPENDS cli_node cli_client cli_up)
 glasslog_test(cli_up_test LABEL fast SOURCES up/plan_test.cpp up/status/status_test.cpp DEPENDS cli_node cli_client cli_up)

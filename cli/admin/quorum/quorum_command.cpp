@@ -6,6 +6,7 @@
 #include "cli/common/session.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/client/admin/quorum.hpp"
+#include "core/config/settings/node.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
 #include "core/os/machine.hpp"
@@ -213,16 +214,16 @@ Expected<NewVoter, InputError> voter_from_config(const std::string& file) {
     const auto text = os::read_file(file, 1 << 20);
     if (!text) return Unexpected{unreadable(text.error(), "a controller's server.properties")};
     auto properties = TRY(broker::parse_properties(as_text(text->view()), file));
-    const auto metadata_directory = properties.find("metadata.log.dir");
+    const auto metadata_directory = properties.find(settings::metadata_log_dir.key);
     const std::string named =
         metadata_directory == properties.end() ? std::string() : metadata_directory->second;
     const auto config = TRY(broker::config_from(std::move(properties), file, os::host_name()));
     if (!config.roles.is_controller || config.quorum.listeners.empty()) {
-        return Unexpected{InputError{file,
-                                     fmt::format("node {} is not a controller", config.node_id),
-                                     "controller in process.roles, and a listener named in "
-                                     "controller.listener.names",
-                                     {}}};
+        return Unexpected{InputError{
+            file,
+            fmt::format("node {} is not a controller", config.node_id),
+            "controller in process.roles, and a listener named in controller.listener.names",
+            {}}};
     }
     NewVoter voter{
         .id = config.node_id,

@@ -5,6 +5,8 @@
 
 #include "cli/admin/replicas/assignment.hpp"
 #include "core/client/admin/replicas.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/topics.hpp"
 
 #include <cstdint>
 #include <map>
@@ -18,10 +20,11 @@ struct ThrottleChanges {
     std::vector<client::ReplicaAdmin::ConfigChange> topics;
 };
 
-inline constexpr const char* leader_rate = "leader.replication.throttled.rate";
-inline constexpr const char* follower_rate = "follower.replication.throttled.rate";
-inline constexpr const char* leader_replicas = "leader.replication.throttled.replicas";
-inline constexpr const char* follower_replicas = "follower.replication.throttled.replicas";
+inline constexpr const char* leader_rate = settings::leader_replication_throttled_rate.key;
+inline constexpr const char* follower_rate = settings::follower_replication_throttled_rate.key;
+inline constexpr const char* leader_replicas = settings::leader_replication_throttled_replicas.key;
+inline constexpr const char* follower_replicas =
+    settings::follower_replication_throttled_replicas.key;
 
 // Limits the copying between the brokers that take part to `rate` bytes per second each: leaders
 // send at most so much to the new replicas, and the new replicas receive at most so much. The

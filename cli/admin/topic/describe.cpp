@@ -4,6 +4,7 @@
 #include "cli/admin/topic/describe_text.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/replicas.hpp"
+#include "core/config/settings/topics.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -33,7 +34,7 @@ struct TopicFacts {
 std::int64_t min_isr_of(const std::vector<client::ConfigEntry>& configs) {
     std::int64_t value = 1;
     for (const client::ConfigEntry& config : configs) {
-        if (config.name != "min.insync.replicas" || !config.value) continue;
+        if (config.name != settings::min_insync_replicas.key || !config.value) continue;
         std::from_chars(config.value->data(), config.value->data() + config.value->size(), value);
     }
     return value;
@@ -41,7 +42,7 @@ std::int64_t min_isr_of(const std::vector<client::ConfigEntry>& configs) {
 
 bool is_tiered_topic(const TopicFacts& facts) {
     return std::ranges::any_of(facts.configs, [](const client::ConfigEntry& config) {
-        return config.name == "remote.storage.enable" && config.value == "true";
+        return config.name == settings::remote_storage_enable.key && config.value == "true";
     });
 }
 

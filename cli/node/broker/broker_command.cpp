@@ -17,6 +17,9 @@
 #include "cli/node/broker/trace_output.hpp"
 #include "cli/node/doctor/checks.hpp"
 #include "core/broker/broker.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/metadata/driver/service.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
@@ -98,7 +101,7 @@ trace::kinds::NodeStarted start_of(const broker::Config& config) {
     const auto role =
         config.roles.is_broker ? trace::NodeRole::broker : trace::NodeRole::controller;
     const bool is_both = config.roles.is_broker && config.roles.is_controller;
-    const bool is_node = is_both && config.properties.contains("process.roles");
+    const bool is_node = is_both && config.properties.contains(settings::process_roles.key);
     return {.name = fmt::format("{} {}", is_node ? "node" : trace::spelling(role), config.node_id),
             .role = role,
             .reactors = static_cast<std::int32_t>(config.reactor_count)};
@@ -197,7 +200,7 @@ metadata::MetadataFeed missing_store_warning(runtime::Trace& sink) {
         if (!std::exchange(is_first, false)) return;
         std::string tiered;
         image->configs.for_each([&](const auto& resource, const auto& values) {
-            const auto found = values->find("remote.storage.enable");
+            const auto found = values->find(settings::remote_storage_enable.key);
             if (found != values->end() && found->second == "true") tiered = resource.name;
         });
         if (tiered.empty()) return;
@@ -283,7 +286,7 @@ void limit_connections(broker::Config& config) {
     const std::int64_t most = connections_within(os::descriptors_max());
     if (config.connection_count_max <= most) return;
     config.connection_count_max = most;
-    if (most > 1000 && !config.properties.contains("max.connections")) return;
+    if (most > 1000 && !config.properties.contains(settings::max_connections.key)) return;
     print_line(config,
                trace::LogLevel::warning,
                fmt::format("max.connections is reduced to {}, because this process can open "
@@ -312,7 +315,7 @@ Expected<void, IoError> complete_id(broker::Config& config,
                    trace::LogLevel::info,
                    fmt::format("broker.id is not set; generated the id {}", config.node_id));
     }
-    config.properties["broker.id"] = fmt::format("{}", config.node_id);
+    config.properties[settings::broker_id.key] = fmt::format("{}", config.node_id);
     return {};
 }
 

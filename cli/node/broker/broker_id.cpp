@@ -1,8 +1,7 @@
 #include "cli/node/broker/broker_id.hpp"
 
-#include "core/base/text/parse.hpp"
 #include "core/broker/config/node_options.hpp"
-#include "core/broker/config/values.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/os/os_node.hpp"
 #include "core/zookeeper_mode/first_contact.hpp"
 #include "core/zookeeper_mode/options.hpp"
@@ -38,28 +37,20 @@ Expected<std::optional<NodeId>, InputError> plan_broker_id(const broker::Config&
     const auto reject = [&](std::string what, std::string expected, std::string hint) {
         return Unexpected{InputError{where, std::move(what), std::move(expected), std::move(hint)}};
     };
-    const auto setting = [&](const std::string& key, const std::string& fallback) {
-        return config.properties.contains(key) ? config.properties.at(key) : fallback;
-    };
     const std::optional<NodeId> not_needed;
     if (!config.zookeeper) return not_needed;
-    const std::string enabled = broker::normal_name(setting("broker.id.generation.enable", "true"));
-    if (enabled != "TRUE" && enabled != "FALSE")
-        return reject("broker.id.generation.enable is not valid", "true or false", {});
-    const auto reserved = parse_digits<std::int32_t>(setting("reserved.broker.max.id", "1000"));
-    if (!reserved)
-        return reject("reserved.broker.max.id is not valid", "a number from 0 to 2147483647", {});
+    const std::int32_t reserved = config.get(settings::reserved_broker_max_id);
     if (stored != no_node) return not_needed;
-    if (enabled == "FALSE") {
+    if (!config.get(settings::broker_id_generation_enable)) {
         if (config.node_id != no_node) return not_needed;
         return reject("broker.id is missing, and broker.id.generation.enable is false",
                       {},
                       "set it to a number that no other broker has");
     }
-    if (config.node_id == no_node) return std::optional(NodeId(*reserved));
-    if (config.node_id.value() <= *reserved) return not_needed;
+    if (config.node_id == no_node) return std::optional(NodeId(reserved));
+    if (config.node_id.value() <= reserved) return not_needed;
     return reject(fmt::format("broker.id={} could be generated for another broker", config.node_id),
-                  fmt::format("at most {} (reserved.broker.max.id)", *reserved),
+                  fmt::format("at most {} (reserved.broker.max.id)", reserved),
                   "raise that setting, or set broker.id.generation.enable=false");
 }
 

@@ -3,6 +3,7 @@
 #include "cli/node/broker/stored_voters.hpp"
 #include "cli/node/doctor/checks.hpp"
 #include "core/client/admin/quorum.hpp"
+#include "core/config/settings/controllers.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -65,8 +66,8 @@ ClusterCheck::ClusterCheck(const runtime::Runtime& runtime,
       config_(config),
       directory_(std::move(directory)),
       voters_(config.roles.is_controller ? stored_voters(config.log_directory) : raft::VoterSet()),
-      setting_(config.quorum.voters.empty() ? "controller.quorum.bootstrap.servers"
-                                            : "controller.quorum.voters"),
+      setting_(config.quorum.voters.empty() ? settings::controller_quorum_bootstrap_servers.key
+                                            : settings::controller_quorum_voters.key),
       addresses_(config.quorum.bootstrap_servers),
       deadline_(runtime.clock.now() + config.life.registration_timeout) {
     for (const broker::ConfiguredVoter& voter : config.quorum.voters)

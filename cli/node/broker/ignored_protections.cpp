@@ -3,18 +3,18 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
-#include "core/metadata/configs/configs.hpp"
+#include "core/config/catalogue.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/security.hpp"
 
 #include <algorithm>
 
 namespace glasslog::cli {
 namespace {
 
-constexpr std::string_view listener_key_prefix = "listener.name.";
-
 // One file may serve nodes with different listeners.
 bool is_in_protocol_map(const broker::Config& config, const std::string& name) {
-    const auto map = config.properties.find("listener.security.protocol.map");
+    const auto map = config.properties.find(settings::listener_security_protocol_map.key);
     return map != config.properties.end() &&
            std::ranges::any_of(split_list(map->second, ','), [&name](std::string_view pair) {
                return broker::normal_name(pair.substr(0, pair.find(':'))) == name;
@@ -28,10 +28,12 @@ std::optional<std::string> lacking_protocol(
     const std::string& value,
     const std::vector<broker::SecurityProtocol>& listeners) {
     if (value.empty() || listeners.empty()) return std::nullopt;
-    const bool needs_tls = key == "ssl.client.auth" && broker::normal_name(value) == "REQUIRED";
+    const bool needs_tls =
+        key == settings::ssl_client_auth.key && broker::normal_name(value) == "REQUIRED";
     if (needs_tls && std::ranges::none_of(listeners, broker::has_tls)) return "TLS";
-    const bool needs_sasl = key.ends_with("sasl.jaas.config") ||
-                            (key == "sasl.enabled.mechanisms" && value != "GSSAPI");
+    const bool needs_sasl = key.ends_with(settings::sasl_jaas_config.key) ||
+                            (key == settings::sasl_enabled_mechanisms.key &&
+                             value != settings::sasl_enabled_mechanisms.kafka_default);
     if (needs_sasl && std::ranges::none_of(listeners, broker::has_sasl)) return "SASL";
     return std::nullopt;
 }
@@ -63,14 +65,14 @@ Expected<void, InputError> check_protections_apply(const broker::Config& config,
         };
         std::string key = setting.first;
         std::string name;
-        if (key.starts_with(listener_key_prefix)) {
+        if (key.starts_with(config::listener_prefix)) {
             if (key.find(".ssl.") == key.npos && key.find(".sasl.") == key.npos) continue;
-            key.erase(0, listener_key_prefix.size());
+            key.erase(0, config::listener_prefix.size());
             name = broker::normal_name(key.substr(0, key.find('.')));
             key.erase(0, key.find('.') + 1);
             const std::size_t after_mechanism = key.find(".sasl.") + 1;
             const bool is_known =
-                metadata::find_broker_config(key.substr(after_mechanism)) != nullptr;
+                config::find(config::Resource::broker, key.substr(after_mechanism)) != nullptr;
             const bool is_of_security =
                 key.find("ssl.") != key.npos || key.find("sasl.") != key.npos;
             if (!is_known && (is_of_security || key == "client.auth"))

@@ -2,11 +2,14 @@
 
 #include "cli/common/messages.hpp"
 #include "cli/node/broker/ignored_protections.hpp"
-#include "cli/node/doctor/settings_table.hpp"
-#include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
-#include "core/metadata/configs/configs.hpp"
-#include "core/metadata/configs/protections.hpp"
+#include "core/config/advice.hpp"
+#include "core/config/protections.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/os/machine.hpp"
 #include "core/os/process.hpp"
 
@@ -18,28 +21,20 @@ namespace glasslog::cli {
 namespace {
 
 // The defaults of these settings are no substitute for a misspelled line.
-constexpr std::string_view identity_keys[] = {"node.id",
-                                              "broker.id",
-                                              "process.roles",
-                                              "log.dirs",
-                                              "listeners",
-                                              "controller.listener.names",
-                                              "controller.quorum.bootstrap.servers",
-                                              "controller.quorum.voters",
-                                              "zookeeper.connect"};
+constexpr std::string_view identity_keys[] = {settings::node_id.key,
+                                              settings::broker_id.key,
+                                              settings::process_roles.key,
+                                              settings::log_dirs.key,
+                                              settings::listeners.key,
+                                              settings::controller_listener_names.key,
+                                              settings::controller_quorum_bootstrap_servers.key,
+                                              settings::controller_quorum_voters.key,
+                                              settings::zookeeper_connect.key};
 
 // Empty if no setting has a similar name.
 std::string nearest_setting(const std::string& key) {
-    std::vector<std::string> known{"zookeeper.connect"};
-    for (const metadata::ConfigDefinition& definition : metadata::broker_config_table())
-        known.emplace_back(definition.name);
-    for (const DescribedSetting& setting : own_settings().settings)
-        known.emplace_back(setting.key);
-    for (const DescribedSetting& setting : tiered_settings()) {
-        if (metadata::find_broker_config(setting.key) == nullptr) known.emplace_back(setting.key);
-    }
-    const std::string nearest = nearest_word(key, known);
-    return nearest == "log.dir" ? "log.dirs" : nearest;
+    const std::string nearest = config::nearest_key(config::Resource::broker, key);
+    return nearest == settings::log_dir.key ? settings::log_dirs.key : nearest;
 }
 
 // True if at most `edit_count` inserted, removed or replaced characters make the texts equal.
@@ -67,26 +62,23 @@ bool is_misspelling(std::string typed, std::string_view key) {
 // A misspelled protection is as absent as one that is not implemented.
 Expected<void, InputError> check_misspelled_protections(const broker::Properties& properties,
                                                         const std::string& where) {
-    constexpr std::string_view of_listener = "listener.name.";
     // A misspelled max.connections matters only for a listener: the whole broker has a default.
-    std::vector<std::string_view> protective{"authorizer.class.name",
-                                             "max.connection.creation.rate",
-                                             "max.connections.per.ip.overrides",
-                                             "security.inter.broker.protocol",
-                                             "max.connections"};
-    for (const metadata::Protection& protection : metadata::unsupported_protections())
+    std::vector<std::string_view> protective{settings::authorizer_class_name.key,
+                                             settings::max_connection_creation_rate.key,
+                                             settings::max_connections_per_ip_overrides.key,
+                                             settings::security_inter_broker_protocol.key,
+                                             settings::max_connections.key};
+    for (const config::Protection& protection : config::unsupported_protections())
         protective.push_back(protection.key);
     for (const auto& [key, value] : properties) {
-        const std::size_t begin =
-            key.starts_with(of_listener) ? key.find('.', of_listener.size()) + 1 : 0;
+        const std::size_t begin = key.size() - config::without_listener(key).size();
         const std::string typed = key.substr(begin);
-        if (metadata::find_broker_config(typed) != nullptr) continue;
+        if (config::find(config::Resource::broker, typed) != nullptr) continue;
         for (const std::string_view candidate : protective) {
             if (!is_misspelling(typed, candidate) || value.empty() ||
-                (candidate == "max.connections" && begin == 0))
+                (candidate == settings::max_connections.key && begin == 0))
                 continue;
-            const metadata::ConfigDefinition& definition = *metadata::find_broker_config(candidate);
-            if (definition.default_value == value) continue;
+            if (config::text_of(config::find_in_file(candidate)->default_value) == value) continue;
             return Unexpected{
                 InputError{where,
                            fmt::format("'{}' is probably misspelled, and would be ignored", key),
@@ -99,17 +91,19 @@ Expected<void, InputError> check_misspelled_protections(const broker::Properties
 
 // In ZooKeeper mode, an id of -1 is the same as none. Returns true if no id is left.
 bool drop_unset_broker_id(broker::Properties& properties) {
-    const auto ensemble = properties.find("zookeeper.connect");
+    const auto ensemble = properties.find(settings::zookeeper_connect.key);
     if (ensemble == properties.end() || trim(ensemble->second).empty()) return false;
-    for (const char* key : {"broker.id", "node.id"}) {
+    for (const char* key : {settings::broker_id.key, settings::node_id.key}) {
         if (properties.contains(key) && trim(properties.at(key)) == "-1") properties.erase(key);
     }
-    return !properties.contains("broker.id") && !properties.contains("node.id");
+    return !properties.contains(settings::broker_id.key) &&
+           !properties.contains(settings::node_id.key);
 }
 
 Expected<void, InputError> check_has_directory(const broker::Properties& properties,
                                                const std::string& where) {
-    if (properties.contains("log.dirs") || properties.contains("log.dir")) return {};
+    if (properties.contains(settings::log_dirs.key) || properties.contains(settings::log_dir.key))
+        return {};
     if (properties.contains("dataDir")) {
         return Unexpected{InputError{where,
                                      "these are the settings of a ZooKeeper server",
@@ -158,24 +152,26 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
             return Unexpected{InputError{"--config", text.error().text(), "a readable file", {}}};
         properties = TRY(broker::parse_properties(as_text(text->view()), flags.config_file));
     }
-    if (!flags.listen.empty()) properties.erase("advertised.listeners");
+    if (!flags.listen.empty()) properties.erase(settings::advertised_listeners.key);
     for (const std::string& property : flags.properties) {
         for (auto& [key, value] : TRY(broker::parse_properties(property, "--set")))
             properties[key] = value;
     }
     if (!flags.data.empty()) {
-        properties.erase("log.dirs");
-        properties["log.dir"] = flags.data;
+        properties.erase(settings::log_dirs.key);
+        properties[settings::log_dir.key] = flags.data;
     }
     if (!flags.listen.empty()) {
         const auto listener = TRY(broker::parse_listener(flags.listen, "--listen"));
-        properties["listeners"] = fmt::format("{}://{}", listener.name, listener.endpoint.text());
+        properties[settings::listeners.key] =
+            fmt::format("{}://{}", listener.name, listener.endpoint.text());
     }
     if (flags.coordination == "zookeeper")
-        properties.try_emplace("zookeeper.connect", "127.0.0.1:2181");
-    if (flags.coordination == "kraft") properties.erase("zookeeper.connect");
-    if (!flags.metrics.empty()) properties["glasslog.metrics.listener"] = flags.metrics;
-    if (flags.reactors > 0) properties["glasslog.reactors"] = fmt::format("{}", flags.reactors);
+        properties.try_emplace(settings::zookeeper_connect.key, "127.0.0.1:2181");
+    if (flags.coordination == "kraft") properties.erase(settings::zookeeper_connect.key);
+    if (!flags.metrics.empty()) properties[settings::glasslog_metrics_listener.key] = flags.metrics;
+    if (flags.reactors > 0)
+        properties[settings::glasslog_reactors.key] = fmt::format("{}", flags.reactors);
     const std::string where = flags.where();
     const bool lacks_id = drop_unset_broker_id(properties);
     TRY(check_identity(properties, where));
@@ -197,20 +193,23 @@ Expected<void, InputError> check_identity(const broker::Properties& properties,
     };
     for (const std::string& key : broker::unknown_keys({.properties = properties})) {
         const std::string nearest = nearest_setting(key);
-        const bool is_set = has(nearest) || (nearest == "log.dirs" && has("log.dir")) ||
-                            (nearest == "broker.id" && has("node.id"));
+        const bool is_set = has(nearest) ||
+                            (nearest == settings::log_dirs.key && has(settings::log_dir.key)) ||
+                            (nearest == settings::broker_id.key && has(settings::node_id.key));
         if (is_set || std::ranges::count(identity_keys, std::string_view(nearest)) == 0) continue;
         return reject(fmt::format("unknown broker setting '{}'", key),
                       fmt::format("did you mean '{}'?", nearest));
     }
-    if (has("node.id") && has("broker.id") &&
-        properties.at("node.id") != properties.at("broker.id"))
+    if (has(settings::node_id.key) && has(settings::broker_id.key) &&
+        properties.at(settings::node_id.key) != properties.at(settings::broker_id.key))
         return reject("node.id and its older name broker.id differ", "remove one of them");
-    if (has("process.roles") && !has("node.id") && !has("broker.id"))
+    if (has(settings::process_roles.key) && !has(settings::node_id.key) &&
+        !has(settings::broker_id.key))
         return reject("node.id is missing", "add it, with a number that no other node has");
-    const bool names_controllers =
-        has("controller.quorum.voters") || has("controller.quorum.bootstrap.servers");
-    if (names_controllers && !has("process.roles") && !has("zookeeper.connect"))
+    const bool names_controllers = has(settings::controller_quorum_voters.key) ||
+                                   has(settings::controller_quorum_bootstrap_servers.key);
+    if (names_controllers && !has(settings::process_roles.key) &&
+        !has(settings::zookeeper_connect.key))
         return reject("process.roles is missing",
                       "set it to broker, controller or broker,controller");
     return {};
@@ -221,7 +220,7 @@ std::vector<std::string> unknown_setting_warnings(const broker::Config& config) 
     for (const std::string& key : broker::unknown_keys(config)) {
         const std::string nearest = nearest_setting(key);
         std::string hint = nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest);
-        if (const auto of_topics = topic_setting_warning(key))
+        if (const auto of_topics = config::topic_setting_warning(key))
             hint = fmt::format(": {}", *of_topics);
         warnings.push_back(fmt::format("unknown broker setting '{}' is ignored{}", key, hint));
     }

@@ -5,8 +5,9 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/config/catalogue.hpp"
+#include "core/config/settings/security.hpp"
 #include "core/metadata/access/scram.hpp"
-#include "core/metadata/configs/dynamic_keys.hpp"
 #include "core/os/machine.hpp"
 #include "core/trace/log.hpp"
 
@@ -19,9 +20,9 @@ namespace {
 Expected<broker::ListenerSecurity, InputError> read_listener_security(const broker::Config& config,
                                                                       const std::string& name,
                                                                       const std::string& where) {
-    broker::Properties settings = broker::listener_settings(config.properties, name);
-    if (has_sasl(broker::protocol_of(config, name))) return read_sasl_listener(settings, where);
-    auto rules = parse_name_rules(settings["ssl.principal.mapping.rules"]);
+    broker::Properties file = broker::listener_settings(config.properties, name);
+    if (has_sasl(broker::protocol_of(config, name))) return read_sasl_listener(file, where);
+    auto rules = parse_name_rules(file[settings::ssl_principal_mapping_rules.key]);
     if (!rules)
         return Unexpected{
             InputError{where + ": ssl.principal.mapping.rules", rules.error(), {}, {}}};
@@ -55,8 +56,8 @@ Expected<Dialing, InputError> read_dialing(const broker::Config& config,
     if (tls.dialing().contains(name)) dialing.tls = tls.dialing().at(name);
     if (!has_sasl(broker::protocol_of(config, name))) return dialing;
     const std::string where = fmt::format("listener {}: {}", name, mechanism_key);
-    broker::Properties settings = broker::listener_settings(config.properties, name);
-    std::string mechanism = settings["sasl.mechanism"] = settings[mechanism_key];
+    broker::Properties file = broker::listener_settings(config.properties, name);
+    std::string mechanism = file["sasl.mechanism"] = file[mechanism_key];
     if (name == config.quorum.listener_name && mechanism.starts_with("SCRAM")) {
         return Unexpected{InputError{
             where,
@@ -66,9 +67,9 @@ Expected<Dialing, InputError> read_dialing(const broker::Config& config,
     }
     for (char& c : mechanism)
         c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    if (settings.contains(mechanism + ".sasl.jaas.config"))
-        settings["sasl.jaas.config"] = settings[mechanism + ".sasl.jaas.config"];
-    dialing.credentials = TRY(read_credentials(settings, where));
+    if (file.contains(mechanism + ".sasl.jaas.config"))
+        file[settings::sasl_jaas_config.key] = file[mechanism + ".sasl.jaas.config"];
+    dialing.credentials = TRY(read_credentials(file, where));
     const auto own = config.security.listeners.find(name);
     if (own != config.security.listeners.end())
         TRY(check_own_login(own->second, dialing.credentials(), where));
@@ -83,10 +84,10 @@ bool is_only_local(const std::string& host) {
 
 bool needs_login(const broker::Config& config, const std::string& listener) {
     const broker::SecurityProtocol protocol = broker::protocol_of(config, listener);
-    broker::Properties settings = broker::listener_settings(config.properties, listener);
-    if (has_sasl(protocol)) return !accepts_unsigned_tokens(settings);
+    broker::Properties file = broker::listener_settings(config.properties, listener);
+    if (has_sasl(protocol)) return !accepts_unsigned_tokens(file);
     return has_tls(protocol) &&
-           broker::normal_name(trim(settings["ssl.client.auth"])) == "REQUIRED";
+           broker::normal_name(trim(file[settings::ssl_client_auth.key])) == "REQUIRED";
 }
 
 bool has_credential(const metadata::Image& image, const runtime::Credentials& own) {
@@ -118,8 +119,8 @@ Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
     }
     for (const std::string& name : dialed_listeners(config)) {
         const bool is_of_brokers = name == config.replication_listener;
-        const char* const key = is_of_brokers ? "sasl.mechanism.inter.broker.protocol"
-                                              : "sasl.mechanism.controller.protocol";
+        const char* const key = is_of_brokers ? settings::sasl_mechanism_inter_broker_protocol.key
+                                              : settings::sasl_mechanism_controller_protocol.key;
         (is_of_brokers ? node.to_brokers : node.to_controllers) =
             TRY(read_dialing(config, node.tls, name, key));
     }
@@ -127,7 +128,7 @@ Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
         return tls.complaint(values);
     };
     for (auto& [key, value] : config.properties) {
-        if (metadata::is_secret_setting(key)) value = "[hidden]";
+        if (config::is_secret(key)) value = "[hidden]";
     }
     if (!config.security.listeners.empty() || !config.security.tokens.key.empty())
         os::forbid_core_dumps();
@@ -136,7 +137,7 @@ Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
 
 Expected<void, InputError> check_requires_logins(const broker::Config& config,
                                                  const std::string& where) {
-    const auto setting = config.properties.find("glasslog.anonymous.listeners");
+    const auto setting = config.properties.find(settings::glasslog_anonymous_listeners.key);
     const std::string names =
         setting == config.properties.end() ? "" : broker::normal_name(setting->second);
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {

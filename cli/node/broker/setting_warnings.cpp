@@ -2,7 +2,7 @@
 
 #include "cli/node/broker/node_flags.hpp"
 #include "cli/node/doctor/checks.hpp"
-#include "cli/node/doctor/settings_table.hpp"
+#include "core/config/advice.hpp"
 #include "core/trace/log.hpp"
 
 #include <set>
@@ -35,7 +35,7 @@ private:
         if (resource.name == "__consumer_offsets") return;  // the broker has chosen these
         for (const auto& [key, value] : values) {
             if (warned_.size() == warned_count_max) return;
-            const auto warning = dynamic_setting_warning(resource.type, key);
+            const auto warning = config::dynamic_setting_warning(resource.type, key);
             if (warning && warned_.insert(*warning).second)
                 trace::log(sink_, trace::LogLevel::warning, "broker", *warning);
         }

@@ -3,6 +3,7 @@
 #include "cli/common/messages.hpp"
 #include "cli/node/broker/stored_voters.hpp"
 #include "core/broker/config/node_options.hpp"
+#include "core/config/settings/node.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/network/listening_sockets.hpp"
 #include "core/os/process.hpp"
@@ -187,7 +188,8 @@ Expected<void, InputError> check_foreign_files(const std::string& directory) {
     if (!entries) return {};  // it is created, or the first write reports the error
     for (const runtime::DirectoryEntry& entry : *entries) {
         if (entry.name == "lost+found" || entry.name.starts_with('.')) continue;
-        if (!is_written_by_node(directory, entry)) return other_files(directory, entry, "log.dirs");
+        if (!is_written_by_node(directory, entry))
+            return other_files(directory, entry, settings::log_dirs.key);
     }
     return {};
 }

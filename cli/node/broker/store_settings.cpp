@@ -2,6 +2,7 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/node_options.hpp"
+#include "core/config/settings/tiered_storage.hpp"
 #include "core/os/process.hpp"
 #include "core/os/store/directory_store.hpp"
 #include "core/os/trace/trace_files.hpp"
@@ -26,16 +27,15 @@ public:
         : config_(config), where_(where) {}
 
     Expected<std::optional<StoreSettings>, InputError> read() const {
-        if (text("remote.log.storage.system.enable") != "true")
+        if (!config_.get(settings::remote_log_storage_system_enable))
             return std::optional<StoreSettings>();
         TRY(check_supported());
         if (!config_.roles.is_broker) return std::optional<StoreSettings>();
         StoreSettings settings;
-        settings.threads.reader_count = TRY(thread_count("remote.log.reader.threads"));
+        settings.threads.reader_count = TRY(thread_count(settings::remote_log_reader_threads));
         settings.threads.writer_count =
-            TRY(thread_count("remote.log.manager.copier.thread.pool.size"));
-        settings.threads.stall_max =
-            Duration::milliseconds(TRY(positive_number("rsm.config.timeout.ms", 30'000)));
+            TRY(thread_count(settings::remote_log_manager_copier_thread_pool_size));
+        settings.threads.stall_max = config_.get(settings::rsm_config_timeout);
         const auto first = config_.properties.lower_bound("rsm.config.s3.");
         if (first != config_.properties.end() && first->first.starts_with("rsm.config.s3.")) {
             settings.s3 = TRY(read_s3());
@@ -57,17 +57,12 @@ private:
         return is_set ? std::string(trim(found->second)) : otherwise;
     }
 
-    Expected<std::int32_t, InputError> positive_number(const std::string& key,
-                                                       std::int32_t otherwise) const {
-        if (text(key).empty()) return otherwise;
-        const auto number = parse_number<std::int32_t>(text(key));
-        if (number && *number > 0) return *number;
-        return reject(fmt::format("{}={} is not valid", key, text(key)),
+    Expected<std::int32_t, InputError> thread_count(
+        const config::Setting<std::int32_t>& setting) const {
+        const std::int32_t count = config_.get(setting);
+        if (count > 0) return std::min(count, 64);
+        return reject(fmt::format("{}={} is not valid", setting.key, count),
                       "set a positive number, or remove the setting to use its default");
-    }
-
-    Expected<std::int32_t, InputError> thread_count(const std::string& key) const {
-        return std::min(TRY(positive_number(key, 10)), 64);
     }
 
     Expected<void, InputError> check_supported() const {
@@ -75,27 +70,25 @@ private:
             return reject("tiered storage is not supported in ZooKeeper mode",
                           "remove remote.log.storage.system.enable, or use KRaft");
         }
-        if (!text("remote.log.storage.manager.class.name").empty()) {
+        if (!text(settings::remote_log_storage_manager_class_name.key).empty()) {
             return reject(
                 "remote.log.storage.manager.class.name names a Java plug-in, which Glasslog "
                 "cannot load",
                 "remove the setting, and choose a built-in store with rsm.config.dir or "
                 "rsm.config.s3.bucket; they do not read what a plug-in has written");
         }
-        const std::string metadata = text("remote.log.metadata.manager.class.name");
+        const std::string metadata = text(settings::remote_log_metadata_manager_class_name.key);
         if (!metadata.empty() && !metadata.ends_with(".TopicBasedRemoteLogMetadataManager")) {
             return reject(
                 "remote.log.metadata.manager.class.name names a Java plug-in, which Glasslog "
                 "cannot load",
                 "remove the setting: the metadata is in the topic __remote_log_metadata");
         }
-        for (const char* key : {"num.partitions", "replication.factor", "min.isr"})
-            TRY(positive_number(fmt::format("rlmm.config.remote.log.metadata.topic.{}", key), 1));
         return {};
     }
 
     Expected<void, InputError> read_directory(StoreSettings& settings) const {
-        settings.directory = text("rsm.config.dir");
+        settings.directory = text(settings::rsm_config_dir.key);
         if (!settings.directory.empty()) {
             if (os::is_directory(settings.directory)) return {};
             return reject(fmt::format("rsm.config.dir={} is not a directory", settings.directory),
@@ -111,13 +104,14 @@ private:
     }
 
     Expected<os::S3Options, InputError> read_s3() const {
-        if (!text("rsm.config.dir").empty())
+        if (!text(settings::rsm_config_dir.key).empty())
             return reject("both rsm.config.dir and rsm.config.s3.* are set", "keep only one store");
-        os::S3Options s3{.region = text("rsm.config.s3.region", os::environment("AWS_REGION")),
-                         .access_key_id = text("rsm.config.s3.access.key.id"),
-                         .secret_access_key = text("rsm.config.s3.secret.access.key"),
-                         .ca_file = text("rsm.config.s3.ca.file")};
-        if (s3.region.empty()) s3.region = "us-east-1";
+        os::S3Options s3{
+            .region = text(settings::rsm_config_s3_region.key, os::environment("AWS_REGION")),
+            .access_key_id = text(settings::rsm_config_s3_access_key_id.key),
+            .secret_access_key = text(settings::rsm_config_s3_secret_access_key.key),
+            .ca_file = text(settings::rsm_config_s3_ca_file.key)};
+        if (s3.region.empty()) s3.region = settings::rsm_config_s3_region.default_value;
         if (!is_plain_text(s3.region, "-_"))
             return reject("rsm.config.s3.region is not valid", "use a name such as eu-west-1");
         s3.base_url = TRY(bucket_url(s3.region));
@@ -140,12 +134,12 @@ private:
 
     // Ends with a slash.
     Expected<std::string, InputError> bucket_url(const std::string& region) const {
-        const std::string bucket = text("rsm.config.s3.bucket");
+        const std::string bucket = text(settings::rsm_config_s3_bucket.key);
         if (bucket.empty() || !is_plain_text(bucket, "._-")) {
             return reject("rsm.config.s3.bucket is missing or not valid",
                           "set it to the name of an existing bucket, without s3://");
         }
-        const std::string own = text("rsm.config.s3.endpoint");
+        const std::string own = text(settings::rsm_config_s3_endpoint.key);
         std::string host = own.empty() ? fmt::format("https://s3.{}.amazonaws.com", region) : own;
         const std::string scheme = host.starts_with("http://") ? "http://" : "https://";
         const bool has_scheme = host.starts_with(scheme);
@@ -157,7 +151,8 @@ private:
         }
         // The certificate of AWS does not cover a host name with a bucket that has a dot.
         const bool prefers_path = !own.empty() || bucket.find('.') != bucket.npos;
-        const std::string style = text("rsm.config.s3.addressing", prefers_path ? "path" : "host");
+        const std::string style =
+            text(settings::rsm_config_s3_addressing.key, prefers_path ? "path" : "host");
         if (style == "path") return fmt::format("{}{}/{}/", scheme, host, bucket);
         if (style == "host") return fmt::format("{}{}.{}/", scheme, bucket, host);
         return reject("rsm.config.s3.addressing is not valid", "use path or host");
@@ -165,7 +160,7 @@ private:
 
     // Empty, or ends with a slash.
     Expected<std::string, InputError> key_prefix() const {
-        const std::string written = text("rsm.config.s3.prefix");
+        const std::string written = text(settings::rsm_config_s3_prefix.key);
         std::string prefix;
         for (const std::string_view part : split_list(written, '/')) {
             if (!is_plain_text(part, "._-") || part == "." || part == "..") {
@@ -198,7 +193,7 @@ Expected<std::shared_ptr<os::BlockingStore>, InputError> open_store(const StoreS
     if (settings.creates_directory) {
         const auto made = os::make_directories(settings.directory);
         if (!made) {
-            return Unexpected{InputError{"rsm.config.dir",
+            return Unexpected{InputError{settings::rsm_config_dir.key,
                                          made.error().text(),
                                          {},
                                          "set it to a directory that this user can write"}};

@@ -1,7 +1,8 @@
 #include "cli/node/doctor/checks.hpp"
 
-#include "cli/node/doctor/settings_table.hpp"
-#include "core/metadata/configs/configs.hpp"
+#include "core/config/advice.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
 
 #include <algorithm>
 
@@ -66,7 +67,8 @@ void diagnose_advertised_ports(const broker::Config& config, Diagnoses& out) {
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
         for (const auto& [bind, advertised] : *group) {
             if (is_other_port(bind.endpoint, advertised))
-                out.push_back(other_port_warning(bind, advertised, "advertised.listeners"));
+                out.push_back(
+                    other_port_warning(bind, advertised, settings::advertised_listeners.key));
         }
     }
     const auto& voters = config.quorum.voters;
@@ -75,7 +77,8 @@ void diagnose_advertised_ports(const broker::Config& config, Diagnoses& out) {
     for (const auto& [bind, advertised] : config.quorum.listeners) {
         if (bind.name != config.quorum.listener_name || advertised == own->endpoint) continue;
         if (is_other_port(bind.endpoint, own->endpoint))
-            out.push_back(other_port_warning(bind, own->endpoint, "controller.quorum.voters"));
+            out.push_back(
+                other_port_warning(bind, own->endpoint, settings::controller_quorum_voters.key));
     }
 }
 
@@ -149,9 +152,9 @@ void diagnose_clock(const ClockFacts& facts, Diagnoses& out) {
 void diagnose_unused_settings(const broker::Config& config, Diagnoses& out) {
     std::vector<std::string> unused;
     for (const auto& [key, value] : config.properties) {
-        const bool is_of_kafka =
-            metadata::find_broker_config(key) != nullptr || key.starts_with("listener.name.");
-        if (is_of_kafka && !has_effect(key)) unused.push_back(key);
+        const bool is_of_kafka = config::find(config::Resource::broker, key) != nullptr ||
+                                 key.starts_with(config::listener_prefix);
+        if (is_of_kafka && !config::has_effect(key)) unused.push_back(key);
     }
     if (unused.empty()) return;
     out.push_back(

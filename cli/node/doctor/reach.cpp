@@ -2,6 +2,8 @@
 
 #include "cli/node/broker/node_transport.hpp"
 #include "cli/node/broker/stored_voters.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/os/os_node.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
 #include "core/rpc/client.hpp"
@@ -31,9 +33,10 @@ struct Needed {
 };
 
 Needed needed_by_setting(const broker::Config& config, bool is_voter) {
-    if (config.zookeeper) return {"zookeeper.connect", config.zookeeper->servers};
+    if (config.zookeeper) return {settings::zookeeper_connect.key, config.zookeeper->servers};
     if (config.quorum.voters.empty()) {
-        Needed needed{"controller.quorum.bootstrap.servers", config.quorum.bootstrap_servers};
+        Needed needed{settings::controller_quorum_bootstrap_servers.key,
+                      config.quorum.bootstrap_servers};
         if (needed.addresses.empty()) needed.count_min = 0;
         // A node that is not a voter cannot learn the leader from itself.
         for (const broker::ListenerAddress& own : config.quorum.listeners) {
@@ -41,7 +44,7 @@ Needed needed_by_setting(const broker::Config& config, bool is_voter) {
         }
         return needed;
     }
-    Needed needed{"controller.quorum.voters", {}, config.quorum.voters.size() / 2 + 1};
+    Needed needed{settings::controller_quorum_voters.key, {}, config.quorum.voters.size() / 2 + 1};
     for (const broker::ConfiguredVoter& voter : config.quorum.voters)
         needed.addresses.push_back(voter.endpoint);
     return needed;

@@ -2,6 +2,9 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/node.hpp"
 
 #include <fmt/format.h>
 
@@ -26,7 +29,7 @@ std::string value_of(const broker::Properties& properties, const char* key) {
 
 Expected<NodeId, InputError> node_of(const broker::Properties& properties,
                                      const std::string& where) {
-    for (const char* key : {"node.id", "broker.id"}) {
+    for (const char* key : {settings::node_id.key, settings::broker_id.key}) {
         const std::string text = value_of(properties, key);
         if (text.empty()) continue;
         const auto number = parse_number<std::int32_t>(text);
@@ -41,7 +44,8 @@ Expected<NodeId, InputError> node_of(const broker::Properties& properties,
 
 Expected<bool, InputError> controls(const broker::Properties& properties,
                                     const std::string& where) {
-    const std::vector<std::string> roles = parts_of(value_of(properties, "process.roles"));
+    const std::vector<std::string> roles =
+        parts_of(value_of(properties, settings::process_roles.key));
     for (const std::string& role : roles) {
         if (role == "broker" || role == "controller") continue;
         return Unexpected{InputError{where,
@@ -55,10 +59,10 @@ Expected<bool, InputError> controls(const broker::Properties& properties,
 Expected<void, InputError> read_endpoint(const broker::Properties& properties,
                                          const std::string& where,
                                          StorageConfig& config) {
-    const auto names = parts_of(value_of(properties, "controller.listener.names"));
+    const auto names = parts_of(value_of(properties, settings::controller_listener_names.key));
     if (names.empty()) return {};
     config.controller_listener = broker::normal_name(names.front());
-    for (const char* key : {"listeners", "advertised.listeners"}) {
+    for (const char* key : {settings::listeners.key, settings::advertised_listeners.key}) {
         for (const std::string& part : parts_of(value_of(properties, key))) {
             const auto listener =
                 TRY(broker::parse_listener(part, fmt::format("{}: {}", where, key)));
@@ -124,18 +128,19 @@ Expected<StorageConfig, InputError> storage_config_from(const broker::Properties
     StorageConfig config;
     config.node = TRY(node_of(properties, where));
     config.is_controller = TRY(controls(properties, where));
-    config.data = parts_of(value_of(properties, "log.dirs"));
-    if (config.data.empty()) config.data = parts_of(value_of(properties, "log.dir"));
+    config.data = parts_of(value_of(properties, settings::log_dirs.key));
+    if (config.data.empty()) config.data = parts_of(value_of(properties, settings::log_dir.key));
     if (config.data.empty()) {
         return Unexpected{InputError{where,
                                      "log.dirs is missing",
                                      "log.dirs=DIRECTORY; separate several by commas",
                                      {}}};
     }
-    config.metadata = value_of(properties, "metadata.log.dir");
+    config.metadata = value_of(properties, settings::metadata_log_dir.key);
     if (config.metadata.empty()) config.metadata = config.data.front();
     std::erase(config.data, config.metadata);
-    config.has_configured_voters = !value_of(properties, "controller.quorum.voters").empty();
+    config.has_configured_voters =
+        !value_of(properties, settings::controller_quorum_voters.key).empty();
     TRY(read_endpoint(properties, where, config));
     return config;
 }

@@ -7,6 +7,7 @@
 #include "cli/node/broker/start_checks.hpp"
 #include "cli/node/storage/config.hpp"
 #include "cli/node/storage/info.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/access/scram.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/metadata/image/features.hpp"
@@ -55,7 +56,8 @@ Expected<StorageConfig, InputError> read_config(const StorageFlags& flags) {
     }
     const auto properties = TRY(broker::parse_properties(as_text(text->view()), flags.config_file));
     TRY(check_identity(properties, flags.config_file));
-    if (properties.contains("zookeeper.connect") && !properties.at("zookeeper.connect").empty()) {
+    if (properties.contains(settings::zookeeper_connect.key) &&
+        !properties.at(settings::zookeeper_connect.key).empty()) {
         return Unexpected{
             InputError{flags.config_file,
                        "zookeeper.connect is set, and this command is for KRaft",

@@ -12,6 +12,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/controllers.hpp"
 #include "core/protocol/errors.hpp"
 
 #include <cstdint>
@@ -27,9 +28,9 @@ std::string_view name(LifeStage stage);
 
 // Settings of Kafka, with their defaults.
 struct LifeTiming {
-    Duration heartbeat_interval = Duration::milliseconds(2'000);     // broker.heartbeat.interval.ms
-    Duration session_timeout = Duration::milliseconds(9'000);        // broker.session.timeout.ms
-    Duration registration_timeout = Duration::milliseconds(60'000);  // initial.broker.registration…
+    Duration heartbeat_interval = settings::broker_heartbeat_interval.default_value;
+    Duration session_timeout = settings::broker_session_timeout.default_value;
+    Duration registration_timeout = settings::initial_broker_registration_timeout.default_value;
     Duration retry_backoff = Duration::milliseconds(100);  // doubles up to the session timeout
     Duration leave_timeout = Duration::milliseconds(10'000);
     Duration eager_interval = Duration::milliseconds(10);  // while starting

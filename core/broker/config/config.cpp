@@ -3,250 +3,93 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
-#include "core/metadata/configs/configs.hpp"
-#include "core/metadata/configs/protections.hpp"
-#include "core/metadata/configs/values.hpp"
+#include "core/config/protections.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
+#include "core/config/values.hpp"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 
 namespace glasslog::broker {
 namespace {
 
-struct NumberOption {
-    std::string_view key;
-    std::int64_t Config::*member;  // null: only checked
-    std::int64_t low;
-    std::int64_t high;
-};
-
-struct DurationOption {
-    std::string_view key;
-    Duration& (*member)(Config&);
-    std::int64_t low_ms = 1;
-    bool is_never_if_negative = false;
-};
-
-struct FlagOption {
-    std::string_view key;
-    bool Config::*member;
-};
-
-constexpr std::array numbers{
-    NumberOption{"socket.request.max.bytes", &Config::request_bytes_max, 1, INT32_MAX},
-    NumberOption{"max.connections.per.ip", &Config::connections_per_ip_max, 0, INT32_MAX},
-    NumberOption{"max.connections", &Config::connection_count_max, 0, INT32_MAX},
-    NumberOption{"queued.max.request.bytes", &Config::queued_request_bytes_max, -1, INT64_MAX},
-    NumberOption{"quota.window.num", &Config::quota_window_count, 1, 10'000},
-    NumberOption{"quota.window.size.seconds", &Config::quota_window_seconds, 1, 86'400},
-    NumberOption{"max.incremental.fetch.session.cache.slots",
-                 &Config::fetch_session_count_max,
-                 0,
-                 INT32_MAX},
-    NumberOption{"num.partitions", &Config::default_partition_count, 1, INT32_MAX},
-    NumberOption{"default.replication.factor", nullptr, 1, INT16_MAX},
-    NumberOption{"fetch.max.bytes", &Config::fetch_bytes_max, 1024, INT32_MAX},
-    NumberOption{
-        "max.request.partition.size.limit", &Config::describe_partitions_max, 1, INT32_MAX},
-    NumberOption{"producer.id.expiration.ms", &Config::producer_id_expiration_ms, 1, INT32_MAX},
-    NumberOption{"replica.fetch.min.bytes", &Config::replica_fetch_bytes_min, 0, INT32_MAX},
-    NumberOption{"replica.fetch.max.bytes", &Config::replica_fetch_bytes_max, 0, INT32_MAX},
-    NumberOption{"replica.fetch.response.max.bytes",
-                 &Config::replica_fetch_response_bytes_max,
-                 0,
-                 INT32_MAX},
-    NumberOption{"glasslog.groups.memory.bytes", nullptr, 1, INT64_MAX},
-    NumberOption{"glasslog.transactions.memory.bytes", nullptr, 1, INT64_MAX},
-    NumberOption{"glasslog.reactors", &Config::reactor_count, 1, 64},
-};
-
-// 0 if Kafka, or the description of the setting, permits 0 to disable it.
-constexpr std::array durations{
-    DurationOption{"connections.max.idle.ms",
-                   [](Config& config) -> Duration& { return config.connection_idle_max; },
-                   1,
-                   true},
-    DurationOption{"log.retention.check.interval.ms",
-                   [](Config& config) -> Duration& { return config.retention_check_interval; }},
-    DurationOption{
-        "replica.high.watermark.checkpoint.interval.ms",
-        [](Config& config) -> Duration& { return config.high_watermark_checkpoint_interval; }},
-    DurationOption{
-        "log.flush.offset.checkpoint.interval.ms",
-        [](Config& config) -> Duration& { return config.recovery_point_checkpoint_interval; }},
-    DurationOption{
-        "log.flush.start.offset.checkpoint.interval.ms",
-        [](Config& config) -> Duration& { return config.log_start_checkpoint_interval; }},
-    DurationOption{"replica.fetch.wait.max.ms",
-                   [](Config& config) -> Duration& { return config.replica_fetch_wait_max; }},
-    DurationOption{"replica.fetch.backoff.ms",
-                   [](Config& config) -> Duration& { return config.replica_fetch_backoff; },
-                   0},
-    DurationOption{"replica.socket.timeout.ms",
-                   [](Config& config) -> Duration& { return config.replica_socket_timeout; }},
-    DurationOption{"replica.lag.time.max.ms",
-                   [](Config& config) -> Duration& { return config.replica_lag_max; }},
-    DurationOption{"broker.heartbeat.interval.ms",
-                   [](Config& config) -> Duration& { return config.life.heartbeat_interval; }},
-    DurationOption{"broker.session.timeout.ms",
-                   [](Config& config) -> Duration& { return config.life.session_timeout; }},
-    DurationOption{"initial.broker.registration.timeout.ms",
-                   [](Config& config) -> Duration& { return config.life.registration_timeout; }},
-    DurationOption{
-        "controller.quorum.election.timeout.ms",
-        [](Config& config) -> Duration& { return config.quorum.timing.election_timeout; }},
-    DurationOption{"controller.quorum.fetch.timeout.ms",
-                   [](Config& config) -> Duration& { return config.quorum.timing.fetch_timeout; }},
-    DurationOption{
-        "controller.quorum.request.timeout.ms",
-        [](Config& config) -> Duration& { return config.quorum.timing.request_timeout; }},
-    DurationOption{"controller.quorum.retry.backoff.ms",
-                   [](Config& config) -> Duration& { return config.quorum.timing.retry_backoff; }},
-    DurationOption{
-        "controller.quorum.election.backoff.max.ms",
-        [](Config& config) -> Duration& { return config.quorum.timing.election_backoff_max; }},
-    DurationOption{
-        "glasslog.quorum.fast.election.ms",
-        [](Config& config) -> Duration& { return config.quorum.timing.fast_election_delay_max; },
-        0},
-    DurationOption{"metadata.log.max.snapshot.interval.ms",
-                   [](Config& config) -> Duration& { return config.quorum.snapshot_after; },
-                   0},
-    DurationOption{"metadata.max.idle.interval.ms",
-                   [](Config& config) -> Duration& { return config.quorum.idle_interval; },
-                   0},
-};
-
-constexpr std::array flags{
-    FlagOption{"auto.create.topics.enable", &Config::auto_create_topics},
-    FlagOption{"delete.topic.enable", &Config::delete_topics},
-    FlagOption{"glasslog.fast.fence", &Config::fences_fast},
-    FlagOption{"glasslog.log.json", &Config::logs_json},
-};
-
-// In Kafka these belong to plug-ins, so its table of settings does not have them.
-constexpr std::string_view tiered_keys[] = {
-    "rsm.config.dir",
-    "rsm.config.timeout.ms",
-    "rsm.config.s3.bucket",
-    "rsm.config.s3.endpoint",
-    "rsm.config.s3.region",
-    "rsm.config.s3.prefix",
-    "rsm.config.s3.addressing",
-    "rsm.config.s3.access.key.id",
-    "rsm.config.s3.secret.access.key",
-    "rsm.config.s3.ca.file",
-    "rlmm.config.remote.log.metadata.topic.num.partitions",
-    "rlmm.config.remote.log.metadata.topic.replication.factor",
-    "rlmm.config.remote.log.metadata.topic.min.isr",
-};
-
-constexpr const char* metrics_listener_key = "glasslog.metrics.listener";
-
 Expected<std::int64_t, InputError> number_in(const std::string& where,
                                              const std::string& key,
                                              const std::string& value,
-                                             std::pair<std::int64_t, std::int64_t> bounds) {
+                                             const config::Bounds& bounds) {
     const auto number = parse_number<std::int64_t>(value);
-    if (number && *number >= bounds.first && *number <= bounds.second) return *number;
+    if (number && *number >= bounds.first && *number <= bounds.last) return *number;
     return Unexpected{InputError{where,
                                  fmt::format("{}={} is not valid", key, value),
-                                 fmt::format("a number from {} to {}", bounds.first, bounds.second),
+                                 fmt::format("a number from {} to {}", bounds.first, bounds.last),
                                  "remove the setting to use its default"}};
 }
 
-// Checks all settings of Kafka, including defaults of topics: an invalid default must not be
+Expected<void, InputError> check_file_value(const std::string& where,
+                                            const config::Definition& definition,
+                                            const std::string& value) {
+    using enum config::Type;
+    const std::string key(definition.key);
+    // Files from the time of ZooKeeper often have such keys without a value.
+    if (value.empty() && definition.scope == config::Scope::file_only) return {};
+    if (definition.type == int16 || definition.type == int32 || definition.type == int64)
+        TRY(number_in(where, key, value, config::integer_bounds(definition)));
+    const auto complaint = config::complaint(definition, value);
+    if (!complaint) return {};
+    const std::string what = fmt::format("{}={} is not valid", key, value);
+    if (definition.type == boolean) return Unexpected{InputError{where, what, "true or false", {}}};
+    return Unexpected{
+        InputError{where, what + ": " + *complaint, {}, "remove the setting to use its default"}};
+}
+
+// Checks all declared settings, including defaults of topics: an invalid default must not be
 // reported only when a topic uses it.
-Expected<void, InputError> check_known_keys(const std::string& where, const Config& config) {
-    const auto overrides = config.properties.find("max.connections.per.ip.overrides");
-    const bool has_overrides = overrides != config.properties.end() && !overrides->second.empty();
-    if (config.connections_per_ip_max == 0 && !has_overrides) {
+Expected<void, InputError> check_known_keys(const std::string& where, const Properties& file) {
+    if (config::value_in(file, settings::max_connections_per_ip) == 0 &&
+        config::value_in(file, settings::max_connections_per_ip_overrides).empty()) {
         return Unexpected{InputError{where,
                                      "max.connections.per.ip=0 admits nobody",
                                      {},
                                      "list the addresses in max.connections.per.ip.overrides"}};
     }
-    for (const auto& [key, value] : config.properties) {
-        if (const auto refusal = metadata::placeholder_complaint(config.properties, key))
+    for (const auto& [key, value] : file) {
+        if (const auto refusal = config::placeholder_complaint(file, key))
             return Unexpected{InputError{where, *refusal, {}, {}}};
-        if (const auto refusal = metadata::protection_complaint(key, value))
+        if (const auto refusal = config::protection_complaint(key, value))
             return Unexpected{InputError{where, *refusal, {}, {}}};
-        const metadata::ConfigDefinition* definition = metadata::find_broker_config(key);
-        if (definition == nullptr) continue;
-        if (const auto complaint = metadata::complaint(*definition, value)) {
-            return Unexpected{
-                InputError{where,
-                           fmt::format("{}={} is not valid: {}", key, value, *complaint),
-                           {},
-                           "remove the setting to use its default"}};
-        }
+        if (const config::Definition* definition = config::find_in_file(key))
+            TRY(check_file_value(where, *definition, value));
     }
     return {};
 }
 
 void normalize_values(Properties& properties) {
-    metadata::ConfigDefinition own_flag;
-    own_flag.type = metadata::ConfigType::boolean;
     for (auto& [key, value] : properties) {
-        const bool is_flag = std::ranges::count(flags, std::string_view(key), &FlagOption::key) > 0;
-        const auto* definition = is_flag ? &own_flag : metadata::find_broker_config(key);
-        if (definition != nullptr) value = metadata::normal_form(*definition, value);
+        if (const config::Definition* definition = config::find_in_file(key))
+            value = config::normal_form(*definition, value);
     }
-}
-
-Expected<void, InputError> read_plain_options(const std::string& where, Config& config) {
-    for (const auto& [key, value] : config.properties) {
-        for (const NumberOption& option : numbers) {
-            if (option.key != key) continue;
-            const auto number = TRY(number_in(where, key, value, {option.low, option.high}));
-            if (option.member != nullptr) config.*option.member = number;
-        }
-        for (const DurationOption& option : durations) {
-            if (option.key != key) continue;
-            std::int64_t ms = parse_number<std::int64_t>(value).value_or(0);
-            if (ms >= 0 || !option.is_never_if_negative)
-                ms = TRY(number_in(where, key, value, {option.low_ms, milliseconds_max(key)}));
-            option.member(config) = configured_time(ms);
-        }
-        for (const FlagOption& option : flags) {
-            if (option.key != key) continue;
-            if (value != "true" && value != "false") {
-                return Unexpected{InputError{where,
-                                             fmt::format("{}={} is not valid", key, value),
-                                             "true or false",
-                                             {}}};
-            }
-            config.*option.member = value == "true";
-        }
-    }
-    TRY(check_known_keys(where, config));
-    if (config.queued_request_bytes_max < 0) {
-        config.queued_request_bytes_max = Config().queued_request_bytes_max;
-    }
-    return {};
-}
-
-const std::string* find(const Properties& properties, const std::string& key) {
-    const auto found = properties.find(key);
-    return found == properties.end() ? nullptr : &found->second;
 }
 
 Expected<void, InputError> read_identity(const std::string& where, Config& config) {
-    for (const char* key : {"broker.id", "node.id"}) {
-        const std::string* text = find(config.properties, key);
+    for (const auto* setting : {&settings::broker_id, &settings::node_id}) {
+        const std::string* text = config.find(*setting);
         if (text == nullptr) continue;
-        const auto number = TRY(number_in(where, key, *text, {0, INT32_MAX}));
+        const auto number = TRY(number_in(where, setting->key, *text, {0, INT32_MAX}));
         config.node_id = NodeId(static_cast<std::int32_t>(number));
     }
-    for (const char* key : {"log.dir", "log.dirs"}) {
-        const std::string* text = find(config.properties, key);
+    for (const auto* setting : {&settings::log_dir, &settings::log_dirs}) {
+        const std::string* text = config.find(*setting);
         if (text == nullptr) continue;
         const auto directories = split_list(*text, ',');
-        const bool has_zookeeper = find(config.properties, "zookeeper.connect") != nullptr;
+        const bool has_zookeeper = config.find(settings::zookeeper_connect) != nullptr;
         if (directories.empty() || (has_zookeeper && directories.size() > 1)) {
             return Unexpected{InputError{where,
-                                         fmt::format("{}={} is not valid", key, *text),
+                                         fmt::format("{}={} is not valid", setting->key, *text),
                                          has_zookeeper ? "one directory in ZooKeeper mode"
                                                        : "directories, separated by commas",
                                          {}}};
@@ -254,7 +97,7 @@ Expected<void, InputError> read_identity(const std::string& where, Config& confi
         config.log_directory = std::string(directories.front());
         config.further_log_directories = {directories.begin() + 1, directories.end()};
     }
-    const std::string* metadata = find(config.properties, "metadata.log.dir");
+    const std::string* metadata = config.find(settings::metadata_log_dir);
     if (metadata != nullptr && *metadata != config.log_directory) {
         return Unexpected{InputError{
             where,
@@ -276,7 +119,7 @@ ListenerAddress* find_listener(Config& config, const std::string& name) {
 }
 
 Expected<void, InputError> read_advertised(const std::string& where, Config& config) {
-    const std::string* text = find(config.properties, "advertised.listeners");
+    const std::string* text = config.find(settings::advertised_listeners);
     if (text == nullptr) return {};
     for (const std::string_view part : split_list(*text, ',')) {
         const auto parsed = TRY(parse_listener(part, where + ": advertised.listeners"));
@@ -329,7 +172,7 @@ Expected<void, InputError> complete_advertised(const std::string& where,
 
 // Kafka's class names; other selectors are code that this broker cannot load.
 Expected<void, InputError> read_selector(const std::string& where, Config& config) {
-    const std::string* name = find(config.properties, "replica.selector.class");
+    const std::string* name = config.find(settings::replica_selector_class);
     if (name == nullptr || name->empty() || name->ends_with(".LeaderSelector")) return {};
     config.selects_near_replicas = name->ends_with(".RackAwareReplicaSelector");
     if (config.selects_near_replicas) return {};
@@ -343,8 +186,8 @@ Expected<void, InputError> read_selector(const std::string& where, Config& confi
 Expected<void, InputError> choose_replication_listener(const std::string& where, Config& config) {
     if (config.listeners.empty()) return {};
     config.replication_listener = config.listeners.front().bind.name;
-    const std::string* name = find(config.properties, "inter.broker.listener.name");
-    const std::string* protocol = find(config.properties, "security.inter.broker.protocol");
+    const std::string* name = config.find(settings::inter_broker_listener_name);
+    const std::string* protocol = config.find(settings::security_inter_broker_protocol);
     // The older setting names the listener by its protocol.
     if (protocol != nullptr && !protocol->empty() && normal_name(*protocol) != "PLAINTEXT") {
         if (name != nullptr) {
@@ -370,12 +213,11 @@ Expected<void, InputError> choose_replication_listener(const std::string& where,
 }
 
 Expected<void, InputError> read_listeners(const std::string& where, Config& config) {
-    const std::string* text = find(config.properties, "listeners");
+    const std::string* text = config.find(settings::listeners);
     const char* fallback =
-        config.roles.is_broker ? "PLAINTEXT://127.0.0.1:9092" : "CONTROLLER://127.0.0.1:9093";
+        config.roles.is_broker ? settings::listeners.default_value : "CONTROLLER://127.0.0.1:9093";
     const std::string value = text == nullptr ? fallback : *text;
-    const std::string* names = find(config.properties, "controller.listener.names");
-    const std::string normal_names = normal_name(names == nullptr ? std::string_view() : *names);
+    const std::string normal_names = normal_name(config.get(settings::controller_listener_names));
     const auto controller_names = split_list(normal_names, ',');
     for (const std::string_view part : split_list(value, ',')) {
         const auto bind = TRY(parse_listener(part, where + ": listeners"));
@@ -395,8 +237,9 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
                                      "NAME://HOST:PORT",
                                      "for example listeners=PLAINTEXT://127.0.0.1:9092"}};
     }
-    if (const std::string* metrics = find(config.properties, metrics_listener_key)) {
-        const auto bind = TRY(parse_listener(*metrics, where + ": " + metrics_listener_key));
+    if (const std::string* metrics = config.find(settings::glasslog_metrics_listener)) {
+        const auto bind =
+            TRY(parse_listener(*metrics, where + ": " + settings::glasslog_metrics_listener.key));
         config.metrics_endpoint = bind.endpoint;
     }
     TRY(choose_replication_listener(where, config));
@@ -409,7 +252,7 @@ Expected<void, InputError> check_roles(const std::string& where, const Config& c
     const auto refuse = [&](std::string what, std::string hint) {
         return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
     };
-    if (find(config.properties, "process.roles") == nullptr) return {};
+    if (config.find(settings::process_roles) == nullptr) return {};
     if (config.quorum.listener_name.empty()) {
         return refuse("process.roles requires controller.listener.names",
                       "add controller.listener.names=CONTROLLER");
@@ -468,21 +311,17 @@ Expected<runtime::ListenerConfig, InputError> parse_listener(std::string_view te
     return listener;
 }
 
+std::int64_t queued_request_bytes_max(const Config& config) {
+    const std::int64_t bytes = config.get(settings::queued_max_request_bytes);
+    return bytes < 0 ? settings::queued_max_request_bytes.default_value : bytes;
+}
+
 std::vector<std::string> unknown_keys(const Config& config) {
-    const auto is_of = [](const std::string& key, const auto& options) {
-        return std::any_of(options.begin(), options.end(), [&](const auto& option) {
-            return option.key == key;
-        });
-    };
     std::vector<std::string> unknown;
     for (const auto& [key, value] : config.properties) {
-        const bool is_known =
-            metadata::find_broker_config(key) != nullptr || is_of(key, numbers) ||
-            is_of(key, durations) || is_of(key, flags) || key == metrics_listener_key ||
-            key == "glasslog.anonymous.listeners" || is_zookeeper_setting(key) ||
-            is_authorizer_setting(config.properties, key) || key.starts_with("listener.name.") ||
-            std::ranges::count(tiered_keys, std::string_view(key)) > 0;
-        if (!is_known) unknown.push_back(key);
+        const bool is_declared =
+            config::find_in_file(key) != nullptr || key.starts_with(config::listener_prefix);
+        if (!is_declared || lacks_authorizer(config, key)) unknown.push_back(key);
     }
     return unknown;
 }
@@ -490,10 +329,9 @@ std::vector<std::string> unknown_keys(const Config& config) {
 Expected<Config, InputError> config_from(Properties properties,
                                          const std::string& where,
                                          std::string_view own_host) {
-    Config config;
-    config.properties = std::move(properties);
-    normalize_values(config.properties);
-    TRY(read_plain_options(where, config));
+    normalize_values(properties);
+    TRY(check_known_keys(where, properties));
+    Config config{.properties = std::move(properties)};
     TRY(read_identity(where, config));
     TRY(read_zookeeper(where, config));
     TRY(read_quorum(where, config));

@@ -1,7 +1,10 @@
 #include "core/broker/config/node_options.hpp"
 
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/metadata/configs/configs.hpp"
-#include "core/metadata/configs/values.hpp"
 #include "core/metadata/image/features.hpp"
 
 #include <algorithm>
@@ -51,7 +54,7 @@ raft::QuorumOptions quorum_options(const Config& config, const storage::OpenedDi
     options.machine.can_vote = config.roles.is_controller;
     options.machine.endpoints = controller_endpoints(config);
     options.machine.kraft_version = kraft_levels;
-    options.machine.joins_by_itself = quorum.joins_by_itself;
+    options.machine.joins_by_itself = config.get(settings::controller_quorum_auto_join_enable);
     options.machine.timing = quorum.timing;
     options.cluster_id = opened.meta.cluster_id;
     options.listener = quorum.listener_name;
@@ -64,23 +67,15 @@ raft::QuorumOptions quorum_options(const Config& config, const storage::OpenedDi
                                   [](const storage::FoundPartition& one) {
                                       return one.name.topic == metadata::metadata_topic;
                                   });
-    options.fetch_bytes_max = static_cast<std::int32_t>(quorum.fetch_bytes_max);
-    options.snapshot_bytes_max = static_cast<std::int32_t>(quorum.snapshot_bytes_max);
+    options.fetch_bytes_max = config.get(settings::controller_quorum_fetch_max_bytes);
+    options.snapshot_bytes_max = config.get(settings::controller_quorum_fetch_snapshot_max_bytes);
     return options;
-}
-
-// A setting that only the controller uses. config_from() has checked its type.
-std::string_view setting(const Config& config, std::string_view key) {
-    const auto found = config.properties.find(std::string(key));
-    if (found != config.properties.end()) return found->second;
-    return metadata::find_broker_config(key)->default_value.value_or("");
 }
 
 // How often the controller moves leaders back to the preferred replicas.
 Duration balance_interval(const Config& config) {
-    if (setting(config, "auto.leader.rebalance.enable") == "false") return Duration::max();
-    const std::string_view text = setting(config, "leader.imbalance.check.interval.seconds");
-    const std::int64_t seconds = metadata::parse_integer(text).value_or(0);
+    if (!config.get(settings::auto_leader_rebalance_enable)) return Duration::max();
+    const std::int64_t seconds = config.get(settings::leader_imbalance_check_interval_seconds);
     return Duration::seconds(std::clamp<std::int64_t>(seconds, 1, INT32_MAX));
 }
 
@@ -109,20 +104,23 @@ replication::ReplicaOptions replica_options(const Config& config, const BrokerRu
     options.storage_rules = rules.storage;
     options.on_step = rules.on_partition_step;
     options.creating_logs_max = config.creating_logs_max;
-    options.retention_check_interval = config.retention_check_interval;
-    options.high_watermark_checkpoint_interval = config.high_watermark_checkpoint_interval;
-    options.recovery_point_checkpoint_interval = config.recovery_point_checkpoint_interval;
-    options.log_start_checkpoint_interval = config.log_start_checkpoint_interval;
-    options.replica_lag_max = config.replica_lag_max;
+    options.retention_check_interval = config.get(settings::log_retention_check_interval);
+    options.high_watermark_checkpoint_interval =
+        config.get(settings::replica_high_watermark_checkpoint_interval);
+    options.recovery_point_checkpoint_interval =
+        config.get(settings::log_flush_offset_checkpoint_interval);
+    options.log_start_checkpoint_interval =
+        config.get(settings::log_flush_start_offset_checkpoint_interval);
+    options.replica_lag_max = config.get(settings::replica_lag_time_max);
     options.fetcher.listener = config.replication_listener;
-    options.fetcher.wait_max = config.replica_fetch_wait_max;
-    options.fetcher.bytes_min = static_cast<std::int32_t>(config.replica_fetch_bytes_min);
-    options.fetcher.partition_bytes_max = static_cast<std::int32_t>(config.replica_fetch_bytes_max);
-    options.fetcher.response_bytes_max =
-        static_cast<std::int32_t>(config.replica_fetch_response_bytes_max);
-    options.fetcher.backoff_max = config.replica_fetch_backoff;
-    options.fetcher.request_timeout = config.replica_fetch_wait_max + config.replica_socket_timeout;
-    options.producer_expiration = Duration::milliseconds(config.producer_id_expiration_ms);
+    options.fetcher.wait_max = config.get(settings::replica_fetch_wait_max);
+    options.fetcher.bytes_min = config.get(settings::replica_fetch_min_bytes);
+    options.fetcher.partition_bytes_max = config.get(settings::replica_fetch_max_bytes);
+    options.fetcher.response_bytes_max = config.get(settings::replica_fetch_response_max_bytes);
+    options.fetcher.backoff_max = config.get(settings::replica_fetch_backoff);
+    options.fetcher.request_timeout =
+        options.fetcher.wait_max + config.get(settings::replica_socket_timeout);
+    options.producer_expiration = config.get(settings::producer_id_expiration);
     return options;
 }
 
@@ -132,18 +130,18 @@ metadata::ServiceOptions service_options(const Config& config,
     metadata::ServiceOptions options;
     options.controller = controller_options(config, rules);
     options.controller.cluster_id = opened.meta.cluster_id;
-    options.controller.notices_disconnects = config.fences_fast;
+    options.controller.notices_disconnects = config.get(settings::glasslog_fast_fence);
     options.controller.session_timeout = config.life.session_timeout;
     // NoOpRecords show followers that the controller is active. A single node needs none.
-    if (!config.quorum.listeners.empty() && config.quorum.idle_interval > Duration()) {
-        options.controller.no_op_interval = config.quorum.idle_interval;
-    }
+    const Duration idle_interval = config.get(settings::metadata_max_idle_interval);
+    if (!config.quorum.listeners.empty() && idle_interval > Duration())
+        options.controller.no_op_interval = idle_interval;
     options.quorum = quorum_options(config, opened);
     options.quorum.machine.rules = rules.quorum;
     options.quorum.on_step = rules.on_quorum_step;
     options.on_step = rules.on_controller_step;
-    options.snapshot_after_bytes = config.quorum.snapshot_after_bytes;
-    options.snapshot_after = config.quorum.snapshot_after;
+    options.snapshot_after_bytes = config.get(settings::metadata_log_max_bytes_between_snapshots);
+    options.snapshot_after = config.get(settings::metadata_log_max_snapshot_interval);
     return options;
 }
 
@@ -158,7 +156,7 @@ zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const Brok
         std::max(config.life.registration_timeout, mode.session_timeout * 3);
     options.controller = controller_options(config, rules);
     options.listener = config.replication_listener;
-    options.deletes_topics = config.delete_topics;
+    options.deletes_topics = config.get(settings::delete_topic_enable);
     options.rules = rules.zookeeper_mode;
     return options;
 }
@@ -175,7 +173,7 @@ std::vector<protocol::RegisteredFeature> registered_features(const BrokerRules& 
 
 std::optional<std::string> ignored_min_isr_warning(const Config& config,
                                                    const metadata::Image& image) {
-    const std::string key = "min.insync.replicas";
+    const std::string key = settings::min_insync_replicas.key;
     const auto& cluster = image.configs_of({metadata::ConfigResourceType::broker, ""});
     if (!cluster.contains(key) || !config.properties.contains(key)) return std::nullopt;
     if (cluster.at(key) == config.properties.at(key)) return std::nullopt;

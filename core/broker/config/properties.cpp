@@ -3,7 +3,7 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
-#include "core/metadata/configs/configs.hpp"
+#include "core/config/catalogue.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -37,7 +37,7 @@ std::optional<std::uint32_t> take_unit(std::string_view& text) {
     return unit;
 }
 
-// The same for a character, which has one or two units. Returns it in UTF-8.
+// Removes a character of one or two such units, and returns it in UTF-8.
 std::optional<std::string> take_character(std::string_view& text) {
     std::optional<std::uint32_t> code = take_unit(text);
     if (!code) return std::nullopt;
@@ -79,7 +79,8 @@ std::optional<std::string> unescaped(std::string_view text) {
 // so that other text is still reported.
 std::size_t find_separator(std::string_view line) {
     const std::size_t blank = line.find_first_of(" \t\f");
-    if (blank != line.npos && metadata::find_broker_config(line.substr(0, blank)) != nullptr) {
+    if (blank != line.npos &&
+        config::find(config::Resource::broker, line.substr(0, blank)) != nullptr) {
         const std::string_view rest = trim(line.substr(blank));
         if (!rest.empty() && rest.front() != '=' && rest.front() != ':') return blank;
     }

@@ -3,6 +3,8 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/node.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -10,11 +12,6 @@
 namespace glasslog::broker {
 
 namespace {
-
-const std::string* find(const Config& config, const char* key) {
-    const auto found = config.properties.find(key);
-    return found == config.properties.end() ? nullptr : &found->second;
-}
 
 InputError unusable(const std::string& where, const std::string& key, const std::string& value) {
     return {where, fmt::format("{}={} is not valid", key, value), {}, {}};
@@ -26,14 +23,14 @@ Expected<Roles, InputError> roles_from(const std::string& where, const std::stri
         bool& flag = role == "broker" ? roles.is_broker : roles.is_controller;
         const bool is_known = role == "broker" || role == "controller";
         if (!is_known || flag) {
-            InputError error = unusable(where, "process.roles", text);
+            InputError error = unusable(where, settings::process_roles.key, text);
             error.expected = "broker, controller or broker,controller";
             return Unexpected{std::move(error)};
         }
         flag = true;
     }
     if (roles.is_broker || roles.is_controller) return roles;
-    InputError error = unusable(where, "process.roles", text);
+    InputError error = unusable(where, settings::process_roles.key, text);
     error.expected = "broker, controller or broker,controller";
     error.hint = "remove the setting for a single node with both roles, or for ZooKeeper mode";
     return Unexpected{std::move(error)};
@@ -61,26 +58,13 @@ Expected<ConfiguredVoter, InputError> voter_from(const std::string& where, std::
     return ConfiguredVoter{NodeId(id), TRY(endpoint_from(where, text.substr(at + 1)))};
 }
 
-Expected<std::int64_t, InputError> bytes_from(const std::string& where,
-                                              const Config& config,
-                                              const char* key,
-                                              std::int64_t fallback) {
-    const std::string* text = find(config, key);
-    if (text == nullptr) return fallback;
-    if (const auto value = parse_number<std::int32_t>(*text); value > 0)
-        return std::int64_t{*value};
-    InputError refusal = unusable(where, key, *text);
-    refusal.expected = fmt::format("a number of bytes from 1 to {}", INT32_MAX);
-    return Unexpected{std::move(refusal)};
-}
-
 Expected<void, InputError> read_voters(const std::string& where, Config& config) {
-    if (const std::string* text = find(config, "controller.quorum.bootstrap.servers")) {
+    if (const std::string* text = config.find(settings::controller_quorum_bootstrap_servers)) {
         const std::string key = where + ": controller.quorum.bootstrap.servers";
         for (const std::string_view part : split_list(*text, ','))
             config.quorum.bootstrap_servers.push_back(TRY(endpoint_from(key, part)));
     }
-    const std::string* text = find(config, "controller.quorum.voters");
+    const std::string* text = config.find(settings::controller_quorum_voters);
     if (text == nullptr) return {};
     const std::string key = where + ": controller.quorum.voters";
     for (const std::string_view part : split_list(*text, ',')) {
@@ -106,30 +90,31 @@ Expected<void, InputError> read_voters(const std::string& where, Config& config)
                    "controller.quorum.voters must list all controllers, and no other nodes"}};
 }
 
+void read_timing(Config& config) {
+    raft::Timing& quorum = config.quorum.timing;
+    quorum.election_timeout = config.get(settings::controller_quorum_election_timeout);
+    quorum.fetch_timeout = config.get(settings::controller_quorum_fetch_timeout);
+    quorum.request_timeout = config.get(settings::controller_quorum_request_timeout);
+    quorum.retry_backoff = config.get(settings::controller_quorum_retry_backoff);
+    quorum.election_backoff_max = config.get(settings::controller_quorum_election_backoff_max);
+    quorum.fast_election_delay_max = config.get(settings::glasslog_quorum_fast_election);
+    config.life.heartbeat_interval = config.get(settings::broker_heartbeat_interval);
+    config.life.session_timeout = config.get(settings::broker_session_timeout);
+    config.life.registration_timeout = config.get(settings::initial_broker_registration_timeout);
+}
+
 }  // namespace
 
 Expected<void, InputError> read_quorum(const std::string& where, Config& config) {
     QuorumConfig& quorum = config.quorum;
-    if (const std::string* text = find(config, "process.roles")) {
+    if (const std::string* text = config.find(settings::process_roles)) {
         config.roles = TRY(roles_from(where, *text));
     }
-    if (const std::string* text = find(config, "controller.listener.names")) {
+    if (const std::string* text = config.find(settings::controller_listener_names)) {
         const auto names = split_list(*text, ',');
         if (!names.empty()) quorum.listener_name = normal_name(names.front());
     }
-    if (const std::string* text = find(config, "controller.quorum.auto.join.enable")) {
-        quorum.joins_by_itself = *text == "true";
-    }
-    quorum.fetch_bytes_max =
-        TRY(bytes_from(where, config, "controller.quorum.fetch.max.bytes", quorum.fetch_bytes_max));
-    quorum.snapshot_bytes_max = TRY(bytes_from(where,
-                                               config,
-                                               "controller.quorum.fetch.snapshot.max.bytes",
-                                               quorum.snapshot_bytes_max));
-    quorum.snapshot_after_bytes = TRY(bytes_from(where,
-                                                 config,
-                                                 "metadata.log.max.record.bytes.between.snapshots",
-                                                 quorum.snapshot_after_bytes));
+    read_timing(config);
     return read_voters(where, config);
 }
 

@@ -2,6 +2,9 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/security.hpp"
 
 namespace glasslog::broker {
 namespace {
@@ -18,9 +21,8 @@ Expected<SecurityProtocol, InputError> read_protocol(const std::string& where,
         return Unexpected{
             InputError{where, fmt::format("listener {} {}", name, what), {}, std::move(hint)}};
     };
-    const auto text = config.properties.find("listener.security.protocol.map");
-    const auto map =
-        split_list(text == config.properties.end() ? std::string_view() : text->second, ',');
+    const std::string text = config.get(settings::listener_security_protocol_map);
+    const auto map = split_list(text, ',');
     std::optional<std::string> protocol;
     for (const std::string_view pair : map) {
         const std::size_t colon = pair.find(':');
@@ -46,18 +48,14 @@ Expected<SecurityProtocol, InputError> read_protocol(const std::string& where,
                   "use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
 }
 
-std::string_view security_setting(const Properties& properties, const std::string& key) {
-    const auto found = properties.find(key);
-    return found == properties.end() ? std::string_view() : trim(found->second);
-}
-
 Expected<void, InputError> read_authorizer(const std::string& where, Config& config) {
     const auto refuse = [&](std::string what, std::string hint) {
         return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
     };
-    const std::string_view name = security_setting(config.properties, "authorizer.class.name");
+    const std::string name = config.get(settings::authorizer_class_name);
     for (const auto& [key, value] : config.properties) {
-        const bool is_of_acls = key == "super.users" || normal_name(key).starts_with("AUTHORI");
+        const bool is_of_acls =
+            key == settings::super_users.key || normal_name(key).starts_with("AUTHORI");
         if (!name.empty() || !is_of_acls || trim(value).empty()) continue;
         return refuse(
             key + " would be ignored, and every client could do everything",
@@ -71,33 +69,29 @@ Expected<void, InputError> read_authorizer(const std::string& where, Config& con
                       fmt::format("use {}", standard_authorizer));
     }
     metadata::AuthorizerOptions& options = config.security.authorizer.emplace();
-    for (const auto user : split_list(security_setting(config.properties, "super.users"), ';')) {
+    const std::string super_users = config.get(settings::super_users);
+    for (const auto user : split_list(super_users, ';')) {
         if (!user.starts_with("User:") || user.find(",User:") != user.npos) {
             return refuse(fmt::format("'{}' in super.users is not a principal", user),
                           "write User:NAME, with semicolons between several");
         }
         options.super_users.emplace(user);
     }
-    const std::string allows =
-        normal_name(security_setting(config.properties, "allow.everyone.if.no.acl.found"));
-    options.allows_without_acl = allows == "TRUE";
-    if (allows.empty() || allows == "TRUE" || allows == "FALSE") return {};
-    return refuse("allow.everyone.if.no.acl.found is not valid", "use true or false");
+    options.allows_without_acl = config.get(settings::allow_everyone_if_no_acl_found);
+    return {};
 }
 
 Expected<void, InputError> read_tokens(const std::string& where, Config& config) {
     metadata::TokenOptions& tokens = config.security.tokens;
-    const auto text = [&](const char* key) { return security_setting(config.properties, key); };
-    const auto number = [&](const char* key, std::int64_t& value) {
-        value = std::max<std::int64_t>(parse_number<std::int64_t>(text(key)).value_or(value), 1);
+    const auto positive = [&](const auto& setting) {
+        return std::max<std::int64_t>(config.get(setting), 1);
     };
-    tokens.key = Secret(std::string(text("delegation.token.secret.key")));
-    number("delegation.token.expiry.time.ms", tokens.expiry_ms);
-    number("delegation.token.max.lifetime.ms", tokens.lifetime_ms_max);
-    number("sasl.server.max.receive.size", config.security.login_bytes_max);
+    tokens.key = Secret(std::string(trim(config.get(settings::delegation_token_secret_key))));
+    tokens.expiry_ms = positive(settings::delegation_token_expiry_time_ms);
+    tokens.lifetime_ms_max = positive(settings::delegation_token_max_lifetime_ms);
     // Larger requests would leave room for too few strangers.
     config.security.login_bytes_max =
-        std::min<std::int64_t>(config.security.login_bytes_max, 1 << 19);
+        std::min<std::int64_t>(positive(settings::sasl_server_max_receive_size), 1 << 19);
     if (tokens.key.empty() || !config.zookeeper) return {};
     return Unexpected{InputError{where,
                                  "ZooKeeper mode has no delegation tokens",
@@ -112,7 +106,7 @@ Expected<void, InputError> read_security(const std::string& where, Config& confi
         for (const ListenerAddress& listener : *group)
             TRY(read_protocol(where, config, listener.bind.name));
     }
-    if (config.properties.contains("controller.listener.names"))
+    if (config.properties.contains(settings::controller_listener_names.key))
         TRY(read_protocol(where, config, config.quorum.listener_name));
     if (config.zookeeper &&
         protocol_of(config, config.replication_listener) != SecurityProtocol::plaintext) {
@@ -128,9 +122,10 @@ Expected<void, InputError> read_security(const std::string& where, Config& confi
     return read_tokens(where, config);
 }
 
-bool is_authorizer_setting(const Properties& properties, std::string_view key) {
-    return (key == "super.users" || key == "allow.everyone.if.no.acl.found") &&
-           !security_setting(properties, "authorizer.class.name").empty();
+bool lacks_authorizer(const Config& config, std::string_view key) {
+    return (key == settings::super_users.key ||
+            key == settings::allow_everyone_if_no_acl_found.key) &&
+           config.get(settings::authorizer_class_name).empty();
 }
 
 SecurityProtocol protocol_of(const Config& config, const std::string& listener) {

@@ -27,8 +27,8 @@ inline bool has_sasl(SecurityProtocol protocol) {
 // Called by config_from.
 Expected<void, InputError> read_security(const std::string& where, Config& config);
 
-// True for a setting of the authorizer, if the node has one.
-bool is_authorizer_setting(const Properties& properties, std::string_view key);
+// Returns true for a setting of the authorizer if the node has no authorizer.
+bool lacks_authorizer(const Config& config, std::string_view key);
 
 // listener: the name of one of this node, or of the listener of controllers.
 SecurityProtocol protocol_of(const Config& config, const std::string& listener);

@@ -6,6 +6,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/security/secret.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/security.hpp"
 #include "core/metadata/access/authorizer.hpp"
 #include "core/metadata/access/tokens.hpp"
 
@@ -28,8 +29,9 @@ struct Identity {
 struct ListenerSecurity {
     std::vector<std::string> mechanisms = {};                   // sasl.enabled.mechanisms
     std::map<std::string, Secret, std::less<>> passwords = {};  // for PLAIN, by user
-    Duration failure_delay = Duration::milliseconds(100);  // connection.failed.authentication.…
-    Duration session_max = {};                             // connections.max.reauth.ms; 0: none
+    Duration failure_delay = settings::connection_failed_authentication_delay.default_value;
+    // Zero means that a session does not end.
+    Duration session_max = settings::connections_max_reauth.default_value;
 
     // For OAUTHBEARER. The error is for the log, and does not quote the token.
     std::function<Expected<Identity, std::string>(std::string_view token, WallTime now)>
@@ -42,7 +44,7 @@ struct ListenerSecurity {
 struct SecurityConfig {
     // By name. Nobody can log in with SASL at one that is missing.
     std::map<std::string, ListenerSecurity> listeners;
-    std::int64_t login_bytes_max = 16 * 1024;               // sasl.server.max.receive.size
+    std::int64_t login_bytes_max = settings::sasl_server_max_receive_size.default_value;
     std::optional<metadata::AuthorizerOptions> authorizer;  // empty: everything is allowed
     metadata::TokenOptions tokens;
 

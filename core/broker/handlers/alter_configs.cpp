@@ -7,9 +7,10 @@
 #include "core/broker/handlers/forward.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
-#include "core/metadata/configs/protections.hpp"
+#include "core/config/protections.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/configs/thread_pools.hpp"
-#include "core/metadata/configs/values.hpp"
 #include "core/protocol/messages/configs/incremental_alter_configs.hpp"
 
 #include <fmt/format.h>
@@ -38,7 +39,7 @@ std::optional<std::string> tls_complaint_of(const Reactor& reactor, const auto& 
         bool removes = !change.value;
         if constexpr (is_incremental)
             removes = removes || change.config_operation == protocol::ConfigOperation::remove;
-        const bool is_of_listener = change.name.starts_with("listener.name.") &&
+        const bool is_of_listener = change.name.starts_with(config::listener_prefix) &&
                                     change.name.find(".ssl.") != std::string::npos;
         if (!is_of_listener && !change.name.starts_with("ssl.")) continue;
         if (!removes && (!is_of_listener || resource.resource_name.empty())) {
@@ -58,8 +59,9 @@ std::optional<std::string> tls_complaint_of(const Reactor& reactor, const auto& 
 std::optional<std::string> connection_complaint(const Config& config,
                                                 std::string_view key,
                                                 std::string_view value) {
-    const std::int64_t count = metadata::parse_integer(value).value_or(0);
-    if (key != "max.connections" || count <= config.connection_count_max || count >= INT32_MAX)
+    const std::int64_t count = config::parse_integer(value).value_or(0);
+    if (key != settings::max_connections.key || count <= config.connection_count_max ||
+        count >= INT32_MAX)
         return std::nullopt;
     return fmt::format(
         "max.connections cannot exceed {} while the broker runs; raise it in server.properties, "
@@ -69,7 +71,7 @@ std::optional<std::string> connection_complaint(const Config& config,
 
 // As in the file, and as in Kafka, 0 is only valid together with a list of addresses.
 bool admits_nobody(const metadata::ConfigLayers& layers, const auto& resource) {
-    constexpr std::string_view overrides_key = "max.connections.per.ip.overrides";
+    constexpr std::string_view overrides_key = settings::max_connections_per_ip_overrides.key;
     bool is_zero = false;
     std::optional<std::string> overrides;
     for (const auto& change : resource.configs) {
@@ -77,14 +79,12 @@ bool admits_nobody(const metadata::ConfigLayers& layers, const auto& resource) {
         if constexpr (requires { change.config_operation; }) {
             if (change.config_operation == protocol::ConfigOperation::remove) value.clear();
         }
-        if (change.name == "max.connections.per.ip") is_zero = value == "0";
+        if (change.name == settings::max_connections_per_ip.key) is_zero = value == "0";
         if (change.name == overrides_key) overrides = value;
     }
     if (!is_zero) return false;
     if (overrides) return overrides->empty();
-    const auto entries = metadata::describe_broker(layers);
-    const auto present = std::ranges::find(entries, overrides_key, &metadata::ConfigEntry::name);
-    return present == entries.end() || present->value.value_or("").empty();
+    return metadata::broker_value(layers, settings::max_connections_per_ip_overrides).empty();
 }
 
 std::optional<std::string> complaint_of(const Reactor& reactor, const auto& resource) {
@@ -106,9 +106,9 @@ std::optional<std::string> complaint_of(const Reactor& reactor, const auto& reso
             if (change.config_operation == protocol::ConfigOperation::remove) continue;
         }
         if (!change.value) continue;
-        if (auto sentence = metadata::protection_complaint(change.name, *change.value))
+        if (auto sentence = config::protection_complaint(change.name, *change.value))
             return sentence;
-        if (auto sentence = metadata::dynamic_complaint(change.name)) return sentence;
+        if (auto sentence = config::dynamic_complaint(change.name)) return sentence;
         if (auto sentence = connection_complaint(reactor.config(), change.name, *change.value))
             return sentence;
         if (auto sentence = metadata::pool_complaint(layers, change.name, *change.value))

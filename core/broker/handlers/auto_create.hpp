@@ -2,6 +2,8 @@
 
 // Topics that a broker creates when a client first asks for them.
 
+#include "core/config/setting.hpp"
+
 #include <cstdint>
 #include <string>
 
@@ -23,11 +25,10 @@ void prepare_share_state_topic(Reactor& reactor);
 // The same for __remote_log_metadata.
 void prepare_remote_metadata_topic(Reactor& reactor);
 
-// rlmm.config.remote.log.metadata.topic.NAME, or `fallback`. A node that is not part of a cluster
-// has one partition with one replica.
+// Returns a setting of __remote_log_metadata. By default, a node that is not part of a cluster has
+// one partition with one replica.
 std::int64_t remote_metadata_setting(const Reactor& reactor,
-                                     std::string_view name,
-                                     std::int64_t fallback);
+                                     const config::Setting<std::int32_t>& setting);
 
 // offsets.topic.replication.factor. In ZooKeeper mode without this setting, at most the number of
 // live brokers, as in Kafka before 0.11, whose server.properties does not have it.

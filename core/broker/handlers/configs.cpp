@@ -3,7 +3,14 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
-#include "core/metadata/configs/values.hpp"
+#include "core/config/advice.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/node.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/transactions.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/messages/configs/describe_configs.hpp"
 #include "core/protocol/messages/configs/list_config_resources.hpp"
@@ -101,39 +108,44 @@ Properties values_in_effect(const Reactor& reactor) {
     const auto text = [](auto value) { return fmt::format("{}", value); };
     const auto& transactions = config.transactions.topic;
     const auto& shares = config.groups.share.state;
-    return {{"broker.id", text(config.node_id)},
-            {"controller.quorum.fetch.max.bytes", text(config.quorum.fetch_bytes_max)},
-            {"controller.quorum.fetch.snapshot.max.bytes", text(config.quorum.snapshot_bytes_max)},
-            {"listeners", fmt::format("{}", fmt::join(listeners, ","))},
-            {"log.dir", config.log_directory},
-            {"max.connections", text(config.connection_count_max)},
-            {"node.id", text(config.node_id)},
-            {"offsets.topic.replication.factor", text(offsets_replication_factor(reactor))},
-            {"queued.max.request.bytes", text(config.queued_request_bytes_max)},
-            {"sasl.enabled.mechanisms", ""},
-            {"sasl.mechanism.controller.protocol", ""},
-            {"sasl.mechanism.inter.broker.protocol", ""},
-            {"sasl.server.max.receive.size", text(config.security.login_bytes_max)},
-            {"share.coordinator.state.topic.min.isr", text(shares.min_isr)},
-            {"share.coordinator.state.topic.replication.factor", text(shares.replication_factor)},
-            {"transaction.state.log.min.isr", text(transactions.min_isr)},
-            {"transaction.state.log.replication.factor", text(transactions.replication_factor)}};
+    Properties values{
+        {settings::broker_id.key, text(config.node_id)},
+        {settings::listeners.key, fmt::format("{}", fmt::join(listeners, ","))},
+        {settings::log_dir.key, config.log_directory},
+        {settings::max_connections.key, text(config.connection_count_max)},
+        {settings::node_id.key, text(config.node_id)},
+        {settings::offsets_topic_replication_factor.key, text(offsets_replication_factor(reactor))},
+        {settings::queued_max_request_bytes.key, text(queued_request_bytes_max(config))},
+        {settings::sasl_server_max_receive_size.key, text(config.security.login_bytes_max)},
+        {settings::share_coordinator_state_topic_min_isr.key, text(shares.min_isr)},
+        {settings::share_coordinator_state_topic_replication_factor.key,
+         text(shares.replication_factor)},
+        {settings::transaction_state_log_min_isr.key, text(transactions.min_isr)},
+        {settings::transaction_state_log_replication_factor.key,
+         text(transactions.replication_factor)}};
+    for (const config::Definition* definition : config::listed(ConfigResourceType::broker)) {
+        // Without a map, the names of protocols stand for themselves, as Kafka's default says.
+        if (definition->key == settings::listener_security_protocol_map.key) continue;
+        if (auto own = config::text_of(definition->own_default))
+            values.emplace(definition->key, std::move(*own));
+    }
+    return values;
 }
 
 // An operator plans by the described values, so they must be the ones that this broker uses.
 void show_values_in_effect(const Reactor& reactor, std::vector<ConfigEntry>& entries) {
     using protocol::ConfigSource;
-    constexpr std::string_view lowered_keys[] = {"max.connections",
-                                                 "queued.max.request.bytes",
-                                                 "sasl.server.max.receive.size"};
+    constexpr std::string_view lowered_keys[] = {settings::max_connections.key,
+                                                 settings::queued_max_request_bytes.key,
+                                                 settings::sasl_server_max_receive_size.key};
     const Properties values = values_in_effect(reactor);
     for (ConfigEntry& entry : entries) {
         const auto value = values.find(entry.name);
         if (value == values.end()) continue;
         const bool is_lowered = std::ranges::count(lowered_keys, entry.name) > 0 &&
                                 (entry.source == ConfigSource::static_broker ||
-                                 metadata::parse_integer(entry.value.value_or("")) >
-                                     metadata::parse_integer(value->second));
+                                 config::parse_integer(entry.value.value_or("")) >
+                                     config::parse_integer(value->second));
         if (entry.source != ConfigSource::default_value && !is_lowered) continue;
         entry.value = value->second;
         if (!entry.synonyms.empty()) entry.synonyms.front().value = value->second;
@@ -156,7 +168,8 @@ private:
     std::vector<std::string> keys_;
 };
 
-DescribeConfigsResponse::Config describe(ConfigEntry&& entry, bool with_synonyms) {
+DescribeConfigsResponse::Config describe(ConfigEntry&& entry,
+                                         const DescribeConfigsRequest& request) {
     DescribeConfigsResponse::Config out;
     out.name = std::move(entry.name);
     out.value = std::move(entry.value);
@@ -164,7 +177,9 @@ DescribeConfigsResponse::Config describe(ConfigEntry&& entry, bool with_synonyms
     out.config_source = entry.source;
     out.is_sensitive = entry.is_sensitive;
     out.config_type = entry.type;
-    if (!with_synonyms) return out;
+    if (request.include_documentation && entry.definition != nullptr)
+        out.documentation = config::documentation(*entry.definition);
+    if (!request.include_synonyms) return out;
     for (metadata::ConfigSynonym& synonym : entry.synonyms) {
         out.synonyms.push_back({std::move(synonym.name), std::move(synonym.value), synonym.source});
     }
@@ -201,7 +216,7 @@ void handle_describe_configs(Reactor& reactor, Call<DescribeConfigsRequest> call
         const WantedKeys wanted(resource);
         for (ConfigEntry& entry : *entries) {
             if (!wanted.contains(entry.name)) continue;
-            out.configs.push_back(describe(std::move(entry), call.body.include_synonyms));
+            out.configs.push_back(describe(std::move(entry), call.body));
         }
     }
     call.answer(response);

@@ -8,6 +8,10 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/tiered_storage.hpp"
+#include "core/config/settings/transactions.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/share/machine/state_coordinator.hpp"
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
@@ -38,17 +42,17 @@ struct CoordinatorTopic {
 std::optional<CoordinatorTopic> coordinator_topic(const Reactor& reactor, KeyType type) {
     if (type == KeyType::group) {
         return CoordinatorTopic{coordinator::offsets_topic,
-                                "offsets.topic.replication.factor",
+                                settings::offsets_topic_replication_factor.key,
                                 offsets_replication_factor(reactor)};
     }
     if (type == KeyType::share && !reactor.config().zookeeper) {
         return CoordinatorTopic{coordinator::share::state_topic,
-                                "share.coordinator.state.topic.replication.factor",
+                                settings::share_coordinator_state_topic_replication_factor.key,
                                 reactor.config().groups.share.state.replication_factor};
     }
     if (type != KeyType::transaction) return std::nullopt;
     return CoordinatorTopic{coordinator::transaction_topic,
-                            "transaction.state.log.replication.factor",
+                            settings::transaction_state_log_replication_factor.key,
                             reactor.config().transactions.topic.replication_factor};
 }
 
@@ -132,10 +136,11 @@ void prepare_share_state_topic(Reactor& reactor) {
 }
 
 void prepare_remote_metadata_topic(Reactor& reactor) {
-    prepare_topic(reactor,
-                  {metadata::remote_log_metadata_topic,
-                   "rlmm.config.remote.log.metadata.topic.replication.factor",
-                   remote_metadata_setting(reactor, "replication.factor", 3)});
+    prepare_topic(
+        reactor,
+        {metadata::remote_log_metadata_topic,
+         settings::remote_log_metadata_topic_replication_factor.key,
+         remote_metadata_setting(reactor, settings::remote_log_metadata_topic_replication_factor)});
 }
 
 Routes find_coordinator_routes() {

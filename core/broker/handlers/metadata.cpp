@@ -8,10 +8,15 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/tiered_storage.hpp"
+#include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/share/machine/state_coordinator.hpp"
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
-#include "core/metadata/configs/values.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
 #include "core/protocol/messages/topics/create_topics.hpp"
@@ -165,7 +170,8 @@ private:
         if (const metadata::Topic* topic = image_.find_topic(name)) return add_known(*topic);
         if (metadata::topic_name_complaint(name))
             return add_error(WireError::invalid_topic_exception, name);
-        if (call_.body.allow_auto_topic_creation && reactor_.config().auto_create_topics) {
+        if (call_.body.allow_auto_topic_creation &&
+            reactor_.config().get(settings::auto_create_topics_enable)) {
             if (!call_.access.may(AclOperation::create, AclResource::cluster()) &&
                 !call_.access.require(AclOperation::create, AclResource::topic(name)))
                 return add_error(WireError::topic_authorization_failed, name);
@@ -345,7 +351,7 @@ void handle_describe_topic_partitions(Reactor& reactor,
             add_page_error(WireError::invalid_request, topic.name, response);
         return call.answer(response);
     }
-    const auto page_max = static_cast<std::int32_t>(reactor.config().describe_partitions_max);
+    const auto page_max = reactor.config().get(settings::max_request_partition_size_limit);
     const ClientView reach(image, call.listener);
     // With a limit below 1 the client would get empty pages forever.
     std::int32_t left = std::clamp(call.body.response_partition_limit, 1, page_max);
@@ -383,11 +389,11 @@ protocol::CreateTopicsRequest::Topic transaction_topic_to_create(
     return {.name = std::string(coordinator::transaction_topic),
             .num_partitions = static_cast<std::int32_t>(options.partition_count),
             .replication_factor = static_cast<std::int16_t>(options.replication_factor),
-            .configs = {{"cleanup.policy", "compact"},
-                        {"compression.type", "uncompressed"},
-                        {"min.insync.replicas", std::to_string(options.min_isr)},
-                        {"segment.bytes", std::to_string(options.segment_bytes)},
-                        {"unclean.leader.election.enable", "false"}}};
+            .configs = {{settings::cleanup_policy.key, "compact"},
+                        {settings::compression_type.key, "uncompressed"},
+                        {settings::min_insync_replicas.key, std::to_string(options.min_isr)},
+                        {settings::segment_bytes.key, std::to_string(options.segment_bytes)},
+                        {settings::unclean_leader_election_enable.key, "false"}}};
 }
 
 protocol::CreateTopicsRequest::Topic share_topic_to_create(
@@ -395,30 +401,32 @@ protocol::CreateTopicsRequest::Topic share_topic_to_create(
     return {.name = std::string(coordinator::share::state_topic),
             .num_partitions = static_cast<std::int32_t>(options.partition_count),
             .replication_factor = static_cast<std::int16_t>(options.replication_factor),
-            .configs = {{"cleanup.policy", "delete"},
-                        {"compression.type", "producer"},
-                        {"min.insync.replicas", std::to_string(options.min_isr)},
-                        {"retention.bytes", "-1"},
-                        {"retention.ms", "-1"},
-                        {"segment.bytes", std::to_string(options.segment_bytes)}}};
+            .configs = {{settings::cleanup_policy.key, "delete"},
+                        {settings::compression_type.key, "producer"},
+                        {settings::min_insync_replicas.key, std::to_string(options.min_isr)},
+                        {settings::retention_bytes.key, "-1"},
+                        {settings::retention_ms.key, "-1"},
+                        {settings::segment_bytes.key, std::to_string(options.segment_bytes)}}};
 }
 
 // A lost record of this topic makes a segment unreadable, so retention must not delete any.
 protocol::CreateTopicsRequest::Topic remote_metadata_topic_to_create(const Reactor& reactor) {
-    const auto setting = [&](std::string_view name, std::int64_t fallback) {
-        return std::min<std::int64_t>(remote_metadata_setting(reactor, name, fallback), INT16_MAX);
+    const auto value = [&](const config::Setting<std::int32_t>& setting) {
+        return std::min<std::int64_t>(remote_metadata_setting(reactor, setting), INT16_MAX);
     };
-    const std::int64_t factor = setting("replication.factor", 3);
+    const std::int64_t factor = value(settings::remote_log_metadata_topic_replication_factor);
+    const std::int64_t min_isr =
+        std::min(value(settings::remote_log_metadata_topic_min_isr), factor);
     return {.name = std::string(metadata::remote_log_metadata_topic),
-            .num_partitions = static_cast<std::int32_t>(setting("num.partitions", 50)),
+            .num_partitions = static_cast<std::int32_t>(
+                value(settings::remote_log_metadata_topic_num_partitions)),
             .replication_factor = static_cast<std::int16_t>(factor),
-            .configs = {
-                {"cleanup.policy", "delete"},
-                {"flush.messages", "1"},
-                {"min.insync.replicas", std::to_string(std::min(setting("min.isr", 2), factor))},
-                {"retention.bytes", "-1"},
-                {"retention.ms", "-1"},
-                {"unclean.leader.election.enable", "false"}}};
+            .configs = {{settings::cleanup_policy.key, "delete"},
+                        {settings::flush_messages.key, "1"},
+                        {settings::min_insync_replicas.key, std::to_string(min_isr)},
+                        {settings::retention_bytes.key, "-1"},
+                        {settings::retention_ms.key, "-1"},
+                        {settings::unclean_leader_election_enable.key, "false"}}};
 }
 
 protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
@@ -436,9 +444,9 @@ protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
     return {.name = name,
             .num_partitions = static_cast<std::int32_t>(options.partition_count),
             .replication_factor = static_cast<std::int16_t>(offsets_replication_factor(reactor)),
-            .configs = {{"cleanup.policy", "compact"},
-                        {"compression.type", "producer"},
-                        {"segment.bytes", std::to_string(options.segment_bytes)}}};
+            .configs = {{settings::cleanup_policy.key, "compact"},
+                        {settings::compression_type.key, "producer"},
+                        {settings::segment_bytes.key, std::to_string(options.segment_bytes)}}};
 }
 
 // Brokers that start later get no replica of the topic by themselves.
@@ -489,19 +497,15 @@ void create_in_background(Reactor& reactor, protocol::CreateTopicsRequest::Topic
 }  // namespace
 
 std::int64_t remote_metadata_setting(const Reactor& reactor,
-                                     std::string_view name,
-                                     std::int64_t fallback) {
+                                     const config::Setting<std::int32_t>& setting) {
     const Config& config = reactor.config();
-    const auto set =
-        config.properties.find(fmt::format("rlmm.config.remote.log.metadata.topic.{}", name));
-    if (set == config.properties.end()) return is_part_of_cluster(config) ? fallback : 1;
-    return std::max<std::int64_t>(metadata::parse_integer(set->second).value_or(fallback), 1);
+    return config.find(setting) != nullptr || is_part_of_cluster(config) ? config.get(setting) : 1;
 }
 
 std::int64_t offsets_replication_factor(const Reactor& reactor) {
     const Config& config = reactor.config();
     const std::int64_t wanted = config.groups.offsets.replication_factor;
-    if (!config.zookeeper || config.properties.contains("offsets.topic.replication.factor"))
+    if (!config.zookeeper || config.find(settings::offsets_topic_replication_factor) != nullptr)
         return wanted;
     std::int64_t live_count = 0;
     reactor.image().brokers.for_each([&](NodeId, const auto& broker) {
@@ -517,7 +521,7 @@ void auto_create_topic(Reactor& reactor, const std::string& name) {
 
 void create_dead_letter_topic(Reactor& reactor, const std::string& name) {
     protocol::CreateTopicsRequest::Topic topic = topic_to_create(reactor, name);
-    topic.configs.push_back({"errors.deadletterqueue.group.enable", "true"});
+    topic.configs.push_back({settings::errors_deadletterqueue_group_enable.key, "true"});
     create_in_background(reactor, std::move(topic));
 }
 

@@ -5,6 +5,7 @@
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
 #include "core/broker/reactor.hpp"
+#include "core/config/settings/logs.hpp"
 #include "core/protocol/messages/topics/create_partitions.hpp"
 #include "core/protocol/messages/topics/create_topics.hpp"
 #include "core/protocol/messages/topics/delete_topics.hpp"
@@ -25,7 +26,7 @@ Mutations mutations_of(const Reactor& reactor, const protocol::CreateTopicsReque
     for (const auto& topic : request.topics) {
         const auto count =
             std::max<std::int64_t>(topic.num_partitions, std::ssize(topic.assignments));
-        mutations[topic.name] = count > 0 ? count : reactor.config().default_partition_count;
+        mutations[topic.name] = count > 0 ? count : reactor.config().get(settings::num_partitions);
     }
     return mutations;
 }
@@ -108,7 +109,8 @@ protocol::DeleteTopicsResponse deletion_disabled(const Call<protocol::DeleteTopi
 }
 
 void handle_delete_topics(Reactor& reactor, Call<protocol::DeleteTopicsRequest> call) {
-    if (!reactor.config().delete_topics) return call.answer(deletion_disabled(call));
+    if (!reactor.config().get(settings::delete_topic_enable))
+        return call.answer(deletion_disabled(call));
     forward_mutation<&protocol::DeleteTopicsResponse::responses>(reactor,
                                                                  std::move(call),
                                                                  protocol::Version(5));

@@ -1,6 +1,7 @@
 #include "core/broker/quotas/client_quotas.hpp"
 
 #include "core/broker/reactor.hpp"
+#include "core/config/settings/connections.hpp"
 
 #include <algorithm>
 
@@ -11,7 +12,8 @@ constexpr Duration quota_share_interval = Duration::milliseconds(20);
 
 // Kafka divides the usage by at least the time of all windows but the current one.
 Duration quota_burst(const Config& config) {
-    const std::int64_t windows = std::max<std::int64_t>(config.quota_window_count - 1, 1);
+    const std::int64_t windows =
+        std::max<std::int64_t>(config.get(settings::quota_window_num) - 1, 1);
     return Duration::seconds(windows * config.quota_window_seconds);
 }
 

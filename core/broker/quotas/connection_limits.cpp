@@ -3,8 +3,9 @@
 #include "core/base/random.hpp"
 #include "core/base/text/ip_address.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
-#include "core/metadata/configs/protections.hpp"
-#include "core/metadata/configs/values.hpp"
+#include "core/config/protections.hpp"
+#include "core/config/settings/connections.hpp"
+#include "core/config/values.hpp"
 
 #include <algorithm>
 
@@ -25,7 +26,7 @@ std::string_view connection_setting(const Reactor& reactor, const std::string& k
 
 // At least one, which is needed to change it again.
 std::int64_t connection_limit(const Reactor& reactor, const std::string& key) {
-    const auto limit = metadata::parse_integer(connection_setting(reactor, key));
+    const auto limit = config::parse_integer(connection_setting(reactor, key));
     return std::clamp<std::int64_t>(limit.value_or(INT32_MAX), 1, INT32_MAX);
 }
 
@@ -36,11 +37,11 @@ std::string key_of_listener(std::string listener, std::string_view key) {
 }
 
 std::optional<std::string> exceeded_by_host(const Reactor& reactor, const std::string& host) {
-    const std::string key = "max.connections.per.ip";
-    const std::string overrides_key = key + ".overrides";
+    const std::string key = settings::max_connections_per_ip.key;
+    const std::string overrides_key = settings::max_connections_per_ip_overrides.key;
     const auto overrides =
-        metadata::parse_connection_overrides(connection_setting(reactor, overrides_key))
-            .value_or(metadata::ConnectionOverrides());
+        config::parse_connection_overrides(connection_setting(reactor, overrides_key))
+            .value_or(config::ConnectionOverrides());
     const auto address = parse_ip_address(host);
     const auto own = overrides.find(address ? ip_address_text(*address) : host);
     const std::int64_t count = reactor.connection_count_from(host);
@@ -64,9 +65,9 @@ std::optional<std::string> admit_within_limits(Reactor& reactor, const rpc::Conn
         return count >= share_of_reactor(reactor.config(), connection_limit(reactor, key));
     };
     if (!server.is_protected(from.listener) &&
-        has_reached(server.member_count(), "max.connections"))
-        return "max.connections";
-    const std::string of_listener = key_of_listener(from.listener, "max.connections");
+        has_reached(server.member_count(), settings::max_connections.key))
+        return settings::max_connections.key;
+    const std::string of_listener = key_of_listener(from.listener, settings::max_connections.key);
     if (has_reached(server.member_count_at(from.listener), of_listener)) return of_listener;
     if (auto exceeded = exceeded_by_host(reactor, from.peer.host)) return exceeded;
     if (reactor.quotas().delay(QuotaKind::connections, {from.peer.host}) > Duration())
@@ -82,7 +83,7 @@ Duration charge_accepted(Reactor& reactor, const std::string& listener) {
         const std::uint64_t owner = StableHash().add(std::string_view(key)).value();
         return reactor.quotas().charge({QuotaKind::connections, rate * 1'000, owner}, 1);
     };
-    const std::string key = "max.connection.creation.rate";
+    const std::string key = settings::max_connection_creation_rate.key;
     const Duration of_listener = charge(key_of_listener(listener, key));
     return reactor.server().is_protected(listener) ? of_listener
                                                    : std::max(of_listener, charge(key));

@@ -5,6 +5,7 @@
 
 #include "core/base/security/secret.hpp"
 #include "core/base/security/sha2.hpp"
+#include "core/config/settings/security.hpp"
 #include "core/metadata/image/security.hpp"
 
 #include <cstdint>
@@ -16,9 +17,9 @@ namespace glasslog::metadata {
 
 // The settings delegation.token.*; all nodes need the same key.
 struct TokenOptions {
-    Secret key;                                  // empty: tokens are disabled
-    std::int64_t expiry_ms = 86'400'000;         // from creation or renewal
-    std::int64_t lifetime_ms_max = 604'800'000;  // from creation
+    Secret key;  // empty: tokens are disabled
+    std::int64_t expiry_ms = settings::delegation_token_expiry_time_ms.default_value;
+    std::int64_t lifetime_ms_max = settings::delegation_token_max_lifetime_ms.default_value;
 
     // Returns 64 bytes, whose base64 is the password.
     Digest hmac_of(std::string_view token_id) const;

@@ -1,20 +1,20 @@
 #pragma once
 
-// Settings of topics, brokers, groups and client metrics: names, defaults, types and limits as in
-// Apache Kafka 4.4, validation, and the effective value, which is the first one of: topic, this
-// broker, all brokers, the broker's file, default. The tables are in config_table.cpp.
+// The settings of topics, brokers, groups and client metrics in a cluster. The effective value is
+// the first one of: topic, this broker, all brokers, the broker's file, default. The settings
+// themselves are declared in core/config/settings.
 
 #include "core/base/expected.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/protocol/config_enums.hpp"
 
-#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,42 +24,7 @@ namespace glasslog::metadata {
 using protocol::ConfigSource;
 using protocol::ConfigType;
 
-// How a setting can change while the broker runs.
-enum class ConfigScope : std::uint8_t { read_only, per_broker, cluster_wide };
-
-// Numbers are in [first, last]. Text is one of `words`, unless that is empty.
-struct ConfigBounds {
-    std::int64_t first = INT64_MIN;
-    std::int64_t last = INT64_MAX;
-    std::span<const std::string_view> words{};
-};
-
-struct ConfigDefinition {
-    std::string_view name;
-    ConfigType type = ConfigType::string;
-    std::optional<std::string_view> default_value;  // nullopt: no default
-    ConfigScope scope = ConfigScope::cluster_wide;
-    bool is_sensitive = false;
-    std::array<std::string_view, 3> synonyms{};  // broker settings for the same, finest unit first
-    ConfigBounds bounds{};
-};
-
-// Sorted by name.
-std::span<const ConfigDefinition> topic_config_table();
-std::span<const ConfigDefinition> broker_config_table();
-std::span<const ConfigDefinition> group_config_table();
-std::span<const ConfigDefinition> client_metrics_config_table();
-
-const ConfigDefinition* find_topic_config(std::string_view name);
-const ConfigDefinition* find_broker_config(std::string_view name);
-const ConfigDefinition* find_group_config(std::string_view name);
-const ConfigDefinition* find_client_metrics_config(std::string_view name);
-
-// nullopt if `value` is valid; otherwise an error message.
-std::optional<std::string> complaint(const ConfigDefinition& definition, std::string_view value);
-
-// Like complaint(), for all settings of a topic. Also rejects unknown settings and invalid
-// combinations.
+// Returns an error message if a setting of a topic is unknown or invalid, or if two conflict.
 std::optional<std::string> topic_config_complaint(const ConfigValues& values);
 
 // The server.properties of this broker, as written.
@@ -91,9 +56,6 @@ inline constexpr std::string_view remote_log_metadata_topic = "__remote_log_meta
 std::optional<std::string> group_config_complaint(const ConfigLayers& layers,
                                                   const ConfigValues& values);
 
-// nullopt if `match`, the client metrics setting, is a list of SELECTOR=PATTERN.
-std::optional<std::string> client_match_complaint(std::string_view match);
-
 // A configured value and its source.
 struct ConfigSynonym {
     std::string name;
@@ -110,6 +72,7 @@ struct ConfigEntry {
     bool is_read_only = false;
     bool is_sensitive = false;
     std::vector<ConfigSynonym> synonyms;
+    const config::Definition* definition = nullptr;  // null for an unknown key
 };
 
 // The response to DescribeConfigs, sorted by name. The resource need not exist.
@@ -128,44 +91,61 @@ using protocol::TimestampType;
 struct TopicSettings {
     bool is_deleting = true;     // cleanup.policy has `delete`
     bool is_compacting = false;  // cleanup.policy has `compact`
-    std::string compression_type = "producer";
+    std::string compression_type = settings::compression_type.default_value;
     TimestampType timestamp_type = TimestampType::create_time;
-    std::int64_t timestamp_before_max_ms = INT64_MAX;
-    std::int64_t timestamp_after_max_ms = 3'600'000;
-    std::int64_t message_bytes_max = 1'048'588;
-    std::int64_t decompressed_record_bytes_max = 2'147'483'639;
-    std::int64_t min_insync_replicas = 1;
-    std::int64_t flush_messages = INT64_MAX;
-    std::int64_t flush_ms = INT64_MAX;
-    std::int64_t segment_bytes = 1'073'741'824;
-    std::int64_t segment_ms = 604'800'000;
-    std::int64_t segment_jitter_ms = 0;
-    std::int64_t segment_index_bytes = 10'485'760;
-    std::int64_t index_interval_bytes = 4'096;
-    std::int64_t retention_ms = 604'800'000;
-    std::int64_t retention_bytes = -1;
-    std::int64_t file_delete_delay_ms = 60'000;
-    bool preallocate = false;
+    std::int64_t timestamp_before_max_ms = settings::message_timestamp_before_max_ms.default_value;
+    std::int64_t timestamp_after_max_ms = settings::message_timestamp_after_max_ms.default_value;
+    std::int64_t message_bytes_max = settings::max_message_bytes.default_value;
+    std::int64_t decompressed_record_bytes_max =
+        settings::max_decompressed_message_bytes.default_value;
+    std::int64_t min_insync_replicas = settings::min_insync_replicas.default_value;
+    std::int64_t flush_messages = settings::flush_messages.default_value;
+    std::int64_t flush_ms = settings::flush_ms.default_value;
+    std::int64_t segment_bytes = settings::segment_bytes.default_value;
+    std::int64_t segment_ms = settings::segment_ms.default_value;
+    std::int64_t segment_jitter_ms = settings::segment_jitter_ms.default_value;
+    std::int64_t segment_index_bytes = settings::segment_index_bytes.default_value;
+    std::int64_t index_interval_bytes = settings::index_interval_bytes.default_value;
+    std::int64_t retention_ms = settings::retention_ms.default_value;
+    std::int64_t retention_bytes = settings::retention_bytes.default_value;
+    std::int64_t file_delete_delay_ms = settings::file_delete_delay_ms.default_value;
     std::string leader_throttled_replicas;    // leader.replication.throttled.replicas
     std::string follower_throttled_replicas;  // follower.replication.throttled.replicas
     bool is_tiered = false;                   // remote.storage.enable
     bool is_copy_disabled = false;            // remote.log.copy.disable
     bool deletes_on_disable = false;          // remote.log.delete.on.disable
-    std::int64_t local_retention_ms = -2;     // -2: as retention_ms
-    std::int64_t local_retention_bytes = -2;  // -2: as retention_bytes
+    // With -2, retention_ms applies.
+    std::int64_t local_retention_ms = settings::local_retention_ms.default_value;
+    // With -2, retention_bytes applies.
+    std::int64_t local_retention_bytes = settings::local_retention_bytes.default_value;
 
     friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 
 TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic);
 
-// The effective value of an int or boolean setting of a topic; 0 or false if it has none.
-std::int64_t topic_number(const ConfigLayers& layers, std::string_view topic, std::string_view key);
-bool topic_flag(const ConfigLayers& layers, std::string_view topic, std::string_view key);
+// Returns the text of a topic or broker setting from the first layer that has it, or nullopt if the
+// default applies. Use the typed functions below, unless the key is known only at run time.
+std::optional<std::string> configured_for_topic(const ConfigLayers& layers,
+                                                std::string_view topic,
+                                                std::string_view key);
+std::optional<std::string> configured_for_broker(const ConfigLayers& layers, std::string_view key);
 
-// The effective value of a setting of this broker; empty, 0 or false if it has none.
-std::string broker_text(const ConfigLayers& layers, std::string_view key);
-std::int64_t broker_number(const ConfigLayers& layers, std::string_view key);
-bool broker_flag(const ConfigLayers& layers, std::string_view key);
+// Returns the effective value of a setting of a topic. For a topic that does not exist, such as "",
+// that is the default of the brokers.
+template <typename T>
+config::Value<T> topic_value(const ConfigLayers& layers,
+                             std::string_view topic,
+                             const settings::TopicSetting<T>& setting) {
+    const std::optional<std::string> text = configured_for_topic(layers, topic, setting.key);
+    return config::value_of(setting, text ? &*text : nullptr);
+}
+
+// Returns the effective value of a setting of this broker.
+template <typename T>
+config::Value<T> broker_value(const ConfigLayers& layers, const config::Setting<T>& setting) {
+    const std::optional<std::string> text = configured_for_broker(layers, setting.key);
+    return config::value_of(setting, text ? &*text : nullptr);
+}
 
 }  // namespace glasslog::metadata

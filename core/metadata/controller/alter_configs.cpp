@@ -1,8 +1,10 @@
 // IncrementalAlterConfigs and AlterConfigs. Checks in the same order as Kafka.
 
 #include "core/base/check.hpp"
-#include "core/metadata/configs/dynamic_keys.hpp"
-#include "core/metadata/configs/values.hpp"
+#include "core/config/catalogue.hpp"
+#include "core/config/settings/client_metrics.hpp"
+#include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/controller/refusal.hpp"
 #include "core/metadata/image/features.hpp"
@@ -60,8 +62,8 @@ void clear_elr(const Image& image, const std::string& topic_name, std::vector<Re
 
 // Adds the words of `value` to the list, or removes them from it.
 std::string changed_list(const std::string& present, const Change& change) {
-    std::vector<std::string_view> words = words_of(present);
-    const std::vector<std::string_view> changes = words_of(*change.value);
+    std::vector<std::string_view> words = config::words_of(present);
+    const std::vector<std::string_view> changes = config::words_of(*change.value);
     if (change.config_operation == ConfigOperation::append) {
         words.insert(words.end(), changes.begin(), changes.end());
     } else {
@@ -98,24 +100,22 @@ const std::string* find_value(const ConfigValues& values, const std::string& nam
     return at == values.end() ? nullptr : &at->second;
 }
 
-// Applies the operations for one resource to its values. definition_of: returns nullptr for unknown
-// keys.
-template <typename DefinitionOf>
-std::optional<Refusal> apply_changes(const Resource& resource,
-                                     DefinitionOf definition_of,
-                                     ConfigValues& values) {
+// Applies the operations for one resource to its values.
+std::optional<Refusal> apply_changes(const Resource& resource, ConfigValues& values) {
     for (const Change& change : resource.configs) {
         if (!is_operation(change.config_operation)) {
             return Refusal{WireError::unknown_server_error,
                            fmt::format("unknown operation type {}",
                                        static_cast<int>(change.config_operation))};
         }
-        const ConfigDefinition* definition = definition_of(change.name);
+        const config::Definition* definition =
+            config::find_alterable(resource.resource_type, change.name);
         if (change.config_operation == ConfigOperation::remove) {
             values.erase(change.name);
         } else if (change.config_operation == ConfigOperation::set) {
-            values[change.name] =
-                definition == nullptr ? *change.value : normal_form(*definition, *change.value);
+            values[change.name] = definition == nullptr
+                                      ? *change.value
+                                      : config::normal_form(*definition, *change.value);
         } else if (definition == nullptr || definition->type != ConfigType::list) {
             return Refusal{WireError::invalid_config,
                            fmt::format("cannot APPEND to or SUBTRACT from {}: its type is not list",
@@ -123,8 +123,9 @@ std::optional<Refusal> apply_changes(const Resource& resource,
         } else {
             const std::string* present = find_value(values, change.name);
             const std::string before =
-                present != nullptr ? *present : std::string(definition->default_value.value_or(""));
-            std::string after = normal_form(*definition, changed_list(before, change));
+                present != nullptr ? *present
+                                   : config::text_of(definition->default_value).value_or("");
+            std::string after = config::normal_form(*definition, changed_list(before, change));
             if (after.size() > protocol::string_bytes_max) {
                 return Refusal{WireError::invalid_config,
                                fmt::format("the new value of {} has {} bytes, and the limit is {}",
@@ -166,29 +167,29 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
     const auto refuse = [](std::string message) {
         return Refusal{WireError::invalid_request, std::move(message)};
     };
-    if (change.config_operation != ConfigOperation::remove && is_secret_setting(change.name)) {
+    if (change.config_operation != ConfigOperation::remove && config::is_secret(change.name)) {
         return refuse(fmt::format(
             "cannot update {} dynamically: the metadata log is not encrypted; keep secrets in "
             "server.properties",
             change.name));
     }
     // Like Kafka, accept unknown keys: they can belong to a plug-in.
-    const ConfigDefinition* definition = find_broker_config(change.name);
+    const config::Definition* definition = config::find(ConfigResourceType::broker, change.name);
     if (definition == nullptr) return std::nullopt;
     const bool is_for_all = resource.resource_name.empty();
-    if (definition->scope == ConfigScope::read_only) {
+    if (definition->scope == config::Scope::read_only) {
         return refuse(
             fmt::format("cannot update {} dynamically: it is read only when a broker starts; "
                         "change server.properties and restart the broker",
                         change.name));
     }
-    if (definition->scope == ConfigScope::per_broker && is_for_all) {
+    if (definition->scope == config::Scope::per_broker && is_for_all) {
         return refuse(
             fmt::format("cannot update {} for all brokers: it can only be set for each broker",
                         change.name));
     }
     const bool removes = change.config_operation == ConfigOperation::remove;
-    if (change.name == "min.insync.replicas" && is_for_all == removes) {
+    if (change.name == settings::min_insync_replicas.key && is_for_all == removes) {
         return refuse(
             "min.insync.replicas can only be set for the whole cluster, and cannot be removed");
     }
@@ -196,13 +197,13 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
 }
 
 std::optional<Refusal> client_metrics_refusal(const std::string& name, std::string_view value) {
-    const ConfigDefinition* definition = find_client_metrics_config(name);
+    const config::Definition* definition = config::find(ConfigResourceType::client_metrics, name);
     if (definition == nullptr) {
         return Refusal{WireError::invalid_request,
                        fmt::format("unknown client metrics setting {}", name)};
     }
-    const bool is_match = name == "match";
-    const auto sentence = is_match ? client_match_complaint(value) : complaint(*definition, value);
+    const bool is_match = name == settings::client_metrics_match.key;
+    const auto sentence = config::complaint(*definition, value);
     if (!sentence) return std::nullopt;
     return Refusal{is_match ? WireError::invalid_config : WireError::invalid_request, *sentence};
 }
@@ -250,7 +251,7 @@ public:
         if (!layers_.image.features.contains(std::string(elr_version))) return;
         const auto is_min_isr = [](const Record& record) {
             const auto* config = std::get_if<protocol::ConfigRecord>(&record);
-            return config != nullptr && config->name == "min.insync.replicas";
+            return config != nullptr && config->name == settings::min_insync_replicas.key;
         };
         const auto first = records.begin() + static_cast<std::ptrdiff_t>(count);
         if (std::none_of(first, records.end(), is_min_isr)) return;
@@ -279,7 +280,7 @@ private:
         if (layers_.image.find_topic(resource_.resource_name) == nullptr) {
             return Refusal{WireError::unknown_topic_or_partition, "unknown topic"};
         }
-        if (auto refusal = apply_changes(resource_, find_topic_config, after_)) return refusal;
+        if (auto refusal = apply_changes(resource_, after_)) return refusal;
         auto sentence = topic_config_complaint(after_);
         if (!sentence)
             sentence = tiering_complaint(layers_, {resource_.resource_name, before_, after_});
@@ -292,17 +293,17 @@ private:
         for (const Change& change : resource_.configs) {
             if (auto refusal = broker_key_refusal(resource_, change)) return refusal;
         }
-        if (auto refusal = apply_changes(resource_, find_dynamic_broker_config, after_))
-            return refusal;
+        if (auto refusal = apply_changes(resource_, after_)) return refusal;
         for (const Change& change : resource_.configs) {
-            const ConfigDefinition* definition = find_dynamic_broker_config(change.name);
+            const config::Definition* definition =
+                config::find_alterable(ConfigResourceType::broker, change.name);
             const std::string* value = find_value(after_, change.name);
             if (definition == nullptr || value == nullptr) continue;
-            if (auto sentence = complaint(*definition, *value))
+            if (auto sentence = config::complaint(*definition, *value))
                 return Refusal{WireError::invalid_request, std::move(*sentence)};
         }
-        const bool drops_min_isr =
-            before_.contains("min.insync.replicas") && !after_.contains("min.insync.replicas");
+        const bool drops_min_isr = before_.contains(settings::min_insync_replicas.key) &&
+                                   !after_.contains(settings::min_insync_replicas.key);
         if (drops_min_isr && resource_.resource_name.empty()) {
             return Refusal{WireError::invalid_config,
                            "min.insync.replicas of the cluster cannot be removed; list it too"};
@@ -314,7 +315,7 @@ private:
         if (resource_.resource_name.empty()) {
             return Refusal{WireError::invalid_request, "the name of the group is missing"};
         }
-        if (auto refusal = apply_changes(resource_, find_group_config, after_)) return refusal;
+        if (auto refusal = apply_changes(resource_, after_)) return refusal;
         if (auto sentence = group_config_complaint(layers_, after_)) {
             return Refusal{WireError::invalid_config, std::move(*sentence)};
         }
@@ -325,8 +326,7 @@ private:
         if (resource_.resource_name.empty()) {
             return Refusal{WireError::invalid_request, "the name of the subscription is missing"};
         }
-        if (auto refusal = apply_changes(resource_, find_client_metrics_config, after_))
-            return refusal;
+        if (auto refusal = apply_changes(resource_, after_)) return refusal;
         for (const auto& [name, value] : after_) {
             if (auto refusal = client_metrics_refusal(name, value)) return refusal;
         }

@@ -45,6 +45,8 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/replication.hpp"
 #include "core/metadata/access/tokens.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/controller/partition_change.hpp"
@@ -78,9 +80,10 @@ struct ControllerOptions {
     std::string cluster_id;
     StaticConfigs file;  // defaults: num.partitions, …
     std::int32_t partitions_per_request_max = 10'000;
-    std::size_t records_per_request_max = 10'000;     // for a user's request; must fit one batch
-    Duration session_timeout = Duration::seconds(9);  // broker.session.timeout.ms
-    Duration balance_interval = Duration::seconds(300);
+    std::size_t records_per_request_max = 10'000;  // for a user's request; must fit one batch
+    Duration session_timeout = settings::broker_session_timeout.default_value;
+    Duration balance_interval =
+        Duration::seconds(settings::leader_imbalance_check_interval_seconds.default_value);
     Duration unclean_interval = Duration::seconds(300);
     // metadata.max.idle.interval.ms; max() for a quorum with one voter, which has no followers.
     Duration no_op_interval = Duration::max();

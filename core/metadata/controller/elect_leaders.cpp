@@ -2,6 +2,7 @@
 // KIP-966; docs/explanation/controller.md, "Elections".
 
 #include "core/base/check.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
@@ -35,11 +36,11 @@ bool for_each_partition(const Topic& topic, Visit visit) {
 
 // The settings of a single broker are left out: the controller and all leaders must use one value.
 std::int64_t Controller::min_isr(const Topic& topic) const {
-    return topic_number(cluster_layers(), topic.name, "min.insync.replicas");
+    return topic_value(cluster_layers(), topic.name, settings::min_insync_replicas);
 }
 
 bool Controller::allows_unclean_election(const Topic& topic) const {
-    return topic_flag(cluster_layers(), topic.name, "unclean.leader.election.enable");
+    return topic_value(cluster_layers(), topic.name, settings::unclean_leader_election_enable);
 }
 
 ChangeScope Controller::scope_of(const Topic& topic, ElectionKind kind) const {

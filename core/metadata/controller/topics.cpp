@@ -1,7 +1,10 @@
 // CreateTopics, DeleteTopics and CreatePartitions. Checks in the same order as Kafka.
 
+#include "core/config/settings/topics.hpp"
+
 #include "core/base/check.hpp"
-#include "core/metadata/configs/values.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/controller/placement.hpp"
 #include "core/metadata/controller/refusal.hpp"
@@ -91,19 +94,6 @@ std::optional<Refusal> replicas_refusal(const Image& image, const std::vector<No
     return refuse("all brokers in the manual assignment are fenced or in controlled shutdown");
 }
 
-std::int64_t default_number(const ConfigLayers& layers, std::string_view key) {
-    const auto at = layers.file.find(std::string(key));
-    const ConfigDefinition* definition = find_broker_config(key);
-    const std::string text =
-        at == layers.file.end() ? std::string(definition->default_value.value_or("1")) : at->second;
-    std::int64_t value = 0;
-    for (const char c : text) {
-        if (c < '0' || c > '9' || value > INT32_MAX) return 1;
-        value = value * 10 + (c - '0');
-    }
-    return value;
-}
-
 // A topic normally gets a random id (KIP-516). Suppose that it is deleted and created again while
 // broker B is down. With the same id, B would serve its old log as that of the new topic, and a
 // late request of the old leader would change the new ISR. This function is that planted mistake.
@@ -125,7 +115,8 @@ public:
         if (!wanted.assignments.empty()) {
             return static_cast<std::int64_t>(wanted.assignments.size());
         }
-        if (wanted.num_partitions == -1) return default_number(layers, "num.partitions");
+        if (wanted.num_partitions == -1)
+            return config::value_in(layers.file, settings::num_partitions);
         return std::max(wanted.num_partitions, 0);
     }
 
@@ -237,9 +228,10 @@ private:
             return Refusal{WireError::invalid_partitions,
                            "the number of partitions must be larger than 0, or -1 for the default"};
         }
-        const std::int64_t factor = wanted_.replication_factor == -1
-                                        ? default_number(layers_, "default.replication.factor")
-                                        : wanted_.replication_factor;
+        const std::int64_t factor =
+            wanted_.replication_factor == -1
+                ? config::value_in(layers_.file, settings::default_replication_factor)
+                : wanted_.replication_factor;
         const std::int64_t count = partition_count(layers_, wanted_);
         const std::vector<UsableBroker> brokers = usable_brokers(layers_.image);
         replicas_ = place(brokers,
@@ -383,8 +375,7 @@ std::optional<Deleted> needed_target(const Image& image, const DeletionTarget& t
     if (target.name != remote_log_metadata_topic) return std::nullopt;
     bool is_needed = false;
     image.configs.for_each([&](const ConfigResource&, const ConfigValuesPtr& values) {
-        const auto tiered = values->find("remote.storage.enable");
-        is_needed = is_needed || (tiered != values->end() && is_true(tiered->second));
+        is_needed = is_needed || config::value_in(*values, settings::remote_storage_enable);
     });
     if (!is_needed) return std::nullopt;
     return deletion_answer(target,

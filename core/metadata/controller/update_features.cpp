@@ -1,6 +1,8 @@
 // UpdateFeatures. Only checks kraft.version, which the quorum writes (service.cpp). Sources:
 // KIP-584, KIP-778, KIP-853, KIP-966.
 
+#include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/features.hpp"
 
@@ -21,7 +23,7 @@ using protocol::WireError;
 
 using Update = UpdateFeaturesRequest::Update;
 
-constexpr std::string_view min_isr_key = "min.insync.replicas";
+constexpr std::string_view min_isr_key = settings::min_insync_replicas.key;
 
 // Version 0 has a flag instead of the type.
 FeatureUpgradeType type_of(const Update& update) {
@@ -117,11 +119,8 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
 void Controller::add_elr_records(Records& records) const {
     const auto& all = image_.configs_of({ConfigResourceType::broker, ""});
     if (!all.contains(min_isr_key)) {
-        const auto at = options_.file.find(std::string(min_isr_key));
         const std::string value =
-            at != options_.file.end()
-                ? at->second
-                : std::string(find_broker_config(min_isr_key)->default_value.value_or("1"));
+            std::to_string(config::value_in(options_.file, settings::min_insync_replicas));
         records.emplace_back(protocol::ConfigRecord{ConfigResourceType::broker,
                                                     "",
                                                     std::string(min_isr_key),

@@ -7,6 +7,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/unique_function.hpp"
+#include "core/config/settings/controllers.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/controller/decision_batches.hpp"
@@ -27,10 +28,11 @@ struct ServiceOptions {
     ControllerOptions controller;
     raft::QuorumOptions quorum;
     BatchLimits batch;  // larger decisions become transactions; those of users are rejected
-    std::int64_t snapshot_after_bytes = 20 << 20;  // appended since the last snapshot
+    std::int64_t snapshot_after_bytes =
+        settings::metadata_log_max_bytes_between_snapshots.default_value;
     // A snapshot is due after this time if records were committed since the last one; 0 means
     // never.
-    Duration snapshot_after = Duration::seconds(3'600);
+    Duration snapshot_after = settings::metadata_log_max_snapshot_interval.default_value;
     std::size_t waiting_requests_max = 10'000;  // further requests get REQUEST_TIMED_OUT
     StepObserver on_step = {};                  // for the simulator
 };

@@ -1,6 +1,8 @@
 #include "core/replication/fetch/throttle.hpp"
 
-#include "core/metadata/configs/values.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/replication/requests.hpp"
 
@@ -20,7 +22,7 @@ std::optional<std::int64_t> configured_rate(const metadata::Image& image,
         const auto& values = image.configs_of({metadata::ConfigResourceType::broker, name});
         const auto at = values.find(key);
         if (at == values.end()) continue;
-        if (const auto rate = metadata::parse_integer(at->second)) return rate;
+        if (const auto rate = config::parse_integer(at->second)) return rate;
     }
     return std::nullopt;
 }
@@ -50,10 +52,14 @@ std::optional<std::int64_t> rate_per_reactor(const metadata::Image& image,
                                              NodeId broker,
                                              Role role,
                                              std::int32_t reactor_count) {
-    const std::string side = role == Role::leader ? "leader" : "follower";
-    const auto rate = configured_rate(image, broker, side + ".replication.throttled.rate");
+    const bool leads = role == Role::leader;
+    const auto rate = configured_rate(image,
+                                      broker,
+                                      leads ? settings::leader_replication_throttled_rate.key
+                                            : settings::follower_replication_throttled_rate.key);
     if (!rate) return std::nullopt;
-    const std::string list_key = side + ".replication.throttled.replicas";
+    const std::string_view list_key = leads ? settings::leader_replication_throttled_replicas.key
+                                            : settings::follower_replication_throttled_replicas.key;
     std::set<ReactorId> busy;
     image.topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
         const auto& values = image.configs_of({metadata::ConfigResourceType::topic, name});
@@ -71,10 +77,10 @@ std::optional<std::int64_t> rate_per_reactor(const metadata::Image& image,
 }
 
 std::optional<std::int64_t> share_of_rate(const metadata::ConfigLayers& layers,
-                                          std::string_view key,
+                                          const config::Setting<std::int64_t>& setting,
                                           std::int32_t reactor_count) {
     constexpr std::int64_t unlimited_from = std::int64_t{1} << 40;
-    const std::int64_t rate = metadata::broker_number(layers, key);
+    const std::int64_t rate = metadata::broker_value(layers, setting);
     if (rate >= unlimited_from) return std::nullopt;
     return std::max<std::int64_t>(rate / reactor_count, 1);
 }

@@ -30,7 +30,7 @@ std::optional<std::int64_t> rate_per_reactor(const metadata::Image& image,
 
 // A broker's setting of bytes per second, divided among its reactors. An empty rate means no limit.
 std::optional<std::int64_t> share_of_rate(const metadata::ConfigLayers& layers,
-                                          std::string_view key,
+                                          const config::Setting<std::int64_t>& setting,
                                           std::int32_t reactor_count);
 
 class Throttle {

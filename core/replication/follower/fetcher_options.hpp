@@ -1,8 +1,9 @@
 #pragma once
 
-// The settings of a follower's Fetch requests. Comments name the settings of Kafka.
+// The settings of a follower's Fetch requests.
 
 #include "core/base/time.hpp"
+#include "core/config/settings/replication.hpp"
 
 #include <cstdint>
 #include <string>
@@ -10,13 +11,13 @@
 namespace glasslog::replication {
 
 struct FetcherOptions {
-    std::string listener;                                       // inter.broker.listener.name
-    Duration wait_max = Duration::milliseconds(500);            // replica.fetch.wait.max.ms
-    std::int32_t bytes_min = 1;                                 // replica.fetch.min.bytes
-    std::int32_t partition_bytes_max = 1 << 20;                 // replica.fetch.max.bytes
-    std::int32_t response_bytes_max = 10 << 20;                 // replica.fetch.response.max.bytes
-    Duration backoff_max = Duration::milliseconds(1'000);       // replica.fetch.backoff.ms
-    Duration request_timeout = Duration::milliseconds(30'000);  // replica.socket.timeout.ms
+    std::string listener;  // inter.broker.listener.name
+    Duration wait_max = settings::replica_fetch_wait_max.default_value;
+    std::int32_t bytes_min = settings::replica_fetch_min_bytes.default_value;
+    std::int32_t partition_bytes_max = settings::replica_fetch_max_bytes.default_value;
+    std::int32_t response_bytes_max = settings::replica_fetch_response_max_bytes.default_value;
+    Duration backoff_max = settings::replica_fetch_backoff.default_value;
+    Duration request_timeout = settings::replica_socket_timeout.default_value;
 };
 
 }  // namespace glasslog::replication

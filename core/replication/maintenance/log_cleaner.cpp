@@ -1,6 +1,8 @@
 #include "core/replication/maintenance/log_cleaner.hpp"
 
-#include "core/metadata/configs/values.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/topics.hpp"
+#include "core/config/values.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -13,43 +15,33 @@ namespace glasslog::replication {
 
 namespace {
 
-using Entries = std::vector<metadata::ConfigEntry>;
-
 // A round compacts one in this many due logs. It begins with a look at all of them and ends with a
 // checkpoint of all, so a round for each log would take quadratic time.
 constexpr std::size_t round_share = 16;
 
-std::string text_of(const Entries& entries, std::string_view name) {
-    const auto found = std::ranges::find(entries, name, &metadata::ConfigEntry::name);
-    return found == entries.end() ? "" : found->value.value_or("");
-}
-
-std::int64_t number_of(const Entries& entries, std::string_view name) {
-    return metadata::parse_integer(text_of(entries, name)).value_or(0);
-}
-
-std::uint32_t ratio_of(const Entries& entries, std::string_view name) {
-    const std::int64_t millionths = metadata::parse_scaled(text_of(entries, name), 6);
+std::uint32_t millionths_of(std::string_view ratio) {
+    const std::int64_t millionths = config::parse_scaled(ratio, 6);
     return static_cast<std::uint32_t>(std::min<std::int64_t>(millionths, storage::million));
 }
 
 // The reactors compact at the same time, so each gets a share.
-storage::CleanerLimits limits_of(const Entries& broker, std::int32_t reactor_count) {
-    const auto size = [&](std::string_view name, std::int64_t parts, std::int64_t high) {
-        const std::int64_t bytes = number_of(broker, name) / parts;
+storage::CleanerLimits limits_of(const metadata::ConfigLayers& layers, std::int32_t reactor_count) {
+    const auto value = [&](const auto& setting) { return metadata::broker_value(layers, setting); };
+    const auto size = [](std::int64_t bytes, std::int64_t high) {
         return static_cast<std::size_t>(std::clamp<std::int64_t>(bytes, 1024, high));
     };
+    const std::int64_t map_bytes = value(settings::log_cleaner_dedupe_buffer_size);
     const std::int64_t rate =
-        metadata::parse_scaled(text_of(broker, "log.cleaner.io.max.bytes.per.second"), 0);
-    return {.map_bytes_max = size("log.cleaner.dedupe.buffer.size", reactor_count, INT32_MAX),
-            .load_factor = ratio_of(broker, "log.cleaner.io.buffer.load.factor"),
+        config::parse_scaled(value(settings::log_cleaner_io_max_bytes_per_second), 0);
+    return {.map_bytes_max = size(map_bytes / reactor_count, INT32_MAX),
+            .load_factor = millionths_of(value(settings::log_cleaner_io_buffer_load_factor)),
             .bytes_per_second_max = rate / reactor_count,
-            .slice_bytes = size("log.cleaner.io.buffer.size", 1, 4 << 20)};
+            .slice_bytes = size(value(settings::log_cleaner_io_buffer_size), 4 << 20)};
 }
 
-bool is_cleaner_enabled(const Entries& broker) {
-    return metadata::is_true(text_of(broker, "log.cleaner.enable")) &&
-           number_of(broker, "log.cleaner.threads") > 0;
+bool is_cleaner_enabled(const metadata::ConfigLayers& layers) {
+    return metadata::broker_value(layers, settings::log_cleaner_enable) &&
+           metadata::broker_value(layers, settings::log_cleaner_threads) > 0;
 }
 
 bool have_same_configs(const metadata::Image& before, const metadata::Image& after) {
@@ -71,11 +63,14 @@ const storage::CompactionPolicy& LogCleaner::policy_of(const std::string& topic)
     image_ = replicas_.image();
     const auto [at, is_new] = policies_.try_emplace(topic);
     if (!is_new) return at->second;
-    const Entries entries = metadata::describe_topic(layers(), topic);
-    return at->second = {.lag_ms_min = number_of(entries, "min.compaction.lag.ms"),
-                         .lag_ms_max = number_of(entries, "max.compaction.lag.ms"),
-                         .delete_retention_ms = number_of(entries, "delete.retention.ms"),
-                         .dirty_ratio_min = ratio_of(entries, "min.cleanable.dirty.ratio")};
+    const auto value = [&](const auto& setting) {
+        return metadata::topic_value(layers(), topic, setting);
+    };
+    return at->second = {
+               .lag_ms_min = value(settings::min_compaction_lag_ms),
+               .lag_ms_max = value(settings::max_compaction_lag_ms),
+               .delete_retention_ms = value(settings::delete_retention_ms),
+               .dirty_ratio_min = millionths_of(value(settings::min_cleanable_dirty_ratio))};
 }
 
 bool LogCleaner::can_become_due(const Replica& replica) {
@@ -96,10 +91,9 @@ void LogCleaner::reconsider(const metadata::Image& before) {
     round_.clear();  // it was selected by the former settings; its logs are still on the agenda
     Replica* const replica = pass_ ? replicas_.find(pass_->partition) : nullptr;
     if (replica == nullptr) return;
-    const Entries broker = metadata::describe_broker(layers());
-    const bool is_valid = replica->may_compact() && is_cleaner_enabled(broker) &&
+    const bool is_valid = replica->may_compact() && is_cleaner_enabled(layers()) &&
                           policy_of(replica->name().topic) == pass_->request.policy &&
-                          limits_of(broker, runtime_.reactor_count) == pass_->request.limits;
+                          limits_of(layers(), runtime_.reactor_count) == pass_->request.limits;
     if (!is_valid) replica->cancel_compaction();
 }
 
@@ -110,7 +104,7 @@ void LogCleaner::stop() {
 }
 
 Duration LogCleaner::backoff() const {
-    const std::int64_t ms = metadata::broker_number(layers(), "log.cleaner.backoff.ms");
+    const std::int64_t ms = metadata::broker_value(layers(), settings::log_cleaner_backoff_ms);
     return Duration::milliseconds(std::clamp<std::int64_t>(ms, 1, INT32_MAX));
 }
 
@@ -148,10 +142,9 @@ storage::CompactionRequest LogCleaner::request_for(const Replica& replica, WallT
 }
 
 void LogCleaner::compact_dirtiest() {
-    const Entries broker = metadata::describe_broker(layers());
-    const bool is_enabled = is_cleaner_enabled(broker);
+    const bool is_enabled = is_cleaner_enabled(layers());
     const WallTime now = hooks_.read_clock();
-    limits_ = limits_of(broker, runtime_.reactor_count);
+    limits_ = limits_of(layers(), runtime_.reactor_count);
     std::multimap<std::uint32_t, PartitionId, std::greater<>> by_need;
     for (const PartitionId& id : agenda_.take_due(now)) {
         const Replica* const replica = replicas_.find(id);

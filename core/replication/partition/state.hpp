@@ -6,6 +6,8 @@
 #include "core/base/ids.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/replication.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/log/epoch_cache.hpp"
 #include "core/log/producer_state.hpp"
 #include "core/protocol/isolation_level.hpp"
@@ -29,11 +31,11 @@ using Guard = Strong<struct VerificationGuardTag, std::uint64_t>;
 
 // The part of the topic's configuration that the partition uses, and its limits.
 struct PartitionConfig {
-    std::int64_t min_insync_replicas = 1;
-    std::int64_t flush_messages = INT64_MAX;           // flush.messages
-    Duration flush_interval = Duration::max();         // flush.ms
-    bool may_delete_records = true;                    // unless the topic is only compacted
-    Duration replica_lag_max = Duration::seconds(30);  // replica.lag.time.max.ms
+    std::int64_t min_insync_replicas = settings::min_insync_replicas.default_value;
+    std::int64_t flush_messages = settings::flush_messages.default_value;
+    Duration flush_interval = Duration::max();  // flush.ms
+    bool may_delete_records = true;             // unless the topic is only compacted
+    Duration replica_lag_max = settings::replica_lag_time_max.default_value;
     std::size_t parked_max = 10'000;  // waiting produces, and as many waiting fetches
     std::uint64_t unwritten_bytes_max = 64 << 20;
 

@@ -1,5 +1,6 @@
 #include "core/replication/tiered/remote_reads.hpp"
 
+#include "core/config/settings/tiered_storage.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/log.hpp"
@@ -39,21 +40,23 @@ RemoteReads::RemoteReads(const runtime::Runtime& runtime,
       cache_(runtime) {}
 
 void RemoteReads::configure(const metadata::ConfigLayers& layers) {
-    const auto number = [&](std::string_view key) {
-        return std::clamp<std::int64_t>(metadata::broker_number(layers, key), 1, INT32_MAX);
+    const auto number = [&](const auto& setting) {
+        return std::clamp<std::int64_t>(metadata::broker_value(layers, setting), 1, INT32_MAX);
     };
-    fetch_wait_max_ = Duration::milliseconds(number("remote.fetch.max.wait.ms"));
-    search_wait_max_ = Duration::milliseconds(number("remote.list.offsets.request.timeout.ms"));
-    scan_count_max_ = static_cast<std::size_t>(number("remote.log.reader.max.pending.tasks"));
+    fetch_wait_max_ = Duration::milliseconds(number(settings::remote_fetch_max_wait_ms));
+    search_wait_max_ =
+        Duration::milliseconds(number(settings::remote_list_offsets_request_timeout_ms));
+    scan_count_max_ =
+        static_cast<std::size_t>(number(settings::remote_log_reader_max_pending_tasks));
     const std::int64_t cache_bytes =
-        std::min(number("remote.log.index.file.cache.total.size.bytes"), cache_bytes_max);
+        std::min(number(settings::remote_log_index_file_cache_total_size_bytes), cache_bytes_max);
     cache_.set_bytes_max(static_cast<std::size_t>(cache_bytes / runtime_.reactor_count));
     throttle_.set_rate(runtime_.clock.now(),
                        share_of_rate(layers,
-                                     "remote.log.manager.fetch.max.bytes.per.second",
+                                     settings::remote_log_manager_fetch_max_bytes_per_second,
                                      runtime_.reactor_count));
     starts_after_last_copy_ =
-        metadata::broker_flag(layers, "follower.fetch.last.tiered.offset.enable");
+        metadata::broker_value(layers, settings::follower_fetch_last_tiered_offset_enable);
 }
 
 // ------------------------------------------------------------------------------------------- scans

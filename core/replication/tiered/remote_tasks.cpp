@@ -4,6 +4,7 @@
 #include "core/replication/tiered/remote_tasks.hpp"
 
 #include "core/base/check.hpp"
+#include "core/config/settings/tiered_storage.hpp"
 #include "core/replication/log_settings.hpp"
 #include "core/trace/log.hpp"
 
@@ -31,16 +32,16 @@ RemoteTasks::RemoteTasks(const runtime::Runtime& runtime,
       rule_(replicas.options().rules.tiering) {}
 
 void RemoteTasks::configure(const metadata::ConfigLayers& layers) {
-    const auto number = [&](std::string_view key) {
-        return std::clamp<std::int64_t>(metadata::broker_number(layers, key), 1, INT32_MAX);
+    const auto number = [&](const auto& setting) {
+        return std::clamp<std::int64_t>(metadata::broker_value(layers, setting), 1, INT32_MAX);
     };
-    interval_ = Duration::milliseconds(number("remote.log.manager.task.interval.ms"));
+    interval_ = Duration::milliseconds(number(settings::remote_log_manager_task_interval_ms));
     running_count_max_ = std::max<std::int64_t>(
-        number("remote.log.manager.copier.thread.pool.size") / runtime_.reactor_count,
+        number(settings::remote_log_manager_copier_thread_pool_size) / runtime_.reactor_count,
         1);
     throttle_.set_rate(runtime_.clock.now(),
                        share_of_rate(layers,
-                                     "remote.log.manager.copy.max.bytes.per.second",
+                                     settings::remote_log_manager_copy_max_bytes_per_second,
                                      runtime_.reactor_count));
 }
 

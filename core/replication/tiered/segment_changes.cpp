@@ -3,6 +3,7 @@
 // the second, readers would use a segment whose objects are incomplete.
 
 #include "core/base/check.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/replication/tiered/object_cache.hpp"
 #include "core/replication/tiered/remote_tasks.hpp"
 #include "core/trace/event.hpp"
@@ -31,8 +32,8 @@ std::vector<RemoteSegment::Epoch> epochs_within(const log::EpochCache& epochs,
 CopyLag copy_lag_of(const ReplicaSet& replicas, const std::string& topic) {
     const ReplicaOptions& options = replicas.options();
     const metadata::ConfigLayers layers{*replicas.image(), options.file, options.node};
-    return {metadata::topic_number(layers, topic, "remote.copy.lag.ms"),
-            metadata::topic_number(layers, topic, "remote.copy.lag.bytes")};
+    return {metadata::topic_value(layers, topic, settings::remote_copy_lag_ms),
+            metadata::topic_value(layers, topic, settings::remote_copy_lag_bytes)};
 }
 
 template <typename Kind>

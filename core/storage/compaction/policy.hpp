@@ -5,6 +5,8 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/storage/retention.hpp"
 
 #include <cstdint>
@@ -17,20 +19,20 @@ inline constexpr std::uint32_t million = 1'000'000;
 
 // The settings of a topic.
 struct CompactionPolicy {
-    std::int64_t lag_ms_min = 0;                    // min.compaction.lag.ms
-    std::int64_t lag_ms_max = INT64_MAX;            // max.compaction.lag.ms
-    std::int64_t delete_retention_ms = 86'400'000;  // delete.retention.ms
-    std::uint32_t dirty_ratio_min = million / 2;    // min.cleanable.dirty.ratio
+    std::int64_t lag_ms_min = settings::min_compaction_lag_ms.default_value;
+    std::int64_t lag_ms_max = settings::max_compaction_lag_ms.default_value;
+    std::int64_t delete_retention_ms = settings::delete_retention_ms.default_value;
+    std::uint32_t dirty_ratio_min = million / 2;  // min.cleanable.dirty.ratio
 
     friend bool operator==(const CompactionPolicy&, const CompactionPolicy&) = default;
 };
 
 // The share of one compaction in the settings of the broker.
 struct CleanerLimits {
-    std::size_t map_bytes_max = 128 << 20;          // log.cleaner.dedupe.buffer.size
+    std::size_t map_bytes_max = settings::log_cleaner_dedupe_buffer_size.default_value;
     std::uint32_t load_factor = million / 10 * 9;   // log.cleaner.io.buffer.load.factor
     std::int64_t bytes_per_second_max = INT64_MAX;  // log.cleaner.io.max.bytes.per.second
-    std::size_t slice_bytes = 512 << 10;            // log.cleaner.io.buffer.size
+    std::size_t slice_bytes = settings::log_cleaner_io_buffer_size.default_value;
 
     friend bool operator==(const CleanerLimits&, const CleanerLimits&) = default;
 };

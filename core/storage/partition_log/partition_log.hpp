@@ -19,6 +19,8 @@
 #include "core/base/payload.hpp"
 #include "core/base/time.hpp"
 #include "core/base/uuid.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/log/epoch_cache.hpp"
 #include "core/log/producer_state.hpp"
@@ -45,14 +47,15 @@ struct TailBudget {
 };
 
 struct LogConfig {
-    std::uint64_t segment_bytes = 1 << 30;              // segment.bytes
-    Duration segment_time = Duration::seconds(604800);  // segment.ms
+    std::uint64_t segment_bytes = settings::segment_bytes.default_value;
+    Duration segment_time = Duration::milliseconds(settings::segment_ms.default_value);
     Duration segment_jitter;  // segment.jitter.ms: each segment draws from [0, this)
     IndexLimits indexes;
     RetentionPolicy retention;  // local.retention.* if the log is tiered
     bool is_tiered = false;
-    Duration file_delete_delay = Duration::seconds(60);        // file.delete.delay.ms
-    Duration producer_expiration = Duration::seconds(86'400);  // producer.id.expiration.ms
+    Duration file_delete_delay =
+        Duration::milliseconds(settings::file_delete_delay_ms.default_value);
+    Duration producer_expiration = settings::producer_id_expiration.default_value;
     std::size_t producer_count_max = 20'000;
     std::size_t tail_bytes_max = 1 << 20;      // limits the newest batches that stay in memory
     std::size_t tail_batch_count_max = 4096;   // limits their number

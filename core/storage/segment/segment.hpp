@@ -6,6 +6,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/log/aborted_transactions.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/runtime/disk.hpp"
@@ -19,8 +20,8 @@
 namespace glasslog::storage {
 
 struct IndexLimits {
-    std::uint32_t interval_bytes = 4096;       // index.interval.bytes
-    std::uint32_t index_bytes_max = 10 << 20;  // segment.index.bytes
+    std::uint32_t interval_bytes = settings::index_interval_bytes.default_value;
+    std::uint32_t index_bytes_max = settings::segment_index_bytes.default_value;
 };
 
 // The two indexes of the active segment, complete in memory. Their entries are written to the files

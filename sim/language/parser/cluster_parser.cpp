@@ -2,7 +2,6 @@
 
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
-#include "core/metadata/configs/configs.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/server_properties.hpp"
@@ -178,11 +177,10 @@ private:
         for (const std::string& name : server_names(scenario_)) {
             const auto config = TRY(broker::config_from(server_properties(scenario_, name), where));
             for (const std::string& key : broker::unknown_keys(config)) {
-                return Unexpected{
-                    line_.error_at(place_,
-                                   fmt::format("unknown broker setting {}", key),
-                                   {},
-                                   similar_setting(key, metadata::broker_config_table()))};
+                return Unexpected{line_.error_at(place_,
+                                                 fmt::format("unknown broker setting {}", key),
+                                                 {},
+                                                 similar_setting(config::Resource::broker, key))};
             }
         }
         return {};

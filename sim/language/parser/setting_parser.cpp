@@ -2,6 +2,8 @@
 
 #include "core/base/text/nearest_word.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/config/advice.hpp"
+#include "core/metadata/configs/configs.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
@@ -64,12 +66,8 @@ Expected<void, InputError> take_setting(TokenReader& line, Settings& into) {
     return {};
 }
 
-std::string similar_setting(const std::string& key,
-                            std::span<const metadata::ConfigDefinition> table) {
-    std::vector<std::string> known;
-    for (const metadata::ConfigDefinition& definition : table)
-        known.emplace_back(definition.name);
-    const std::string nearest = nearest_word(key, known);
+std::string similar_setting(config::Resource resource, const std::string& key) {
+    const std::string nearest = config::nearest_key(resource, key);
     return nearest.empty() ? "" : fmt::format("did you mean '{}'?", nearest);
 }
 
@@ -79,8 +77,7 @@ Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into)
     const auto complaint = metadata::topic_config_complaint({into.back()});
     if (!complaint) return {};
     const std::string& key = into.back().first;
-    const bool is_known = metadata::find_topic_config(key) != nullptr;
-    const std::string hint = is_known ? "" : similar_setting(key, metadata::topic_config_table());
+    const std::string hint = similar_setting(config::Resource::topic, key);
     return Unexpected{line.error_at(place, *complaint, {}, hint)};
 }
 

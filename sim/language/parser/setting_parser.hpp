@@ -2,10 +2,9 @@
 
 // Parses the settings of brokers, topics and loads, in the head of a scenario and in `set` steps.
 
-#include "core/metadata/configs/configs.hpp"
+#include "core/config/setting.hpp"
 #include "sim/language/parser/step_parser.hpp"
 
-#include <span>
 #include <string>
 
 namespace glasslog::sim {
@@ -16,9 +15,8 @@ Expected<void, InputError> take_setting(TokenReader& line, Settings& into);
 // Also rejects an unknown key and an invalid value.
 Expected<void, InputError> take_topic_setting(TokenReader& line, Settings& into);
 
-// A hint with the most similar key of the table; empty if no key is similar.
-std::string similar_setting(const std::string& key,
-                            std::span<const metadata::ConfigDefinition> table);
+// A hint with the most similar key of the resource; empty if no key is similar.
+std::string similar_setting(config::Resource resource, const std::string& key);
 
 // The options of a load, up to the end of the line.
 Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above);

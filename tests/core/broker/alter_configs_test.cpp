@@ -1,6 +1,7 @@
 // IncrementalAlterConfigs on a broker: changes that it checks before it forwards them to the
 // controller. Expected results are those of Apache Kafka 4.3.1.
 
+#include "core/config/settings/topics.hpp"
 #include "core/protocol/messages/configs/describe_configs.hpp"
 #include "core/protocol/messages/configs/incremental_alter_configs.hpp"
 #include "core/protocol/messages/partitions/delete_records.hpp"
@@ -129,6 +130,22 @@ TEST(AlterConfigsAtABrokerTest, DescribesAllDynamicKeysAndHidesPossibleSecrets) 
             values.push_back(config.value.value_or("hidden"));
         EXPECT_THAT(values, ElementsAre("4", "4", "hidden"));
     }
+}
+
+TEST(AlterConfigsAtABrokerTest, DescribesWhatASettingDoesOnlyOnRequest) {
+    BrokerLab lab;
+    lab.create(lab.connect(), "orders", 1);
+    const auto documentation = [&](bool is_requested) {
+        protocol::DescribeConfigsRequest request;
+        request.resources = {
+            {ConfigResourceType::topic, "orders", std::vector<std::string>{"segment.bytes"}}};
+        request.include_documentation = is_requested;
+        const auto answer = lab.ask<protocol::DescribeConfigsResponse>(lab.connect(), request);
+        return answer.value().results.at(0).configs.at(0).documentation;
+    };
+
+    EXPECT_EQ(documentation(true), settings::segment_bytes.about.text);
+    EXPECT_EQ(documentation(false), std::nullopt);
 }
 
 WireError set_for_orders(BrokerLab& lab, const std::string& key, const std::string& value) {

@@ -6,6 +6,7 @@
 
 #include "core/base/time.hpp"
 #include "core/base/unique_function.hpp"
+#include "core/config/settings/connections.hpp"
 #include "core/protocol/messages/partitions/fetch.hpp"
 
 #include <cstdint>
@@ -68,7 +69,8 @@ private:
 
 // Beyond a limit a consumer gets no session, and continues with full requests.
 struct SessionLimits {
-    std::size_t session_count_max = 1'000;              // max.incremental.fetch.session.cache.slots
+    std::size_t session_count_max =
+        settings::max_incremental_fetch_session_cache_slots.default_value;
     std::size_t partition_count_max = 10'000;           // of one session
     std::size_t memory_bytes_max = 64 << 20;            // of all sessions
     Duration evictable_after = Duration::seconds(120);  // without a request

@@ -17,6 +17,7 @@
 //
 // Source: KIP-848.
 
+#include "core/config/settings/groups.hpp"
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/coordinator/group/machine/subscriptions.hpp"
 
@@ -99,7 +100,7 @@ bool is_target_due(const Step& step) {
     if (group.stored.epoch->epoch == group.stored.assignment_epoch()) return false;
     return may_assign(step,
                       group.stored.members.size(),
-                      step.settings().time("consumer.assignment.interval.ms",
+                      step.settings().time(settings::group_consumer_assignment_interval,
                                            step.options.consumer.assignment_interval));
 }
 
@@ -245,12 +246,12 @@ void delete_consumer_records(Step& step) {
 Duration session_timeout_of(const Step& step, const std::string& id) {
     if (const auto& classic = step.group.stored.members.at(id).classic_member_metadata)
         return Duration::milliseconds(classic->session_timeout_ms);
-    return step.settings().time("consumer.session.timeout.ms",
+    return step.settings().time(settings::group_consumer_session_timeout,
                                 step.options.consumer.session_timeout);
 }
 
 Duration heartbeat_interval_of(const Step& step) {
-    return step.settings().time("consumer.heartbeat.interval.ms",
+    return step.settings().time(settings::group_consumer_heartbeat_interval,
                                 step.options.consumer.heartbeat_interval);
 }
 

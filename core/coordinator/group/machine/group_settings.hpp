@@ -1,10 +1,9 @@
 #pragma once
 
-// GroupSettings: the settings of one group, from `kafka-configs --entity-type groups`. Each
-// function returns `fallback` if the group does not have the key.
+// GroupSettings: the settings of one group, from `kafka-configs --entity-type groups`.
 
 #include "core/base/time.hpp"
-#include "core/metadata/configs/values.hpp"
+#include "core/config/values.hpp"
 #include "core/metadata/image/image.hpp"
 
 namespace glasslog::coordinator {
@@ -15,23 +14,37 @@ public:
     GroupSettings(const metadata::Image& image, const std::string& group)
         : values_(image.configs_of({metadata::ConfigResourceType::group, group})) {}
 
-    std::string_view text(std::string_view key, std::string_view fallback) const {
-        const auto found = values_.find(key);
-        return found == values_.end() ? fallback : found->second;
+    // Returns a setting that only groups have.
+    template <typename T>
+    config::Value<T> get(const settings::GroupSetting<T>& setting) const {
+        return config::value_in(values_, setting);
     }
 
-    // From 0 to INT32_MAX.
-    std::int64_t number(std::string_view key, std::int64_t fallback) const {
-        const std::int64_t value = metadata::parse_integer(text(key, "")).value_or(-1);
-        return value < 0 || value > INT32_MAX ? fallback : value;
+    // The following return the group's override of a broker setting, or else `usual`.
+    std::string_view text(const config::Setting<config::Text>& setting,
+                          std::string_view usual) const {
+        const auto found = values_.find(setting.per_group.key);
+        return found == values_.end() ? usual : found->second;
     }
 
-    Duration time(std::string_view key, Duration fallback) const {
-        const std::int64_t ms = number(key, -1);
-        return ms < 0 ? fallback : Duration::milliseconds(ms);
+    std::int64_t number(const config::Setting<std::int32_t>& setting, std::int64_t usual) const {
+        return own_number(setting.per_group.key).value_or(usual);
+    }
+
+    Duration time(const config::Setting<Duration>& setting, Duration usual) const {
+        const auto ms = own_number(setting.per_group.key);
+        return ms ? Duration::milliseconds(*ms) : usual;
     }
 
 private:
+    // Returns a number from 0 to INT32_MAX, or nullopt.
+    std::optional<std::int64_t> own_number(std::string_view key) const {
+        const auto found = values_.find(key);
+        const auto value =
+            found == values_.end() ? std::nullopt : config::parse_integer(found->second);
+        return value >= 0 && value <= INT32_MAX ? value : std::nullopt;
+    }
+
     const metadata::ConfigValues& values_;
 };
 

@@ -7,6 +7,7 @@
 // same partition, and the locks at its leader keep them from getting the same record
 // (core/coordinator/share/machine/share_partition.hpp). Source: KIP-932.
 
+#include "core/config/settings/share_groups.hpp"
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/coordinator/group/machine/subscriptions.hpp"
 
@@ -41,7 +42,8 @@ void report_share_assignment(Step& step, const std::string& id) {
 }
 
 Duration share_session_timeout(const Step& step) {
-    return step.settings().time("share.session.timeout.ms", step.options.share.session_timeout);
+    return step.settings().time(settings::group_share_session_timeout,
+                                step.options.share.session_timeout);
 }
 
 // A partition is assigned only when it has a state, because its leader would fail to read one. The
@@ -155,7 +157,7 @@ void advance_share_member(Step& step, const std::string& id) {
         if (metadata_hash(names, step.context.image) != tables.epoch->metadata_hash)
             begin_share_epoch(step, "a subscribed topic has changed");
     }
-    const Duration interval = step.settings().time("share.assignment.interval.ms",
+    const Duration interval = step.settings().time(settings::group_share_assignment_interval,
                                                    step.options.share.assignment_interval);
     if (tables.epoch->epoch != tables.assignment_epoch() &&
         may_assign(step, tables.members.size(), interval))
@@ -171,8 +173,8 @@ void advance_share_member(Step& step, const std::string& id) {
 
 Duration share_heartbeat_interval(const Step& step) {
     const ShareTables& tables = step.group.stored.share;
-    const Duration usual =
-        step.settings().time("share.heartbeat.interval.ms", step.options.share.heartbeat_interval);
+    const Duration usual = step.settings().time(settings::group_share_heartbeat_interval,
+                                                step.options.share.heartbeat_interval);
     const bool waits = tables.topics && !tables.topics->initializing_topics.empty();
     return waits && step.context.now < step.group.share.hurry_until
                ? std::min(usual, hurried_heartbeat)

@@ -17,6 +17,7 @@
 //
 // Source: KIP-1071.
 
+#include "core/config/settings/streams_groups.hpp"
 #include "core/coordinator/group/machine/step.hpp"
 
 #include <algorithm>
@@ -32,7 +33,7 @@ const Topology& stored_topology(const Group& group) {
 }
 
 std::int64_t standby_count_of(const Step& step) {
-    return step.settings().number("streams.num.standby.replicas",
+    return step.settings().number(settings::group_streams_num_standby_replicas,
                                   step.options.streams.standby_count);
 }
 
@@ -152,9 +153,9 @@ void report_streams_assignment(Step& step, const std::string& id) {
 
 void start_streams_timers(Step& step, const std::string& id) {
     const StreamsTables& tables = step.group.stored.streams;
-    step.set_timer(
-        {TimerKind::session, id},
-        step.settings().time("streams.session.timeout.ms", step.options.streams.session_timeout));
+    step.set_timer({TimerKind::session, id},
+                   step.settings().time(settings::group_streams_session_timeout,
+                                        step.options.streams.session_timeout));
     if (row_or_empty(tables.assignments, id).state != streams_member_revoking)
         return step.group.timers.cancel({TimerKind::rebalance, id});
     const std::int32_t ms = std::max(tables.members.at(id).rebalance_timeout_ms, 100);
@@ -210,7 +211,7 @@ void advance_streams_member(Step& step,
                             const std::optional<RoleTasks>& reported) {
     const StreamsTables& tables = step.group.stored.streams;
     notice_streams_changes(step);
-    const Duration interval = step.settings().time("streams.assignment.interval.ms",
+    const Duration interval = step.settings().time(settings::group_streams_assignment_interval,
                                                    step.options.streams.assignment_interval);
     if (tables.epoch->epoch != tables.assignment_epoch() &&
         step.context.now >= step.group.streams.assign_at &&

@@ -1,6 +1,8 @@
 // StreamsGroupHeartbeat: the one request with which a member joins with its topology, receives and
 // confirms its tasks, and leaves. Fields that have not changed are null.
 
+#include "core/config/settings/streams_groups.hpp"
+#include "core/config/values.hpp"
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/protocol/codec/codec.hpp"
 
@@ -176,7 +178,7 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
     clear_classic_group(step);
     if (tables.members.empty()) {
         step.group.streams.assign_at =
-            step.context.now + step.settings().time("streams.initial.rebalance.delay.ms",
+            step.context.now + step.settings().time(settings::group_streams_initial_rebalance_delay,
                                                     step.options.streams.initial_rebalance_delay);
     }
     if (tables.topics) return {};
@@ -262,8 +264,8 @@ std::string missing_tags(const Step& step, const std::string& id) {
     const auto& tags = step.group.stored.streams.members.at(id).client_tags;
     std::string missing;
     for (const std::string_view key :
-         metadata::words_of(step.settings().text("streams.rack.aware.assignment.tags",
-                                                 step.options.streams.rack_tags))) {
+         config::words_of(step.settings().text(settings::group_streams_rack_aware_assignment_tags,
+                                               step.options.streams.rack_tags))) {
         if (std::ranges::count(tags, key, &protocol::StreamsKeyValue::key) == 0)
             missing += fmt::format(" client.tag.{:.100}", key);
     }
@@ -290,7 +292,7 @@ void add_status(const Step& step, StreamsBeatResponse& response) {
 }
 
 Duration streams_heartbeat_interval(const Step& step, const StreamsAssignment& current) {
-    const Duration usual = step.settings().time("streams.heartbeat.interval.ms",
+    const Duration usual = step.settings().time(settings::group_streams_heartbeat_interval,
                                                 step.options.streams.heartbeat_interval);
     const bool waits = current.state == streams_member_waiting ||
                        !step.group.streams.topology.missing.empty() ||

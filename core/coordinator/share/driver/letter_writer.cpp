@@ -1,5 +1,7 @@
 #include "core/coordinator/share/driver/letter_writer.hpp"
 
+#include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/coordinator/group/machine/group_settings.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/replication/replica_manager.hpp"
@@ -59,10 +61,7 @@ void LetterWriter::write(const ShareKey& key,
                          LeaderEpoch epoch,
                          std::vector<DeadLetters> due,
                          Done done) {
-    Job job{key,
-            std::string(dead_letter_topic(*image_, key.group)),
-            std::move(due),
-            std::move(done)};
+    Job job{key, dead_letter_topic(*image_, key.group), std::move(due), std::move(done)};
     const replication::State* const log = replicas_.find({key.topic, key.index});
     if (log == nullptr) return finish(std::move(job.done), {});
     // The group no longer has such a topic, or an unclean election has removed the records.
@@ -79,8 +78,8 @@ void LetterWriter::write(const ShareKey& key,
         setup_.create_topic(job.topic);
         return postpone(std::move(job), "the topic is being created");
     }
-    const GroupSettings settings(*image_, key.group);
-    if (metadata::is_true(settings.text("errors.deadletterqueue.copy.record.enable", "false")))
+    const GroupSettings own(*image_, key.group);
+    if (own.get(settings::errors_deadletterqueue_copy_record_enable))
         return read_originals(std::move(job), epoch);
     produce(std::move(job));
 }
@@ -115,8 +114,9 @@ void LetterWriter::produce(Job job) {
     const metadata::Topic* const target = image_->find_topic(job.topic);
     if (source == nullptr || target == nullptr || target->partitions.empty())
         return finish(std::move(job.done), {});
-    const std::int64_t bytes_max =
-        metadata::topic_number({*image_, setup_.file, setup_.node}, job.topic, "max.message.bytes");
+    const std::int64_t bytes_max = metadata::topic_value({*image_, setup_.file, setup_.node},
+                                                         job.topic,
+                                                         settings::max_message_bytes);
     LetterBatch batch =
         letter_batch({job.key.group,
                       source->name,

@@ -1,5 +1,6 @@
 #include "core/coordinator/share/driver/share_leader.hpp"
 
+#include "core/config/settings/share_groups.hpp"
 #include "core/coordinator/group/machine/group_settings.hpp"
 #include "core/coordinator/share/machine/log_read.hpp"
 #include "core/replication/replica_manager.hpp"
@@ -31,14 +32,14 @@ ShareSettings ShareSettings::of(const metadata::Image& image,
                                 const Options& options) {
     const GroupSettings own(image, group);
     const ShareOptions& usual = options.share;
-    const bool is_committed = own.text("share.isolation.level", "") == "read_committed";
-    return {{own.time("share.record.lock.duration.ms", usual.lock_duration),
-             own.number("share.delivery.count.limit", usual.delivery_count_max),
-             own.number("share.partition.max.record.locks", usual.lock_count_max),
+    const bool is_committed = own.get(settings::share_isolation_level) == "read_committed";
+    return {{own.time(settings::group_share_record_lock_duration, usual.lock_duration),
+             own.number(settings::group_share_delivery_count_limit, usual.delivery_count_max),
+             own.number(settings::group_share_partition_max_record_locks, usual.lock_count_max),
              options.rules.share,
              !dead_letter_topic(image, group).empty()},
             is_committed ? IsolationLevel::read_committed : IsolationLevel::read_uncommitted,
-            metadata::is_true(own.text("share.renew.acknowledge.enable", "true"))};
+            own.get(settings::share_renew_acknowledge_enable)};
 }
 
 // ----------------------------------------------------------------------------------------- loading
@@ -60,8 +61,8 @@ ShareLeader::ShareLeader(Surroundings& surroundings, ShareKey key, LeaderEpoch e
 // 109 arrive, and this leader crashes before any is acknowledged. Without the write, the next
 // leader would choose "latest" again, which is 110, and the ten records would be skipped.
 void ShareLeader::choose_start() {
-    const std::string_view reset =
-        GroupSettings(*surroundings_.image, key_.group).text("share.auto.offset.reset", "latest");
+    const std::string reset =
+        GroupSettings(*surroundings_.image, key_.group).get(settings::share_auto_offset_reset);
     const std::int64_t timestamp = start_timestamp(reset, surroundings_.runtime.clock.wall());
     auto chosen = [this](const replication::ListOffsetReply& reply) {
         if (error_ != WireError::none) return;

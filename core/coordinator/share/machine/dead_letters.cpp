@@ -1,5 +1,7 @@
 #include "core/coordinator/share/machine/dead_letters.hpp"
 
+#include "core/config/settings/share_groups.hpp"
+#include "core/config/settings/topics.hpp"
 #include "core/coordinator/group/machine/group_settings.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/metadata/image/features.hpp"
@@ -93,7 +95,7 @@ bool append_letter(protocol::BatchBuilder& batch,
 
 std::optional<std::string> creation_complaint(const metadata::ConfigLayers& layers,
                                               std::string_view topic) {
-    if (!metadata::broker_flag(layers, "errors.deadletterqueue.auto.create.topics.enable"))
+    if (!metadata::broker_value(layers, settings::errors_deadletterqueue_auto_create_topics_enable))
         return "it does not exist; create it with errors.deadletterqueue.group.enable=true";
     std::optional<std::string> complaint;
     layers.image.topics.for_each([&](const std::string& name, const metadata::TopicPtr&) {
@@ -105,12 +107,12 @@ std::optional<std::string> creation_complaint(const metadata::ConfigLayers& laye
 
 }  // namespace
 
-std::string_view dead_letter_topic(const metadata::Image& image, const std::string& group) {
-    const std::string_view topic =
-        GroupSettings(image, group).text("errors.deadletterqueue.topic.name", "");
+std::string dead_letter_topic(const metadata::Image& image, const std::string& group) {
+    const std::string topic =
+        GroupSettings(image, group).get(settings::errors_deadletterqueue_topic_name);
     const bool is_on =
         !topic.empty() && metadata::finalized_level(image, metadata::share_version) >= 2;
-    return is_on ? topic : std::string_view();
+    return is_on ? topic : "";
 }
 
 std::optional<std::string> dead_letter_topic_complaint(const metadata::ConfigLayers& layers,
@@ -118,12 +120,12 @@ std::optional<std::string> dead_letter_topic_complaint(const metadata::ConfigLay
     if (auto complaint = metadata::topic_name_complaint(topic)) return complaint;
     if (topic.starts_with("__")) return "its name must not start with __";
     const std::string prefix =
-        metadata::broker_text(layers, "errors.deadletterqueue.topic.name.prefix");
+        metadata::broker_value(layers, settings::errors_deadletterqueue_topic_name_prefix);
     if (!topic.starts_with(prefix))
         return fmt::format("its name must start with {} (errors.deadletterqueue.topic.name.prefix)",
                            prefix);
     if (layers.image.find_topic(topic) == nullptr) return creation_complaint(layers, topic);
-    if (metadata::topic_flag(layers, topic, "errors.deadletterqueue.group.enable"))
+    if (metadata::topic_value(layers, topic, settings::errors_deadletterqueue_group_enable))
         return std::nullopt;
     return "it needs errors.deadletterqueue.group.enable=true";
 }

@@ -9,7 +9,7 @@
 namespace glasslog::coordinator::share {
 
 // Returns an empty name if the group has no such topic, or the cluster lacks the feature.
-std::string_view dead_letter_topic(const metadata::Image& image, const std::string& group);
+std::string dead_letter_topic(const metadata::Image& image, const std::string& group);
 
 // Returns why a group may not write to this topic. Without this check, the right to configure a
 // group would allow writes to any topic. A missing topic that the broker may create is accepted.

@@ -1,6 +1,6 @@
 #include "core/coordinator/share/machine/log_read.hpp"
 
-#include "core/metadata/configs/values.hpp"
+#include "core/config/values.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
 
@@ -43,7 +43,7 @@ void drop_last_after_gap(LogRead& read, Offset from) {
 }  // namespace
 
 std::int64_t start_timestamp(std::string_view reset, WallTime now) {
-    if (const auto ms = metadata::parse_reset_duration(reset))
+    if (const auto ms = config::parse_reset_duration(reset))
         return std::max<std::int64_t>(now.milliseconds() - *ms, 0);
     return reset == "latest" ? protocol::latest_timestamp : protocol::earliest_timestamp;
 }

@@ -30,6 +30,7 @@
 // docs/explanation/share-groups.md.
 
 #include "core/base/time.hpp"
+#include "core/config/settings/share_groups.hpp"
 #include "core/coordinator/group/machine/rules.hpp"
 #include "core/coordinator/share/machine/progress.hpp"
 #include "core/protocol/errors.hpp"
@@ -44,9 +45,10 @@ namespace glasslog::coordinator::share {
 using SessionId = Strong<struct ShareSessionTag, std::uint64_t>;
 
 struct LockLimits {
-    Duration lock_duration = Duration::seconds(30);
-    std::int64_t delivery_count_max = 5;
-    std::int64_t lock_count_max = 2000;  // end - start, apart from offsets without records
+    Duration lock_duration = settings::group_share_record_lock_duration.default_value;
+    std::int64_t delivery_count_max = settings::group_share_delivery_count_limit.default_value;
+    // Limits end - start, apart from offsets without records.
+    std::int64_t lock_count_max = settings::group_share_partition_max_record_locks.default_value;
     ShareMistake mistake = ShareMistake::none;
     bool has_dead_letters = false;
 };

@@ -24,6 +24,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/share_groups.hpp"
 #include "core/coordinator/share/machine/progress.hpp"
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/batch/record_batch.hpp"
@@ -98,7 +99,8 @@ public:
     };
 
     struct Limits {
-        std::int64_t updates_per_snapshot = 500;
+        std::int64_t updates_per_snapshot =
+            settings::share_coordinator_updates_per_snapshot.default_value;
         std::int64_t memory_bytes_max = 128 << 20;  // then new keys and new ranges are refused
     };
 

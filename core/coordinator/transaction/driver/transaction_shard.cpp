@@ -1,6 +1,7 @@
 #include "core/coordinator/transaction/driver/transaction_shard.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/config/settings/transactions.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/log.hpp"
 
@@ -176,9 +177,9 @@ void TransactionShard::report(const Request& request, protocol::WireError error)
                "coordinator",
                fmt::format("refusing new transactional ids: those of a partition of "
                            "__transaction_state use more than {} bytes; lower "
-                           "transactional.id.expiration.ms, or raise "
-                           "glasslog.transactions.memory.bytes",
-                           surroundings_.options.memory_bytes_max));
+                           "transactional.id.expiration.ms, or raise {}",
+                           surroundings_.options.memory_bytes_max,
+                           settings::glasslog_transactions_memory_bytes.key));
 }
 
 }  // namespace glasslog::coordinator

@@ -1,10 +1,11 @@
 #pragma once
 
-// Options: the settings of the transaction coordinator, with the defaults of Apache Kafka 4.3.
-// core/broker/config/group_config.cpp has their names in server.properties.
+// Options: the settings of the transaction coordinator. core/broker/config/group_config.cpp
+// reads them.
 // Rules: its planted mistakes. The defaults are the correct protocol.
 
 #include "core/base/time.hpp"
+#include "core/config/settings/transactions.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -39,19 +40,20 @@ using StepObserver = std::function<void(const State&)>;
 
 // The settings with which __transaction_state is created.
 struct TopicOptions {
-    std::int64_t partition_count = 50;
-    std::int64_t replication_factor = 3;
-    std::int64_t min_isr = 2;
-    std::int64_t segment_bytes = 104'857'600;
+    std::int64_t partition_count = settings::transaction_state_log_num_partitions.default_value;
+    std::int64_t replication_factor =
+        settings::transaction_state_log_replication_factor.default_value;
+    std::int64_t min_isr = settings::transaction_state_log_min_isr.default_value;
+    std::int64_t segment_bytes = settings::transaction_state_log_segment_bytes.default_value;
 };
 
 struct Options {
     TopicOptions topic;
-    Duration timeout_max = Duration::seconds(900);
-    Duration id_expiration = Duration::seconds(604'800);
+    Duration timeout_max = settings::transaction_max_timeout.default_value;
+    Duration id_expiration = settings::transactional_id_expiration.default_value;
     // Limits the estimated memory of one partition of __transaction_state. At the limit, new
     // transactional ids are refused; at twice the limit, so are further partitions in transactions.
-    std::int64_t memory_bytes_max = 16 << 20;
+    std::int64_t memory_bytes_max = settings::glasslog_transactions_memory_bytes.default_value;
     Rules rules;
     StepObserver on_step;  // may be empty
 };

@@ -4,6 +4,9 @@
 
 #include "core/broker/config/node_options.hpp"
 #include "core/broker/config/security.hpp"
+#include "core/config/settings/controllers.hpp"
+#include "core/config/settings/logs.hpp"
+#include "core/config/settings/replication.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -220,12 +223,12 @@ TEST(ConfigTest, AcceptsTheTimesThatMeanNeverInKafka) {
     ASSERT_TRUE(config.has_value()) << config.error().text();
     const Duration day = Duration::seconds(86'400);
     for (const Duration time : {config->connection_idle_max,
-                                config->retention_check_interval,
-                                config->replica_lag_max,
-                                config->high_watermark_checkpoint_interval,
+                                config->get(settings::log_retention_check_interval),
+                                config->get(settings::replica_lag_time_max),
+                                config->get(settings::replica_high_watermark_checkpoint_interval),
                                 config->groups.offsets.retention_check_interval})
         EXPECT_EQ(time, day * 3650);
-    EXPECT_EQ(config->quorum.snapshot_after, day * 30);
+    EXPECT_EQ(config->get(settings::metadata_log_max_snapshot_interval), day * 30);
     for (const char* line : {"connections.max.idle.ms=0",
                              "replica.lag.time.max.ms=-1",
                              "broker.session.timeout.ms=2147483648"})

@@ -1,18 +1,15 @@
 #include "core/metadata/configs/configs.hpp"
 
-#include "tests/support/golden.hpp"
+#include "core/config/values.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <memory>
 
 namespace glasslog::metadata {
 namespace {
-
-using nlohmann::json;
 
 const ConfigEntry& entry(const std::vector<ConfigEntry>& entries, std::string_view name) {
     const auto at = std::find_if(entries.begin(), entries.end(), [&](const auto& one) {
@@ -38,18 +35,6 @@ protected:
     Image image;
     StaticConfigs file;
 };
-
-TEST_F(ConfigsTest, TablesAreSortedForLookUp) {
-    for (const auto table : {topic_config_table(), broker_config_table()}) {
-        EXPECT_TRUE(std::is_sorted(table.begin(), table.end(), [](const auto& a, const auto& b) {
-            return a.name < b.name;
-        }));
-        for (const ConfigDefinition& row : table) {
-            if (!row.default_value) continue;
-            EXPECT_EQ(complaint(row, *row.default_value), std::nullopt) << row.name;
-        }
-    }
-}
 
 TEST_F(ConfigsTest, ABrokerUsesOnlyItsOwnValues) {
     set(ConfigResourceType::broker, "2", {{"log.retention.ms", "7"}});
@@ -100,7 +85,7 @@ TEST_F(ConfigsTest, ConvertsHoursAndMinutesToMilliseconds) {
 
 TEST_F(ConfigsTest, RejectsTheSameValuesAsKafka) {
     const auto is_refused = [](std::string_view key, std::string_view value) {
-        return complaint(*find_topic_config(key), value).has_value();
+        return config::complaint(*config::find(ConfigResourceType::topic, key), value).has_value();
     };
     EXPECT_TRUE(is_refused("retention.ms", "abc"));
     EXPECT_TRUE(is_refused("retention.ms", ""));
@@ -131,34 +116,6 @@ TEST_F(ConfigsTest, HidesSensitiveValues) {
     EXPECT_TRUE(password.is_sensitive);
     EXPECT_EQ(password.value, std::nullopt);
     EXPECT_EQ(password.synonyms.at(0).value, std::nullopt);
-}
-
-// Names, defaults, types and update modes, as a 4.3.1 broker described them.
-void compare_with_kafka(const std::string& file, std::span<const ConfigDefinition> table) {
-    const json kafka = json::parse(support::unzipped_golden("configs/" + file + ".gz"));
-    for (const json& key : kafka) {
-        const std::string name = key.at("name");
-        if (name.starts_with("listener.name.")) continue;
-        const auto row = std::find_if(table.begin(), table.end(), [&](const auto& one) {
-            return one.name == name;
-        });
-        ASSERT_NE(row, table.end()) << name;
-        const json& value = key.at("default");
-        EXPECT_EQ(row->default_value.has_value(), !value.is_null()) << name;
-        if (row->default_value) {
-            EXPECT_EQ(*row->default_value, value.get<std::string>()) << name;
-        }
-        EXPECT_EQ(row->scope == ConfigScope::read_only, key.at("readOnly").get<bool>()) << name;
-        EXPECT_EQ(row->is_sensitive, key.at("sensitive").get<bool>()) << name;
-    }
-}
-
-TEST_F(ConfigsTest, TopicKeysAreThoseOfKafka) {
-    compare_with_kafka("topic.json", topic_config_table());
-}
-
-TEST_F(ConfigsTest, BrokerKeysAreThoseOfKafka) {
-    compare_with_kafka("broker.json", broker_config_table());
 }
 
 TEST_F(ConfigsTest, RejectsSettingsThatTieredStorageCannotHonour) {

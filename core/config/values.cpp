@@ -1,6 +1,7 @@
-#include "core/metadata/configs/values.hpp"
+#include "core/config/values.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/config/settings/topics.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +9,7 @@
 #include <array>
 #include <set>
 
-namespace glasslog::metadata {
+namespace glasslog::config {
 
 namespace {
 
@@ -22,42 +23,25 @@ bool equals_ignoring_case(std::string_view text, std::string_view lower) {
     });
 }
 
-struct IntegerRange {
-    std::int64_t first;
-    std::int64_t last;
-};
-
-IntegerRange range_of(ConfigType type) {
-    if (type == ConfigType::int16) return {INT16_MIN, INT16_MAX};
-    if (type == ConfigType::int32) return {INT32_MIN, INT32_MAX};
-    return {INT64_MIN, INT64_MAX};
-}
-
-bool is_retention_time_of_broker(std::string_view name) {
-    return name == "log.retention.ms" || name == "log.retention.minutes" ||
-           name == "log.retention.hours";
-}
-
-std::optional<std::string> integer_complaint(const ConfigDefinition& definition,
-                                             std::string_view value) {
-    const IntegerRange range = range_of(definition.type);
+std::optional<std::string> integer_complaint(const Definition& definition, std::string_view value) {
+    const Bounds range = integer_bounds({.type = definition.type});
     const std::optional<std::int64_t> number = parse_integer(value);
     if (!number || *number < range.first || *number > range.last) {
-        return fmt::format("{}: '{}' is not a valid integer", definition.name, value);
+        return fmt::format("{}: '{}' is not a valid integer", definition.key, value);
     }
-    if (*number == 0 && is_retention_time_of_broker(definition.name)) {
+    if (*number == 0 && definition.related_key == settings::retention_ms.key) {
         return fmt::format("{}: 0 would delete the records of all topics; use -1 for no limit",
-                           definition.name);
+                           definition.key);
     }
     if (*number < definition.bounds.first) {
         return fmt::format("{}: {} is less than the minimum {}",
-                           definition.name,
+                           definition.key,
                            *number,
                            definition.bounds.first);
     }
     if (*number > definition.bounds.last) {
         return fmt::format("{}: {} is greater than the maximum {}",
-                           definition.name,
+                           definition.key,
                            *number,
                            definition.bounds.last);
     }
@@ -66,8 +50,7 @@ std::optional<std::string> integer_complaint(const ConfigDefinition& definition,
 
 // Compares decimal numbers as text, by integer part and fraction, because core has no floating
 // point. In normal form, only settings without limits have an exponent (1.7E308).
-std::optional<std::string> decimal_complaint(const ConfigDefinition& definition,
-                                             std::string_view value) {
+std::optional<std::string> decimal_complaint(const Definition& definition, std::string_view value) {
     std::string_view text = trim(value);
     const std::size_t exponent = text.find_first_of("eE");
     const bool has_exponent = exponent != std::string_view::npos &&
@@ -81,7 +64,7 @@ std::optional<std::string> decimal_complaint(const ConfigDefinition& definition,
     const std::optional<std::int64_t> whole =
         whole_text.empty() && !fraction.empty() ? 0 : parse_integer(whole_text);
     if (!whole || !has_digits) {
-        return fmt::format("{}: '{}' is not a number", definition.name, value);
+        return fmt::format("{}: '{}' is not a number", definition.key, value);
     }
     const bool has_rest = fraction.find_first_not_of('0') != std::string_view::npos;
     const bool is_negative = whole_text.starts_with('-');
@@ -92,7 +75,7 @@ std::optional<std::string> decimal_complaint(const ConfigDefinition& definition,
         *whole > definition.bounds.last || (*whole == definition.bounds.last && has_rest);
     if (is_below || is_above) {
         return fmt::format("{}: {} is not between {} and {}",
-                           definition.name,
+                           definition.key,
                            value,
                            definition.bounds.first,
                            definition.bounds.last);
@@ -100,38 +83,20 @@ std::optional<std::string> decimal_complaint(const ConfigDefinition& definition,
     return std::nullopt;
 }
 
-bool is_allowed(const ConfigBounds& bounds, std::string_view word) {
+bool is_allowed(const Bounds& bounds, std::string_view word) {
     return bounds.words.empty() ||
            std::find(bounds.words.begin(), bounds.words.end(), word) != bounds.words.end();
 }
 
-std::string allowed_words(const ConfigBounds& bounds) {
+std::string allowed_words(const Bounds& bounds) {
     return fmt::format("{}", fmt::join(bounds.words, ", "));
 }
 
-bool is_partition_and_broker(std::string_view word) {
-    return word.find_first_not_of("0123456789:") == std::string_view::npos &&
-           std::ranges::count(word, ':') == 1 && word.front() != ':' && word.back() != ':';
-}
-
-std::optional<std::string> throttled_replicas_complaint(const ConfigDefinition& definition,
-                                                        std::string_view value) {
-    if (trim(value) == "*") return std::nullopt;
-    for (const std::string_view word : words_of(value)) {
-        if (word.empty() || is_partition_and_broker(word)) continue;
-        return fmt::format("{}: '{}' is not PARTITION:BROKER; use a list like 0:1,0:2, or only *",
-                           definition.name,
-                           word);
-    }
-    return std::nullopt;
-}
-
-std::optional<std::string> list_complaint(const ConfigDefinition& definition,
-                                          std::string_view value) {
+std::optional<std::string> list_complaint(const Definition& definition, std::string_view value) {
     for (const std::string_view word : words_of(value)) {
         if (is_allowed(definition.bounds, word)) continue;
         return fmt::format("{}: '{}' is not one of {}",
-                           definition.name,
+                           definition.key,
                            word,
                            allowed_words(definition.bounds));
     }
@@ -169,6 +134,34 @@ std::string without_repeats(std::string_view list) {
         if (seen.insert(word).second) kept.push_back(word);
     }
     return fmt::format("{}", fmt::join(kept, ","));
+}
+
+std::optional<std::string> type_complaint(const Definition& definition, std::string_view value) {
+    switch (definition.type) {
+        case Type::int16:
+        case Type::int32:
+        case Type::int64:
+            return integer_complaint(definition, value);
+        case Type::float64:
+            return decimal_complaint(definition, normal_form(definition, value));
+        case Type::list:
+            return list_complaint(definition, value);
+        case Type::boolean:
+            if (is_true(value)) return std::nullopt;
+            if (equals_ignoring_case(trim(value), "false")) return std::nullopt;
+            return fmt::format("{}: '{}' is neither true nor false", definition.key, value);
+        case Type::string:
+            if (is_allowed(definition.bounds, trim(value))) return std::nullopt;
+            return fmt::format("{}: '{}' is not one of {}",
+                               definition.key,
+                               value,
+                               allowed_words(definition.bounds));
+        case Type::class_name:
+        case Type::password:
+        case Type::unknown:
+            return std::nullopt;
+    }
+    return std::nullopt;
 }
 
 }  // namespace
@@ -234,80 +227,55 @@ bool is_true(std::string_view text) {
     return equals_ignoring_case(trim(text), "true");
 }
 
-std::string normal_form(const ConfigDefinition& definition, std::string_view value) {
+std::string normal_form(const Definition& definition, std::string_view value) {
     const std::string_view text = trim(value);
     switch (definition.type) {
-        case ConfigType::int16:
-        case ConfigType::int32:
-        case ConfigType::int64:
+        case Type::int16:
+        case Type::int32:
+        case Type::int64:
             if (const auto number = parse_integer(text)) return std::to_string(*number);
             break;
-        case ConfigType::float64:
+        case Type::float64:
             if (definition.bounds.last != INT64_MAX) return without_exponent(text);
             break;
-        case ConfigType::list:
+        case Type::list:
             return without_repeats(text);
-        case ConfigType::boolean:
+        case Type::boolean:
             if (is_true(text)) return "true";
             if (equals_ignoring_case(text, "false")) return "false";
             break;
-        case ConfigType::string:
-        case ConfigType::class_name:
+        case Type::string:
+        case Type::class_name:
             break;
-        case ConfigType::password:
-        case ConfigType::unknown:
+        case Type::password:
+        case Type::unknown:
             return std::string(value);
     }
     return std::string(text);
 }
 
-std::optional<std::string> complaint(const ConfigDefinition& definition, std::string_view value) {
-    switch (definition.type) {
-        case ConfigType::int16:
-        case ConfigType::int32:
-        case ConfigType::int64:
-            return integer_complaint(definition, value);
-        case ConfigType::float64:
-            return decimal_complaint(definition, normal_form(definition, value));
-        case ConfigType::list:
-            if (definition.name.ends_with(".throttled.replicas"))
-                return throttled_replicas_complaint(definition, value);
-            return list_complaint(definition, value);
-        case ConfigType::boolean:
-            if (is_true(value)) return std::nullopt;
-            if (equals_ignoring_case(trim(value), "false")) return std::nullopt;
-            return fmt::format("{}: '{}' is neither true nor false", definition.name, value);
-        case ConfigType::string:
-            if (is_allowed(definition.bounds, trim(value))) return std::nullopt;
-            return fmt::format("{}: '{}' is not one of {}",
-                               definition.name,
-                               value,
-                               allowed_words(definition.bounds));
-        case ConfigType::class_name:
-        case ConfigType::password:
-        case ConfigType::unknown:
-            return std::nullopt;
-    }
-    return std::nullopt;
+std::optional<std::string> complaint(const Definition& definition, std::string_view value) {
+    if (auto sentence = type_complaint(definition, value)) return sentence;
+    return definition.check == nullptr ? std::nullopt : definition.check(definition.key, value);
 }
 
-std::optional<std::string> client_match_complaint(std::string_view match) {
-    static constexpr std::array<std::string_view, 6> selectors{"client_id",
-                                                               "client_instance_id",
-                                                               "client_software_name",
-                                                               "client_software_version",
-                                                               "client_source_address",
-                                                               "client_source_port"};
-    const ConfigBounds bounds{.words = selectors};
-    for (const std::string_view word : words_of(match)) {
-        const std::size_t sign = word.find('=');
-        if (sign != std::string_view::npos && is_allowed(bounds, trim(word.substr(0, sign))))
-            continue;
-        return fmt::format("match: '{}' is not SELECTOR=PATTERN with one of {}",
-                           word,
-                           allowed_words(bounds));
-    }
-    return std::nullopt;
+Bounds integer_bounds(const Definition& definition) {
+    const std::int64_t last = definition.type == Type::int16   ? INT16_MAX
+                              : definition.type == Type::int32 ? INT32_MAX
+                                                               : INT64_MAX;
+    return {std::max(definition.bounds.first, -last - 1), std::min(definition.bounds.last, last)};
 }
 
-}  // namespace glasslog::metadata
+std::int64_t milliseconds_per_unit(std::string_view key) {
+    if (key.ends_with(".hours")) return 3'600'000;
+    if (key.ends_with(".minutes")) return 60'000;
+    return 1;
+}
+
+Duration configured_time(std::int64_t milliseconds) {
+    constexpr Duration never = Duration::seconds(86'400) * 3650;
+    const bool is_never = milliseconds < 0 || milliseconds > never.milliseconds();
+    return is_never ? never : Duration::milliseconds(milliseconds);
+}
+
+}  // namespace glasslog::config

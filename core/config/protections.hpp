@@ -3,6 +3,8 @@
 // Broker settings with which Kafka protects a cluster, and which Glasslog does not implement. They
 // are rejected, because an operator would rely on them.
 
+#include "core/config/setting.hpp"
+
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -10,15 +12,22 @@
 #include <string>
 #include <string_view>
 
-namespace glasslog::metadata {
+namespace glasslog::config {
 
+// The declaration of such a setting.
 struct Protection {
-    std::string_view key;
-    std::string_view consequence;  // if the setting were ignored
-    std::string_view alternative;
+    const char* key;
+    Type type = Type::class_name;
+    Text default_value = nullptr;
+    Scope scope = Scope::read_only;
+    const char* consequence;  // if the setting were ignored
+    const char* alternative;
 };
 
 std::span<const Protection> unsupported_protections();
+
+// Returns the protection with this key, also with the prefix of a listener, or null.
+const Protection* find_protection(std::string_view key);
 
 // The counts of max.connections.per.ip.overrides, by ip_address_text().
 using ConnectionOverrides = std::map<std::string, std::int32_t>;
@@ -40,4 +49,4 @@ std::optional<std::string> placeholder_complaint(const std::map<std::string, std
 // on it.
 std::optional<std::string> dynamic_complaint(std::string_view key);
 
-}  // namespace glasslog::metadata
+}  // namespace glasslog::config
