@@ -182,8 +182,6 @@ public:
 
     void set_cluster_id(std::string id) { cluster_id_ = std::move(id); }
 
-    const Uuid& directory_id() const { return directory_id_; }
-
     bool is_ready() const { return is_ready_; }
 
     bool is_stopping() const { return is_stopping_; }
@@ -243,7 +241,6 @@ private:
     metadata::ImagePtr image_;
     std::optional<metadata::Authorizer> authorizer_;
     std::string cluster_id_;
-    Uuid directory_id_;
     std::unique_ptr<replication::ReplicaManager> replicas_;
     std::unique_ptr<coordinator::Service> groups_;
     std::unique_ptr<coordinator::TransactionService> transactions_;
