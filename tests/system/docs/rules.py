@@ -15,6 +15,9 @@ CODE_BLOCK = re.compile(r"^ *```.*?^ *```", re.M | re.S)
 CODE_SPAN = re.compile(r"`((?:(?!\n\n)[^`])+)`")
 # The first alternative skips URLs, which name the pages of other projects.
 NAMED_PAGE = re.compile(r"://\S+|\b(docs/[\w./-]+\.md)\b")
+# A comment may be wrapped anywhere, so the marker of its next line counts as white space.
+LINE_BREAK = re.compile(r"\s*\n\s*(?://|#)?\s*")
+QUOTED_HEADING = re.compile(r'\b(docs/[\w./-]+\.md), "([^"]+)"')
 NAMED_PATH = re.compile(r"((?:core|sim|gui|cli|tests|scenarios|docs|cmake|\.ci)/[\w./*{},-]*)"
                         r"(?::+([\w:]+))?")
 
@@ -46,9 +49,13 @@ class Tree:
         return CODE_BLOCK.sub("", self.text(page))
 
 
+def headings_of(prose):
+    return re.findall(r"^#+ (.*)", prose, re.M)
+
+
 def anchors_of(prose):
     """The anchors that GitHub and the site give to the headings."""
-    headings = (re.sub(r"\]\([^)]*\)", "", one) for one in re.findall(r"^#+ (.*)", prose, re.M))
+    headings = (re.sub(r"\]\([^)]*\)", "", one) for one in headings_of(prose))
     return {re.sub(r"[^\w -]", "", one.strip().lower()).replace(" ", "-") for one in headings}
 
 
@@ -107,6 +114,17 @@ def missing_pages(tree):
             yield f"{path}: {page} does not exist"
 
 
+def missing_headings(tree):
+    """Checks the headings that comments quote, as in `docs/explanation/raft.md, "Votes"`."""
+    for path in tree.files:
+        text = tree.text(path)
+        if path.startswith("tests/system/docs/") or ".md," not in text:
+            continue
+        for page, heading in QUOTED_HEADING.findall(LINE_BREAK.sub(" ", text)):
+            if page in tree.pages and heading not in headings_of(tree.prose(page)):
+                yield f'{path}: {page} has no heading "{heading}"'
+
+
 def pages_outside_the_navigation(tree):
     entries = re.findall(r"\S+\.md$", tree.text(SITE).partition("\nnav:")[2], re.M)
     for page in tree.pages:
@@ -134,4 +152,5 @@ def excess_words(tree):
         yield f"the documentation has {sum(counts.values())} words, at most {WORDS_MAX}"
 
 
-RULES = (broken_links, missing_paths, missing_pages, pages_outside_the_navigation, excess_words)
+RULES = (broken_links, missing_paths, missing_pages, missing_headings, pages_outside_the_navigation,
+         excess_words)

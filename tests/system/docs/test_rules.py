@@ -17,7 +17,7 @@ SOUND = {
     "docs/examples/one/lib/README.md": "[foreign](missing.md)",
     "core/log/cache.hpp": "// See docs/index.md and https://example.org/docs/other.md.\n"
                           "struct Cache { int end(); };",
-    "core/log/cache.cpp": "",
+    "core/log/cache.cpp": '// See docs/index.md, "The `first`\n// steps!".',
     rules.SITE: "site_name: x\nnav:\n  - Home: index.md\n  - guides/*.md\n",
 }
 SPECIMENS = [
@@ -31,6 +31,8 @@ SPECIMENS = [
     ({"README.md": "`core/log/cache.{hpp,py}`"}, "README.md: core/log/cache.py does not exist"),
     ({"README.md": "`core/log/cache.hpp:Cache::en`"}, "README.md: core/log/cache.hpp has no en"),
     ({"run": "echo see docs/gone.md."}, "run: docs/gone.md does not exist"),
+    ({"core/log/cache.cpp": '// See docs/index.md,\n// "Code".'},
+     'core/log/cache.cpp: docs/index.md has no heading "Code"'),
     ({"docs/guides/more/a.md": ""},
      f"docs/guides/more/a.md is not in the navigation of {rules.SITE}"),
     ({"README.md": "word " * 601}, "README.md has 601 words, at most 600"),
