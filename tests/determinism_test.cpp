@@ -1,5 +1,5 @@
-// The same seed gives the same run: event by event within a build, and hash by hash between builds
-// and environments. The system tests run these of each build, and compare:
+// One seed always gives the same run: event by event within a build, and hash by hash between
+// builds and environments. The system tests run these commands with each build, and compare:
 //
 //   determinism_test --hashes SEEDS              a line for each scenario and seed: NAME SEED HASH
 //   determinism_test --trace NAME SEED FILE      writes the trace of one of those runs

@@ -234,7 +234,7 @@ private:
         return settings;
     }
 
-    // Of a client id or a user, or the defaults for all of them.
+    // Returns the quotas of a client id or a user, or without `id` the defaults for all of them.
     Expected<ShownSettings, ClientError> read_quotas(const std::optional<std::string>& id) {
         const client::QuotaEntity owner = entity(id);
         const auto quotas = TRY(session_.wait<client::Quotas>(

@@ -214,7 +214,8 @@ private:
         const bool has_error = error_.has_value();
         const auto aborted =
             session_.wait<void>([&](auto done) { producer_.abort_transaction(std::move(done)); });
-        if (!has_error) error_.reset();  // of the records that the abort has discarded
+        // The records that the abort has discarded report an error, which is expected.
+        if (!has_error) error_.reset();
         if (!aborted && (is_rejected || !has_error)) error_ = aborted.error();
         const bool is_late = now() - opened_at_ >= config_.transaction_timeout;
         if (!is_rejected || !is_late) return;

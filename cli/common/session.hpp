@@ -20,7 +20,7 @@ namespace CLI = options;
 
 struct ClientFlags {
     std::string bootstrap = "127.0.0.1:9092";
-    std::int64_t timeout_ms = 5000;  // of one request, with its retries
+    std::int64_t timeout_ms = 5000;  // for one request, including its retries
     std::optional<std::string> client_id = {};
     std::string properties_file = {};
 };

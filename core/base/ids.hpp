@@ -10,9 +10,9 @@ namespace glasslog {
 
 using NodeId = Strong<struct NodeIdTag, std::int32_t>;        // broker.id / node.id; -1: none
 using ReactorId = Strong<struct ReactorIdTag, std::int32_t>;  // 0 .. N-1 within one broker
-using Offset = Strong<struct OffsetTag, std::int64_t>;        // of a record in a partition
+using Offset = Strong<struct OffsetTag, std::int64_t>;        // a record's place in its partition
 using LeaderEpoch =
-    Strong<struct LeaderEpochTag, std::int32_t>;  // of a partition's leader; -1: unknown
+    Strong<struct LeaderEpochTag, std::int32_t>;  // counts a partition's leaders; -1: unknown
 using PartitionIndex = Strong<struct PartitionIndexTag, std::int32_t>;
 using ProducerId = Strong<struct ProducerIdTag, std::int64_t>;        // -1: none
 using ProducerEpoch = Strong<struct ProducerEpochTag, std::int16_t>;  // -1: none

@@ -523,7 +523,7 @@ private:
     Config config_;
     BrokerRules rules_;
     std::vector<runtime::Runtime> runtimes_;
-    runtime::Runtime control_;  // of reactor 0, for connections to controllers
+    runtime::Runtime control_;  // reactor 0's runtime, for connections to controllers
     ReactorTable table_;
     storage::LogDirectories directories_;
     std::optional<replication::DirectorySet> places_;         // set when the directories are open

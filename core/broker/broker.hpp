@@ -60,7 +60,8 @@ struct BrokerRules {
 struct Started {
     std::string cluster_id;
     std::vector<runtime::Endpoint> listening;  // bound endpoints, in the order of `listeners`
-    std::vector<runtime::Endpoint> controllers_listening;  // the same for controller listeners
+    // The bound endpoints of the controller listeners.
+    std::vector<runtime::Endpoint> controllers_listening;
 };
 
 class Reactor;

@@ -41,7 +41,7 @@ public:
     // API or version is not served or the body is malformed; the caller closes the connection.
     bool serve(const Arrival& arrival, const Bytes& body, Done done);
 
-    // The same for a request that a broker has forwarded. Accepts only APIs that declare
+    // Works like serve() for a request that a broker has forwarded. Accepts only APIs that declare
     // `is_forwarded`.
     bool serve_forwarded(const Arrival& arrival, const Bytes& body, Done done);
 

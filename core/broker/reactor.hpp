@@ -117,7 +117,8 @@ public:
 
     bool is_connected(std::uint64_t connection) const { return close_tasks_.contains(connection); }
 
-    // Of all reactors. Those of the others are counted a moment later.
+    // Counts the connections from this host on all reactors. Those on other reactors are counted a
+    // moment late.
     std::int64_t connection_count_from(const std::string& host) const;
 
     const runtime::Runtime& runtime() const { return runtime_; }
@@ -234,8 +235,9 @@ private:
     std::unique_ptr<ClientQuotas> quotas_;
     std::unique_ptr<Activity> activity_;
     Parked parked_;
-    std::map<std::uint64_t, UniqueFunction<void()>> close_tasks_;  // of all open connections
-    std::map<std::string, std::int64_t> connection_counts_;        // by host
+    // Every open connection has an entry.
+    std::map<std::uint64_t, UniqueFunction<void()>> close_tasks_;
+    std::map<std::string, std::int64_t> connection_counts_;  // by host
     std::map<std::string, std::int64_t> unsent_counts_;  // changes, while the outbox is not empty
     FollowerSessions follower_sessions_;
     metadata::ImagePtr image_;

@@ -51,7 +51,7 @@ public:
     // bootstrap endpoints. Joins a refresh that is already running. `done` may be empty.
     void refresh(ClientDone<void> done);
 
-    // The same for all topics.
+    // Works like refresh(), but requests all topics.
     void refresh_all(ClientDone<void> done);
 
     bool is_connected(NodeId node) const;

@@ -43,7 +43,7 @@ public:
         ask<Response, Out>(no_node, request, std::move(read), std::move(done));
     }
 
-    // The same for a broker in the view of the cluster.
+    // This overload sends the request to one broker, which must be in the view of the cluster.
     template <typename Response, typename Out, typename Request>
     void ask(NodeId broker,
              const Request& request,
@@ -109,7 +109,8 @@ private:
 
     Cluster& cluster_;
     Duration time_max_;
-    std::map<std::uint64_t, runtime::Timer> timers_;  // of calls that wait for their next attempt
+    // Each call that waits for its next attempt has a timer.
+    std::map<std::uint64_t, runtime::Timer> timers_;
     std::uint64_t last_number_ = 0;
     runtime::Gate gate_;
 };

@@ -16,8 +16,8 @@ IoError io_error(int errno_value, std::string subject, std::string_view doing);
 // After a failed open(): this process, or the system, has no file descriptor left.
 bool is_out_of_descriptors(int errno_value);
 
-// Of a failed fsync(). Never IoCode::full: data may be lost, which a caller cannot repair by
-// freeing space.
+// Returns the error for a failed fsync(). It is never IoCode::full, because data may be lost, which
+// a caller cannot repair by freeing space.
 IoError sync_error(int errno_value, std::string path);
 
 }  // namespace glasslog::os

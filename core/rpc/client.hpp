@@ -60,7 +60,7 @@ struct PeerId {
 struct ClientConfig {
     std::string client_id = "glasslog";
     std::size_t in_flight_count_max = 5;    // sent and unanswered
-    std::size_t queued_count_max = 10'000;  // not yet sent
+    std::size_t queued_count_max = 10'000;  // requests that wait to be sent
     std::size_t response_bytes_max = 256 * 1024 * 1024;
     Duration connect_timeout = Duration::seconds(10);
 

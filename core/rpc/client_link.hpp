@@ -98,7 +98,7 @@ private:
     std::optional<ClientLogin> login_;
     Instant renew_at_ = Instant::never();  // the session, before the next request (KIP-368)
 
-    Instant not_before_;  // of the next connect
+    Instant not_before_;  // the earliest time to connect again
     std::int64_t failure_count_ = 0;
     runtime::Timer connect_timer_;
     runtime::Timer deadline_timer_;

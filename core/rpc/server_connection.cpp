@@ -136,7 +136,8 @@ void ServerConnection::read_on() {
 
 void ServerConnection::received(Expected<Bytes, IoError> chunk) {
     is_reading_ = false;
-    if (!chunk && chunk.error().code == IoCode::failed) log_close(chunk.error().detail);  // of TLS
+    // TLS reports its errors as IoCode::failed.
+    if (!chunk && chunk.error().code == IoCode::failed) log_close(chunk.error().detail);
     if (!chunk) return end(CloseReason::peer);
     if (chunk->empty()) {
         has_peer_ended_ = true;

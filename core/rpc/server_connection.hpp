@@ -166,7 +166,7 @@ private:
     ConnectionFacts facts_;
 
     FrameBuffer frames_;
-    std::size_t buffer_bytes_ = 0;   // of frames_, as counted in context_.budget
+    std::size_t buffer_bytes_ = 0;   // the memory of frames_, as counted in context_.budget
     std::size_t reserve_bytes_ = 0;  // for the oldest request, until it is answered
     bool is_reading_ = false;
     bool is_pumping_ = false;
@@ -181,7 +181,7 @@ private:
     bool has_bare_tokens_ = false;
 
     std::deque<Slot> slots_;
-    std::uint64_t first_sequence_ = 0;  // of slots_.front()
+    std::uint64_t first_sequence_ = 0;  // the sequence of slots_.front()
     std::size_t in_work_bytes_ = 0;     // frames of the unanswered requests in slots_
     std::size_t waiting_bytes_ = 0;     // responses in slots_
     std::size_t unsent_bytes_ = 0;      // responses passed to the transport

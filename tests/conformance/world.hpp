@@ -56,7 +56,7 @@ struct Answer {
 
     IoCode code() const { return result && !result->has_value() ? result->error().code : no_code; }
 
-    // Not a value of IoCode.
+    // No enumerator of IoCode has this value.
     static constexpr IoCode no_code{-1};
 
     std::optional<Expected<T, IoError>> result;

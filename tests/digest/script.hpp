@@ -23,7 +23,7 @@ struct Script {
     std::vector<sim::partitions::Command> commands;
 };
 
-// Of the offsets, keys, values and headers of one partition.
+// A hash over the offsets, keys, values and headers of one partition.
 struct Digest {
     std::int64_t record_count = 0;
     StableHash hash;

@@ -15,7 +15,7 @@ namespace glasslog::support {
 // Returns a number in [0, bound).
 using Draw = std::function<std::uint64_t(std::uint64_t bound)>;
 
-// The same numbers for the same seed.
+// Equal seeds give equal numbers.
 inline Draw seeded_draw(std::uint64_t seed) {
     return [seed, n = std::uint64_t{0}](std::uint64_t bound) mutable {
         return below(keyed_draw(seed, "test", "generator", n++), bound);

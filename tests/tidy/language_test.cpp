@@ -18,7 +18,7 @@ namespace {
 namespace fs = std::filesystem;
 
 struct Misread {
-    std::string part;  // of every match: searched first, because std::regex is slow
+    std::string part;  // occurs in every match; searched first, because std::regex is slow
     std::regex expression;
     std::string instead;
 };

@@ -51,8 +51,8 @@ void check_size(const SourceFile& file, Findings& out) {
 
 struct Function {
     std::size_t begin = 0;  // line index of the signature's first line
-    std::size_t open = 0;   // of the line that ends in '{'
-    std::size_t end = 0;    // of the closing '}'
+    std::size_t open = 0;   // index of the line that ends in '{'
+    std::size_t end = 0;    // index of the line with the closing '}'
 };
 
 bool begins_with_any(const std::string& text, const std::vector<std::string>& prefixes) {

@@ -80,7 +80,7 @@ Expected<client::GroupDescription, ClientError> GroupCommand::description() {
     return group;
 }
 
-// Of a share group, its start offsets.
+// Returns the committed offsets. For a share group these are its start offsets.
 Expected<CommittedOffsets, ClientError> GroupCommand::committed() {
     if (!is_share_)
         return session_.wait<CommittedOffsets>(

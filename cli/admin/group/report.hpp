@@ -20,8 +20,9 @@ std::string partition_set_text(const client::PartitionSet& partitions);
 struct PartitionProgress {
     client::TopicPartition partition;
     std::optional<Offset> committed;
-    std::optional<Offset> end;                    // empty if the leader is not available
-    std::string member_id;                        // of a share group: one of the members
+    std::optional<Offset> end;  // empty if the leader is not available
+    // In a share group, which assigns a partition to several members, this is one of them.
+    std::string member_id;
     std::optional<std::int64_t> unfinished = {};  // the lag in a share group
 };
 

@@ -26,7 +26,7 @@ struct PartitionElection {
     ElectionEnd end = ElectionEnd::not_needed;
     NodeId before = no_node;  // leaders
     NodeId after = no_node;   // no_node after an unclean election, until it is known
-    std::string reason;       // of a failure
+    std::string reason;       // why the election failed
 };
 
 // wanted: sorted. Partitions without a result needed no election.

@@ -27,11 +27,12 @@ struct PartitionFacts {
     client::PartitionView view;
     client::ReplicaSets sets;
     std::optional<client::Reassignment> reassignment;
-    // Of replicas whose broker responds. lags: records behind the leader, nullopt if unknown.
+    // These two maps have only the replicas whose broker responds. A lag is the number of records
+    // behind the leader, or nullopt if that is unknown.
     std::map<NodeId, std::optional<std::int64_t>> lags;
     std::map<NodeId, std::int64_t> sizes;  // bytes
     std::int64_t min_isr = 1;              // min.insync.replicas
-    std::optional<TierOffsets> tiers;      // of a tiered topic, if the leader responds
+    std::optional<TierOffsets> tiers;      // set if the topic is tiered and the leader responds
 };
 
 // Replicas that are still being added do not count.

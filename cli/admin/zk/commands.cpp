@@ -134,7 +134,7 @@ struct Subtree {
     std::optional<Failure> denied;   // for the first znode whose children may not be read
 };
 
-// Not atomic: it skips the children of a znode that is deleted meanwhile.
+// The read is not atomic: it skips the children of a znode that is deleted meanwhile.
 Result<Subtree> read_subtree(Session& session, const std::string& root) {
     Subtree tree{.paths = {root}};
     for (std::size_t at = 0; at < tree.paths.size();) {

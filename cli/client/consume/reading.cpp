@@ -429,7 +429,7 @@ private:
     std::optional<client::ClientError> unavailable_error_;
     ThrottleNotice throttle_notice_;
     Instant started_at_ = Instant::never();
-    Instant progress_at_;  // of the last record or rebalance
+    Instant progress_at_;  // when the last record or rebalance arrived
     Instant outage_since_ = Instant::never();
     Instant refreshed_at_;
     std::size_t partition_count_ = 0;  // that alone_ has started with or added

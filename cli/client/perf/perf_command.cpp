@@ -37,7 +37,7 @@ struct DrainFlags {
 
 struct Throughput {
     std::uint64_t record_count = 0;
-    std::uint64_t bytes = 0;  // of keys and values
+    std::uint64_t bytes = 0;  // the size of keys and values
     Duration elapsed;
 
     double seconds() const { return static_cast<double>(elapsed.nanoseconds()) / 1e9; }

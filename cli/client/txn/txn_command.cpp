@@ -27,7 +27,8 @@ using client::TransactionSummary;
 using protocol::WireError;
 using Producers = std::vector<PartitionProducer>;
 using Summaries = std::vector<TransactionSummary>;
-using CoordinatorEpochs = std::map<PartitionIndex, LeaderEpoch>;  // of state_topic
+// The leader epoch of each partition of state_topic.
+using CoordinatorEpochs = std::map<PartitionIndex, LeaderEpoch>;
 
 constexpr std::string_view state_topic = "__transaction_state";
 

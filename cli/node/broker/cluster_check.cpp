@@ -28,7 +28,7 @@ struct Namesake {
     Duration silence;  // since then, by the clock of the leader
 };
 
-// Of several, the one that has fetched last.
+// If there are several namesakes, returns the one that has fetched last.
 std::optional<Namesake> find_namesake(const raft::ReplicaKey& own,
                                       const protocol::DescribeQuorumResponse& response) {
     std::optional<Namesake> latest;

@@ -74,7 +74,8 @@ private:
     std::size_t pending_count_ = 0;
     std::vector<std::string> mistakes_;  // one for each wrong address in this round
     bool has_found_controller_ = false;
-    Described first_response_;  // of this cluster; the only voter also waits for the others
+    // The first response from this cluster. Even the only voter waits for the other nodes.
+    Described first_response_;
     UniqueFunction<bool()> has_leader_;  // set by watch()
     std::vector<std::unique_ptr<rpc::Client>> clients_;
     runtime::IoDone<void> done_;

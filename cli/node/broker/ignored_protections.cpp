@@ -38,7 +38,8 @@ std::optional<std::string> lacking_protocol(
     return std::nullopt;
 }
 
-// Of the listeners of a broker; with a name, of that listener of any node.
+// Returns the protocol of the listener with this name. Without a name, returns those of a broker's
+// listeners.
 std::vector<broker::SecurityProtocol> protocols_of(const broker::Config& config,
                                                    const std::string& name) {
     std::vector<broker::SecurityProtocol> protocols;

@@ -57,7 +57,7 @@ void examine_disk(const broker::Config& config, Diagnoses& out) {
 
 void examine_clock(const broker::Config& config, Diagnoses& out) {
     ClockFacts facts{.is_synchronized = os::is_clock_synchronized(), .now = os::OsClock().wall()};
-    // Not the data directory itself, whose time examine_disk() changes.
+    // The time of the data directory itself is useless, because examine_disk() changes it.
     const auto written = os::modification_time(config.log_directory + "/__cluster_metadata-0");
     if (written) facts.last_write = *written;
     diagnose_clock(facts, out);

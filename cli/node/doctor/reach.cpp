@@ -27,7 +27,7 @@ using Unreached = std::map<runtime::Endpoint, std::string>;
 
 // Nodes without which this one does not serve.
 struct Needed {
-    std::string source;  // of the addresses, such as a setting
+    std::string source;  // where the addresses come from, such as a setting
     Addresses addresses;
     std::size_t count_min = 1;  // 0: a single node
 };

@@ -55,7 +55,7 @@ std::optional<std::uint64_t> parse_json_number(std::string_view text);
 
 // The members of a JSON object, by their type. Of other types only the key is kept.
 struct JsonMembers {
-    std::vector<std::string> keys;  // of all members
+    std::vector<std::string> keys;  // the keys of all members, whatever their type
     std::map<std::string, std::int64_t> integers;
     std::map<std::string, std::string> strings;
     std::map<std::string, JsonMembers> objects;

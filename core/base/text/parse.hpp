@@ -20,7 +20,7 @@ std::optional<Number> parse_number(std::string_view text) {
     return value;
 }
 
-// The same without a minus sign.
+// Parses an integer as above, but also rejects a minus sign.
 template <typename Number>
 std::optional<Number> parse_digits(std::string_view text) {
     return text.starts_with('-') ? std::nullopt : parse_number<Number>(text);

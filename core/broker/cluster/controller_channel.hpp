@@ -50,7 +50,7 @@ public:
         ask_remote(std::move(body), std::move(done));
     }
 
-    // The same, always over the network.
+    // Works like ask(), but always sends the request over the network.
     template <typename Body>
     void ask_remote(Body body,
                     UniqueFunction<void(Expected<typename Body::Response, std::string>)> done) {

@@ -112,10 +112,11 @@ struct LifeState {
     bool is_fenced = true;
     bool are_logs_ready = false;
     bool is_asking = false;
-    bool has_news = false;                                    // that the last request did not have
-    std::uint32_t failure_count = 0;                          // consecutive
-    protocol::WireError refusal = protocol::WireError::none;  // of the last registration
-    Instant deadline = Instant::never();                      // of the registration or the shutdown
+    bool has_news = false;            // that the last request did not have
+    std::uint32_t failure_count = 0;  // consecutive
+    // Why the controller has refused the last registration.
+    protocol::WireError refusal = protocol::WireError::none;
+    Instant deadline = Instant::never();  // ends the wait for registration or shutdown
     Instant next_ask = Instant::never();
 };
 

@@ -37,7 +37,7 @@ private:
     ControllerChannel& channel_;
     const BrokerEpoch& epoch_;
     NodeId broker_;
-    std::optional<ProducerId> next_;  // of the current block
+    std::optional<ProducerId> next_;  // the next id in the current block
     std::int64_t left_count_ = 0;
     bool is_asking_ = false;
     std::deque<Done> waiting_;

@@ -23,7 +23,7 @@ storage::OpenDirectory how_to_open(const Config& config,
 // For the log: "opened data: cluster …, node 1, 3 partitions, clean shutdown".
 std::string opened_text(const Config& config, const storage::OpenedDirectory& opened);
 
-// Of open directories.
+// Returns the ids of the directories, which must be open.
 std::vector<Uuid> directory_ids(const storage::LogDirectories& directories);
 
 }  // namespace glasslog::broker

@@ -21,7 +21,7 @@ namespace glasslog::broker {
 // Who has proved what in a login.
 struct Identity {
     std::string user;
-    std::optional<WallTime> expires_at = {};  // of a token
+    std::optional<WallTime> expires_at = {};  // when the token of the login expires
     bool has_delegation_token = false;
 };
 

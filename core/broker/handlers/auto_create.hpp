@@ -16,13 +16,13 @@ class Reactor;
 // __share_group_state share.coordinator.state.topic.*, all others the defaults of the cluster.
 void auto_create_topic(Reactor& reactor, const std::string& name);
 
-// The same for the topic of a dead-letter queue.
+// Asks the controller in the background to create the topic of a dead-letter queue.
 void create_dead_letter_topic(Reactor& reactor, const std::string& name);
 
 // Creates __share_group_state, or logs why it cannot.
 void prepare_share_state_topic(Reactor& reactor);
 
-// The same for __remote_log_metadata.
+// Creates __remote_log_metadata, or logs why it cannot.
 void prepare_remote_metadata_topic(Reactor& reactor);
 
 // Returns a setting of __remote_log_metadata. By default, a node that is not part of a cluster has

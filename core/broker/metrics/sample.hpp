@@ -27,7 +27,7 @@ struct ReplicaSample {
     std::int64_t follower_lag = 0;  // committed records that a follower does not have
     bool is_offline = false;
     bool is_leader = false;
-    // Of a leader, otherwise 0.
+    // These three are 0 unless the replica leads.
     std::int64_t replica_count = 0;
     std::int64_t isr_count = 0;
     std::int64_t isr_count_min = 0;
@@ -73,7 +73,7 @@ struct NodeSample {
     std::uint64_t session_partition_count = 0;
     std::int64_t session_eviction_count = 0;
 
-    // Of the process. Not set by add_sample().
+    // These two describe the whole process, so add_sample() does not set them.
     Duration cpu_time;
     std::int64_t resident_bytes = 0;
 };

@@ -66,7 +66,7 @@ public:
     // For what a response leaves out, and for the first of two sufficient rights.
     bool may(AclOperation operation, const AclResource& resource) const;
 
-    // The same, but a denial is logged and traced, up to ten times for one request.
+    // Works like may(), but a denial is logged and traced, up to ten times for one request.
     bool require(AclOperation operation, const AclResource& resource) const;
 
     bool may_write_any_topic() const;

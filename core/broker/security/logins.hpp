@@ -40,7 +40,7 @@ private:
         bool has_bare_tokens = false;
         bool awaits_verdict = false;  // or was rejected
         int api_versions_left = 2;
-        runtime::Timer delay;  // of the verdict
+        runtime::Timer delay;  // holds back the verdict
     };
 
     bool take_certificate(const rpc::ConnectionFacts& from, rpc::Request& request);

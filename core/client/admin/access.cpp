@@ -123,7 +123,8 @@ void alter_user(Retries& retries,
     if (user.password.empty()) {
         request.deletions.push_back({user.user, mechanism});
     } else {
-        // The same form as the salts of Kafka's tools, and as those that a broker invents.
+        // The salt looks like those of Kafka's tools, and like those that a broker invents for
+        // unknown users.
         std::string salt;
         while (salt.size() < 25)
             salt.push_back("0123456789abcdefghijklmnopqrstuvwxyz"[random.draw("salt", "") % 36]);

@@ -33,7 +33,8 @@ struct GroupDescription {
     CoordinatorAddress coordinator = {};
 };
 
-// Of a partition in a share group. lag: the unfinished records; -1 if it is unknown.
+// The progress of a share group in one partition. `lag` counts the unfinished records, and is -1 if
+// that is unknown.
 struct ShareOffset {
     Offset start;
     std::int64_t lag = -1;
@@ -66,8 +67,8 @@ public:
     // Also deletes the offsets. Errors: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND.
     void delete_group(ClientDone<void> done);
 
-    // The same three for a share group. Partitions without a start offset are left out.
-    // NON_EMPTY_GROUP: the group has members.
+    // These three list, alter and delete the start offsets of a share group. Partitions without a
+    // start offset are left out. NON_EMPTY_GROUP means that the group has members.
     void list_share_offsets(ClientDone<ShareOffsets> done);
     void alter_share_offsets(const CommittedOffsets& offsets, ClientDone<void> done);
     void delete_share_offsets(const std::vector<std::string>& topics, ClientDone<void> done);

@@ -27,7 +27,8 @@ struct QuorumReplica {
     NodeId id = no_node;
     Uuid directory_id;  // zero: unknown
     Offset log_end = no_offset;
-    std::optional<WallTime> last_fetch;      // of the leader: the time of the response
+    // For the leader itself, both are the time of the response.
+    std::optional<WallTime> last_fetch;
     std::optional<WallTime> last_caught_up;  // likewise
 
     friend bool operator==(const QuorumReplica&, const QuorumReplica&) = default;
@@ -39,7 +40,7 @@ struct QuorumView {
     Offset high_watermark = no_offset;  // -1: the leader has not computed it yet
     std::vector<QuorumReplica> voters;
     std::vector<QuorumReplica> observers;
-    std::map<NodeId, std::vector<protocol::VoterEndpoint>> endpoints;  // of voters
+    std::map<NodeId, std::vector<protocol::VoterEndpoint>> endpoints;  // where the voters listen
 
     const QuorumReplica* find_voter(NodeId id) const;
     const QuorumReplica* find_observer(NodeId id) const;
@@ -88,7 +89,7 @@ public:
     // is_only_checked: only validates the request.
     void upgrade(bool is_only_checked, ClientDone<void> done);
 
-    // The same for any features, all or none.
+    // Upgrades any features to these levels. Either all of them change or none.
     void upgrade(const std::map<std::string, std::int16_t>& levels,
                  bool is_only_checked,
                  ClientDone<void> done);

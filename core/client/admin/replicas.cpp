@@ -176,7 +176,7 @@ void ReplicaAdmin::ask_replicas(protocol::DescribeTopicPartitionsRequest request
 struct ReplicaAdmin::Logs {
     ReplicaLogs found;
     int missing_count = 2;
-    std::optional<ClientError> error;  // of DescribeLogDirs
+    std::optional<ClientError> error;  // set if DescribeLogDirs has failed
     ClientDone<ReplicaLogs> done;
 
     void take(const protocol::DescribeLogDirsResponse& response) {

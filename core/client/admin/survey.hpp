@@ -65,7 +65,7 @@ public:
 
     const SurveyResult& result() const { return result_; }
 
-    // Not while requests are in flight.
+    // Returns the results so far. No request may be in flight.
     SurveyResult take();
 
 private:

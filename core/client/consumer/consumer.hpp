@@ -31,7 +31,7 @@ struct ConsumerConfig {
     std::int32_t fetch_bytes_min = 1;
     std::int32_t fetch_bytes_max = 50 * 1024 * 1024;
     std::int32_t partition_fetch_bytes_max = 1024 * 1024;
-    std::size_t batch_bytes_max = 256 * 1024 * 1024;  // of a decompressed batch
+    std::size_t batch_bytes_max = 256 * 1024 * 1024;  // for one batch, decompressed
 };
 
 struct Earliest {};
@@ -45,15 +45,15 @@ struct Assignment {
     TopicPartition partition;
     StartAt start;
 
-    // Of the record before `start`, if known. A leader of an older epoch may lack that record, so
-    // its OFFSET_OUT_OF_RANGE does not reset the position. Source: KIP-320.
+    // The leader epoch of the record before `start`, if known. A leader of an older epoch may lack
+    // that record, so its OFFSET_OUT_OF_RANGE does not reset the position. Source: KIP-320.
     LeaderEpoch leader_epoch = no_leader_epoch;
 };
 
 struct ConsumerCounters {
     std::uint64_t record_count = 0;
     std::uint64_t fetch_count = 0;
-    std::uint64_t received_bytes = 0;  // of batches
+    std::uint64_t received_bytes = 0;  // the size of the fetched batches
     std::uint64_t reset_count = 0;     // positions moved because they were out of range
 };
 
@@ -86,7 +86,8 @@ public:
     // Offset of the next record that poll() returns; empty until the start offset is known.
     std::optional<Offset> position(const TopicPartition& partition) const;
 
-    // Of the last record that poll() has returned, or else from the Assignment.
+    // Returns the leader epoch of the last record that poll() has returned, or else that of the
+    // Assignment.
     LeaderEpoch leader_epoch(const TopicPartition& partition) const;
 
     // From the last Fetch response.

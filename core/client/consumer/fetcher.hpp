@@ -41,7 +41,7 @@ private:
 
     Bytes bytes_;
     std::size_t at_ = 0;
-    std::vector<Aborted> aborted_;   // not reached yet; the next one is the last
+    std::vector<Aborted> aborted_;   // those still ahead; the next one is at the back
     std::set<ProducerId> aborting_;  // between the first batch of such a transaction and its marker
 };
 
@@ -90,13 +90,13 @@ private:
         std::deque<ConsumedRecord> records;
         std::deque<FetchedBatches> chunks;
         Instant not_before;
-        std::optional<NodeId> asked_leader;  // of the last request
+        std::optional<NodeId> asked_leader;  // where the last request went
     };
 
     struct Asked {
         TopicPartition partition;
         std::uint64_t generation = 0;
-        LeaderEpoch leader_epoch = no_leader_epoch;  // of the leader that a Fetch was sent to
+        LeaderEpoch leader_epoch = no_leader_epoch;  // the epoch of the leader that got the Fetch
     };
 
     struct Poll {

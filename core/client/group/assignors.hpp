@@ -20,7 +20,7 @@ struct Subscriber {
     std::optional<std::string> instance_id;
     std::set<std::string> topics;
     PartitionSet claimed;          // what it owns, or owned before the rebalance
-    std::int32_t generation = -1;  // of that claim
+    std::int32_t generation = -1;  // the generation in which it got the claimed partitions
 };
 
 using PartitionCounts = std::map<std::string, std::size_t>;   // by topic

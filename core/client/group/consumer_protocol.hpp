@@ -44,7 +44,7 @@ private:
     std::optional<Subscription> sent_;  // empty: the next heartbeat has all fields
 
     PartitionsById assigned_;
-    std::map<Uuid, std::string> names_;  // of the topics of assigned_
+    std::map<Uuid, std::string> names_;  // the name of each topic in assigned_
 
     // What heartbeats report as owned: assigned_, and earlier assignments until they are revoked.
     // It includes partitions that the application has yet to take, since it may do so at any time.

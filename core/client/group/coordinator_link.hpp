@@ -74,7 +74,8 @@ public:
     Expected<void, ClientError> check(protocol::WireError code,
                                       const std::optional<std::string>& message = std::nullopt);
 
-    // The same for the result of send(), if the response has its error code at the top.
+    // This overload checks the result of send(), if the response has its error code at the top
+    // level.
     template <typename Response>
     Expected<void, ClientError> check(const Expected<Response, ClientError>& response) {
         if (!response) return Unexpected{response.error()};

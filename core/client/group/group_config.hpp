@@ -23,7 +23,7 @@ using GroupOffsets = std::map<TopicPartition, Offset>;
 
 struct CommittedOffset {
     Offset offset;
-    LeaderEpoch leader_epoch = no_leader_epoch;  // of the record before `offset`
+    LeaderEpoch leader_epoch = no_leader_epoch;  // the epoch of the record before `offset`
 };
 
 using CommittedOffsets = std::map<TopicPartition, CommittedOffset>;

@@ -81,7 +81,7 @@ public:
 
     const PartitionSet& assignment() const;
 
-    // Of the assigned partitions whose start offset is known.
+    // Returns the position in each assigned partition whose start offset is known.
     GroupOffsets positions() const;
 
     // Empty before the first join.
@@ -90,7 +90,8 @@ public:
     // The generation (classic protocol) or the member epoch; -1 before a join, and after `lost`.
     std::int32_t generation() const;
 
-    // Of a request to join or to stay in the group, even if a retry has succeeded.
+    // Returns the last error of a request to join or to stay in the group, even if a retry has
+    // succeeded.
     const std::optional<ClientError>& last_failure() const;
 
     // For high watermarks and counters.

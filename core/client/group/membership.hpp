@@ -72,7 +72,7 @@ public:
 
     Instant now() const { return cluster.runtime().clock.now(); }
 
-    // Of requests that the coordinator answers without waiting for other members.
+    // The timeout for requests that the coordinator answers without waiting for other members.
     Duration short_timeout() const { return cluster.config().request_timeout; }
 
     const Subscription& subscription() const { return subscription_; }
@@ -85,7 +85,7 @@ public:
 
     const GroupConfig config;
     const Duration request_timeout;
-    Cluster cluster;  // not that of the fetcher, whose long polls would delay requests
+    Cluster cluster;  // separate from the fetcher's, whose long polls would delay requests
     CoordinatorLink link;
     MemberState state;
 

@@ -53,7 +53,8 @@ private:
     Consumer& consumer_;
     std::deque<Commit> commits_;
     PartitionSet unstarted_;
-    GroupOffsets lowest_;      // of those in unstarted_ that were read before
+    // Lower bounds for the start of those partitions in unstarted_ that were read before.
+    GroupOffsets lowest_;
     bool is_waiting_ = false;  // for a response
     Instant commit_not_before_;
     Instant look_up_not_before_;

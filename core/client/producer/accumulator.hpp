@@ -50,7 +50,7 @@ struct Batch {
 
     bool is_closed() const { return !bytes.empty(); }
 
-    std::uint64_t number = 0;  // of its first record
+    std::uint64_t number = 0;  // the number of its first record
     protocol::BatchBuilder builder;
     Bytes bytes;                  // when closed
     std::size_t plain_bytes = 0;  // when closed: its size before compression
@@ -68,7 +68,7 @@ struct AccumulatorConfig {
     Duration linger;
     Duration delivery_timeout = Duration::seconds(120);
     protocol::Compression compression = protocol::Compression::none;
-    std::size_t in_flight_count_max = 5;  // of one partition
+    std::size_t in_flight_count_max = 5;  // for each partition
     bool is_transactional = false;
 };
 
@@ -122,7 +122,7 @@ public:
     // batches that may be stored, which must fail.
     std::vector<std::unique_ptr<Batch>> begin_epoch(const ProducerIdentity& identity);
 
-    // Of the last batch.
+    // Returns the producer id and epoch of the last batch.
     const ProducerIdentity& identity() const { return identity_; }
 
     // Makes all waiting batches ready immediately, without waiting for linger.ms.

@@ -55,7 +55,7 @@ public:
 
     bool has_assignment() const { return !assigned_.empty(); }
 
-    // Of the last heartbeat, if it has failed.
+    // Returns the error of the last heartbeat, if it has failed.
     const std::optional<ClientError>& heartbeat_error() const { return heartbeat_error_; }
 
 private:
@@ -71,7 +71,7 @@ private:
     // The share session at one broker, which has one request at a time.
     struct Session {
         std::int64_t number = 0;  // +1 when it ends
-        std::int32_t epoch = 0;   // of the next request
+        std::int32_t epoch = 0;   // the epoch for the next request
         std::set<PartitionKey> partitions;
         Acknowledgements unsent;
         Acknowledgements sent;

@@ -63,7 +63,7 @@ private:
     runtime::Runtime runtime_;
     GroupOffsets uncommitted_;              // the first offset of each partition in the last poll
     GroupOffsets committed_;                // the positions at the last commit
-    std::optional<ClientError> rejection_;  // of a result of the last poll
+    std::optional<ClientError> rejection_;  // why a result of the last poll was rejected
     bool is_settling_ = false;
     UniqueFunction<void()> close_when_settled_;
     runtime::Gate gate_;

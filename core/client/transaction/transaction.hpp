@@ -85,7 +85,7 @@ private:
     bool is_open_ = false;      // has records or offsets
     bool has_gaps_ = false;     // a request has failed, and may still arrive
     std::optional<ClientError> failure_;
-    ClientDone<void> call_;  // of the function that has not completed yet
+    ClientDone<void> call_;  // the callback of the call in progress
 
     // Before transaction.version 2.
     PartitionSet added_;

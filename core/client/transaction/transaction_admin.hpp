@@ -27,7 +27,7 @@ struct TransactionDescription {
     TransactionSummary summary;
     ProducerEpoch epoch;
     Duration timeout;
-    std::optional<WallTime> start;  // of the last transaction
+    std::optional<WallTime> start;  // when the last transaction began
     std::set<TopicPartition> partitions;
 };
 
@@ -38,7 +38,7 @@ struct PartitionProducer {
     ProducerEpoch epoch;
     Sequence last_sequence;
     WallTime last_write;
-    std::int32_t coordinator_epoch = -1;  // of its last marker
+    std::int32_t coordinator_epoch = -1;  // the epoch in its last marker
     std::optional<Offset> open_from;      // the first offset of its open transaction
 };
 

@@ -122,7 +122,7 @@ private:
 
     std::size_t descriptors_max_;
     std::map<FileIdentity, std::weak_ptr<FileNode>> nodes_;
-    // The same nodes. Finds those below a directory without a scan of all open files.
+    // This second index of nodes_ finds those below a directory without a scan of all open files.
     std::multimap<std::string, FileIdentity> by_path_;
     std::set<FileIdentity> poisoned_;
     std::list<FileNode*> recent_;  // nodes with a descriptor, the newest use first

@@ -11,7 +11,7 @@ namespace glasslog::os {
 
 namespace {
 
-constexpr std::size_t pieces_max = 64;  // of one pwritev
+constexpr std::size_t pieces_max = 64;  // in one call of pwritev
 
 // Writes the payload at `position`. Returns 0 or errno; after an error a part may be written.
 int write_payload(int fd, const Payload& payload, std::uint64_t position) {

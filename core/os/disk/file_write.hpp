@@ -22,8 +22,8 @@ struct FileWrite {
     Kind kind = Kind::append;
     std::shared_ptr<FileNode> node;  // execute() only uses `writer`
     std::shared_ptr<Descriptor> descriptor;
-    Payload payload;         // of an append
-    std::uint64_t size = 0;  // of the file after a truncation
+    Payload payload;         // what an append writes
+    std::uint64_t size = 0;  // the size of the file after a truncation
     Waiting<void> waiting;
     std::uint64_t epoch = 0;         // write_epoch of the node
     std::optional<IoError> refusal;  // execute() does nothing

@@ -26,7 +26,7 @@ IoError poisoned_error(const FileNode& node);
 class OsDisk final : public runtime::Disk, public BetweenTasks {
 public:
     struct Options {
-        std::string root;  // of relative paths; empty: the working directory
+        std::string root;  // the base of relative paths; empty: the working directory
         std::size_t descriptors_max = 64;
     };
 
@@ -85,8 +85,8 @@ public:
         });
     }
 
-    // The same for a job that opens a file. If no descriptor is left, runs it again after closing
-    // some files, or after the other jobs.
+    // Works like run_job() for a job that opens a file. If no descriptor is left, runs it again
+    // after closing some files, or after the other jobs.
     template <typename T>
     void run_opening_job(UniqueFunction<Expected<T, IoError>()> job, runtime::IoDone<T> then) {
         using Result = Expected<T, IoError>;

@@ -93,8 +93,8 @@ void OsFile::read_at(std::uint64_t position, std::size_t max, runtime::IoDone<By
     if (reading.continue_read(RWF_NOWAIT) == 0)
         return disk_.finish(waiting(std::move(done)), reading.bytes());
     reading.path = node_->path;
-    // Not in the page cache, or the file system does not support RWF_NOWAIT: a worker reads the
-    // rest.
+    // The data is not in the page cache, or the file system does not support RWF_NOWAIT, so a
+    // worker reads the rest.
     disk_.run_job<Expected<Bytes, IoError>>(
         [reading = std::move(reading)]() mutable -> Expected<Bytes, IoError> {
             const int failure = reading.continue_read(0);

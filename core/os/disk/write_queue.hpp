@@ -80,7 +80,7 @@ private:
     Writes added_;
     std::string stalled_path_;
 
-    Writes current_;  // of the thread that executes writes
+    Writes current_;  // belongs to the thread that executes writes
 
     std::mutex mutex_;  // guards what follows
     std::condition_variable changed_;

@@ -63,14 +63,14 @@ private:
         runtime::Connection::WriteDone done;
         runtime::EventId cause;
         bool is_refused = false;  // written after close()
-        std::size_t part = 0;     // of the payload, the next to send
+        std::size_t part = 0;     // the next part of the payload to send
         std::size_t offset = 0;   // in that part
     };
 
     static constexpr std::size_t first_buffer_bytes = 4 * 1024;
     static constexpr std::size_t waiting_buffer_bytes_max = 32 * 1024;
     static constexpr std::size_t buffer_bytes_max = 1024 * 1024;
-    static constexpr std::size_t pieces_max = 64;                      // of one sendmsg()
+    static constexpr std::size_t pieces_max = 64;                      // in one call of sendmsg()
     static constexpr std::size_t flush_bytes_max = 4 * 1024 * 1024;    // before other tasks run
     static constexpr std::size_t drained_bytes_max = 4 * 1024 * 1024;  // read after close()
 

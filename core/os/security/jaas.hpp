@@ -21,7 +21,7 @@ namespace glasslog::os {
 using Passwords = std::map<std::string, std::string, std::less<>>;
 
 struct LoginModule {
-    std::string name;  // of a Java class
+    std::string name;  // the name of a Java class
     std::map<std::string, std::string> options;
 
     // From the options user_NAME.

@@ -24,7 +24,7 @@ struct KeyStore {
 
 struct StoreFile {
     std::string path;
-    Secret password = {};  // of the store and of its key
+    Secret password = {};  // unlocks both the store and its key
     Secret content = {};   // if not empty, it replaces the file, and `path` only names it in errors
 };
 

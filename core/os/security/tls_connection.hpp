@@ -83,7 +83,8 @@ private:
 
     std::vector<Write> early_writes_;  // wait for the handshake
     std::size_t early_bytes_ = 0;
-    std::size_t own_bytes_ = 0;  // of handshake and alerts, in the queue of the inner connection
+    // The bytes of the handshake and of alerts in the queue of the inner connection.
+    std::size_t own_bytes_ = 0;
 
     runtime::Gate gate_;
 };

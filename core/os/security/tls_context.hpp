@@ -37,7 +37,8 @@ public:
 
     Duration handshake_timeout() const { return handshake_timeout_; }
 
-    // Of its own certificate; empty without one. The names are those of subjectAltName.
+    // These return the subject and the subjectAltName entries of the context's own certificate.
+    // Both are empty without a certificate.
     std::string subject() const;
     std::set<std::string> names() const;
     bool has_expired() const;

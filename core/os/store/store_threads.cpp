@@ -99,7 +99,7 @@ struct StoreThreads::Shared {
     OsNode* node = nullptr;  // null after the stop
     Lane reads;
     Lane writes;
-    std::size_t ended_count = 0;  // of threads
+    std::size_t ended_count = 0;  // threads that have ended
     std::condition_variable ended;
 };
 

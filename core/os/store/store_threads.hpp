@@ -16,7 +16,7 @@ struct StoreThreadOptions {
     std::int32_t reader_count = 10;
     std::int32_t writer_count = 10;  // for put and remove
 
-    // Of reads, and of writes. Further calls fail with IoCode::full.
+    // Reads and writes each have this limit. Further calls fail with IoCode::full.
     std::size_t call_count_max = 10'000;
 
     // A call times out after at least this time without progress, and at most twice this time. One

@@ -33,7 +33,7 @@ Expected<BatchView, BatchRefusal> check_produced_format(ByteView records, Versio
 // Settings of the topic to which a batch is appended.
 struct BatchRules {
     std::size_t batch_bytes_max = 1048588;                      // max.message.bytes
-    std::size_t decompressed_bytes_max = 128U << 20;            // of the records of one batch
+    std::size_t decompressed_bytes_max = 128U << 20;            // for the records of one batch
     bool requires_keys = false;                                 // cleanup.policy has compact
     TimestampType timestamp_type = TimestampType::create_time;  // message.timestamp.type
     std::int64_t timestamp_before_ms_max = INT64_MAX;           // message.timestamp.before.max.ms

@@ -59,12 +59,13 @@ public:
 
     std::int32_t last_offset_delta() const { return load<std::int32_t>(23); }
 
-    // Of the first record; the delete horizon if has_delete_horizon().
+    // Returns the timestamp of the first record, or the delete horizon if has_delete_horizon().
     std::int64_t base_timestamp() const { return load<std::int64_t>(27); }
 
     std::int64_t max_timestamp() const { return load<std::int64_t>(35); }
 
-    // Of a record of this batch: base timestamp plus delta, or the log append time.
+    // Returns the timestamp of a record in this batch: the base timestamp plus its delta, or the
+    // log append time.
     std::int64_t timestamp_of(const RecordView& record) const;
 
     ProducerId producer_id() const { return ProducerId{load<std::int64_t>(43)}; }

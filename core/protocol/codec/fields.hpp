@@ -81,7 +81,8 @@ void* reset(void* container, std::size_t count) {
     C& to = *static_cast<C*>(container);
     if constexpr (is_optional<C>) {
         to.reset();
-        // Not emplace(): clang rejects it for a nested struct with default member values.
+        // Clang rejects emplace() without an argument for a nested struct with default member
+        // values.
         return count == 0 ? nullptr : &to.emplace(typename C::value_type{});
     } else {
         C(count).swap(to);

@@ -14,7 +14,7 @@ inline constexpr std::size_t string_bytes_max = 32767;
 // byte in a message and 32 in memory, so without this limit a request of 100 MB needs gigabytes.
 // Lists of different names or partitions stay far below.
 inline constexpr std::size_t element_bytes_base = 64U << 10;
-inline constexpr std::size_t element_bytes_per_byte = 16;  // of the message
+inline constexpr std::size_t element_bytes_per_byte = 16;  // for each byte of the message
 inline constexpr std::size_t element_bytes_per_request_max = 16U << 20;
 
 }  // namespace glasslog::protocol

@@ -13,7 +13,8 @@ namespace {
 std::optional<std::int64_t> millionths(Float64 value) {
     constexpr int fraction_bits = 52;
     constexpr int exponent_bias = 1023;
-    constexpr int kept_bits = 40;  // of the fraction: a million times that fits in 64 bits
+    // A million times this many bits of the fraction still fit in 64 bits.
+    constexpr int kept_bits = 40;
     constexpr std::uint64_t million = 1'000'000;
     const std::uint64_t implicit = std::uint64_t{1} << fraction_bits;
     const auto exponent =

@@ -136,7 +136,7 @@ void Reader::get_elements(const Type& type,
                           std::int64_t count) {
     if (!ok()) return;
     const auto wanted = static_cast<std::size_t>(count);
-    constexpr std::size_t harmless = 8;  // not worth computing the floor for
+    constexpr std::size_t harmless = 8;  // a shorter list is not worth computing the floor
     if (wanted > left() ||
         (wanted > harmless && wanted > left() / size_floor(*type.inner, version_, is_flexible_))) {
         return fail(fmt::format("{}: {} elements do not fit into {} bytes", name, wanted, left()));

@@ -76,7 +76,7 @@ public:
     template <Walkable T>
     void structure(T& value);
 
-    // The same by a table of fields.
+    // This overload reads the struct by a table of its fields.
     void structure(const FieldTable& table, void* value);
 
     template <typename T>
@@ -246,7 +246,7 @@ template <typename T>
 void Reader::get_elements(std::string_view name, std::vector<T>& values, std::int64_t count) {
     if (!ok()) return;
     const auto wanted = static_cast<std::size_t>(count);
-    constexpr std::size_t harmless = 8;  // not worth computing the minimum size
+    constexpr std::size_t harmless = 8;  // a shorter list is not worth computing the minimum size
     if (wanted > left() ||
         (wanted > harmless && wanted > left() / SizeFloor(version_, is_flexible_).of<T>())) {
         return fail(fmt::format("{}: {} elements do not fit into {} bytes", name, wanted, left()));

@@ -57,7 +57,7 @@ struct Spec {
     VersionRange null_versions{1, 0};  // empty: never null
     std::int32_t tag = -1;             // -1: not tagged
     std::int64_t tag_default = 0;      // an integer with this value is not written
-    bool is_rigid = false;             // not in compact form, even in flexible versions
+    bool is_rigid = false;             // never in compact form, even in flexible versions
     bool is_secret = false;            // never printed
 
     constexpr bool exists_in(Version version) const { return versions.contains(version); }

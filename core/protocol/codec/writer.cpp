@@ -26,7 +26,7 @@ ByteView first_of_text(ByteView text) {
             return text.first(string_bytes_max - back);
         }
     }
-    return text.first(string_bytes_max);  // not UTF-8
+    return text.first(string_bytes_max);  // The text is not UTF-8.
 }
 
 }  // namespace

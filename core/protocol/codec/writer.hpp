@@ -20,7 +20,7 @@ public:
     template <Walkable T>
     void structure(const T& value);
 
-    // The same by a table of fields.
+    // This overload writes the struct by a table of its fields.
     void structure(const FieldTable& table, const void* value);
 
     template <typename T>
@@ -106,7 +106,7 @@ private:
     Version version_;
     bool is_flexible_;
     std::int32_t wanted_tag_ = -1;    // the tagged field being written; -1: regular fields
-    std::uint64_t tags_present_ = 0;  // of the struct being written; bit n: tag n
+    std::uint64_t tags_present_ = 0;  // bit n is set if the current struct has tag n
     std::vector<std::uint8_t> buffer_;
     std::vector<Chained> chained_;
 };

@@ -18,7 +18,7 @@ namespace glasslog::schema {
 namespace {
 
 constexpr std::size_t cached_count_max = 1000;
-constexpr std::size_t cached_bytes_max = 8 * 1024 * 1024;  // of the texts of schemas
+constexpr std::size_t cached_bytes_max = 8 * 1024 * 1024;  // for the texts of all schemas
 constexpr std::chrono::seconds failure_lifetime(30);
 constexpr std::size_t error_bytes_max = 1000;
 

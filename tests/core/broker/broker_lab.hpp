@@ -56,7 +56,7 @@ public:
         std::optional<Response> response;
     };
 
-    // The same without waiting for the response.
+    // Sends the request without waiting for the response.
     template <typename Response, typename Request>
     std::shared_ptr<Answer<Response>> begin(rpc::Client& client,
                                             Request request,

@@ -22,7 +22,7 @@ using protocol::WireError;
 class MarkersTest : public testing::Test {
 protected:
     static constexpr PartitionIndex first{0};
-    static constexpr Version verified{11};  // of Produce
+    static constexpr Version verified{11};  // a version of Produce
     static constexpr Version implicit{12};
 
     void SetUp() override {

@@ -58,7 +58,7 @@ public:
     std::vector<protocol::ProduceRequest> produced;  // without the records
     std::vector<protocol::FetchRequest> fetched;
     std::int64_t next_producer_id = 1000;
-    Duration throttle_time;  // of each Produce and Fetch
+    Duration throttle_time;  // returned for each Produce and Fetch
     std::size_t batch_bytes_max = SIZE_MAX;
     int metadata_count = 0;
     bool is_silent = false;  // keeps produce requests without an answer

@@ -24,7 +24,7 @@ struct FakeQuorum {
     LeaderEpoch epoch{5};
     Offset high_watermark{40};
     std::map<NodeId, runtime::Endpoint> voters;
-    protocol::WireError change_error = protocol::WireError::none;  // of add and remove
+    protocol::WireError change_error = protocol::WireError::none;  // the result of add and remove
     std::string change_message;
     int refusals_left = -1;  // so many changes are refused, then none; -1: all
     std::vector<protocol::AddRaftVoterRequest> added;

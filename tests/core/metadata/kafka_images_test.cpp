@@ -252,7 +252,7 @@ std::string told_by_kafka(const json& record) {
     return type;
 }
 
-// The same facts from an image.
+// Lists the same facts from our image.
 std::vector<std::string> told_by_us(const Image& image) {
     std::vector<std::string> lines;
     for (const auto& [name, level] : image.features) {

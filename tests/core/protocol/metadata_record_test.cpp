@@ -79,8 +79,8 @@ std::map<std::string, int> check_folder(const fs::path& folder) {
     return seen;
 }
 
-// The same numbers from Kafka's dump tool: "USER_SCRAM_CREDENTIAL_RECORD" is
-// UserScramCredentialRecord.
+// Counts the records of each type in the output of Kafka's dump tool, where
+// "USER_SCRAM_CREDENTIAL_RECORD" is UserScramCredentialRecord.
 std::map<std::string, int> counted_by_kafka(const fs::path& dump) {
     constexpr std::string_view mark = R"(payload: {"type":")";
     std::map<std::string, int> counts;
@@ -165,7 +165,7 @@ TEST(MetadataRecordTest, KeepsRecordsOfUnknownTypes) {
 
 TEST(MetadataRecordTest, RejectsStringsThatAreTooLongForKafka) {
     const auto record = [](std::vector<std::uint8_t> length, std::size_t size) {
-        std::vector<std::uint8_t> value{1, 4, 0, 2, 2, 'r', 2, 'k'};  // of a config
+        std::vector<std::uint8_t> value{1, 4, 0, 2, 2, 'r', 2, 'k'};  // the start of a ConfigRecord
         value.insert(value.end(), length.begin(), length.end());
         value.insert(value.end(), size, 'x');
         value.push_back(0);

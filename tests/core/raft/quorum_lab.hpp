@@ -20,13 +20,13 @@ namespace glasslog::raft::test {
 
 // What the listener of a node has received since the node's last start.
 struct ListenerLog {
-    std::vector<std::string> values;  // of data batches and of a snapshot, in order
+    std::vector<std::string> values;  // the contents of data batches and of a snapshot, in order
     std::vector<Offset> snapshots;
     std::vector<LeaderEpoch> gained;
     std::vector<LeaderEpoch> lost;
     std::optional<IoError> failure;
     Offset upto;
-    LeaderEpoch epoch;  // of the last batch
+    LeaderEpoch epoch;  // the epoch of the last batch
     bool is_open = false;
 };
 

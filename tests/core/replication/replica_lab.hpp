@@ -23,7 +23,7 @@ struct Batch {
     std::int64_t producer = -1;
     int sequence = 0;
     std::size_t value_bytes = 20;
-    std::int64_t time = 1000;  // of its first record; each next one is a ms later
+    std::int64_t time = 1000;  // the first record's time; each further record is 1 ms later
 };
 
 Payload make_batch(const Batch& batch);

@@ -100,7 +100,7 @@ public:
 
     std::vector<int> batches;
     std::optional<LeaderEpoch> leader;
-    std::optional<Refusal> refusal;  // of every append
+    std::optional<Refusal> refusal;  // if set, every append is refused
 };
 
 }  // namespace glasslog::shard::test

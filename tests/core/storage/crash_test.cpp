@@ -213,7 +213,7 @@ private:
 
 // The result of a simple scan of the segment files.
 struct Scan {
-    std::string text;  // of all batches
+    std::string text;  // describes all batches
     log::ProducerState producers;
     log::EpochCache epochs;
     bool has_hole = false;

@@ -244,7 +244,7 @@ private:
     void check_next(const BatchSpec& batch, const log::BatchFacts& facts) {
         const log::ProducerState& state = log().producers();
         const auto known = state.producers().find(facts.producer_id);
-        // Of a producer whose batches were deleted, the marker of its last transaction can remain.
+        // If the batches of a producer were deleted, the marker of its last transaction can remain.
         const bool has_only_marker =
             known != state.producers().end() && known->second.batch_count == 0;
         if (!has_only_marker && !std::holds_alternative<log::AppendIt>(state.check(facts)))

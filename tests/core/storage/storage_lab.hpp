@@ -24,7 +24,7 @@ inline constexpr const char* log_folder = "data/orders-0";
 struct BatchSpec {
     std::int64_t base = 0;
     int count = 1;
-    std::int64_t time = 1'700'000'000'000;  // of its first record
+    std::int64_t time = 1'700'000'000'000;  // the timestamp of its first record
     int step_ms = 1;                        // from one record to the next
     int epoch = 0;
     std::int64_t producer = -1;
@@ -33,7 +33,7 @@ struct BatchSpec {
     std::size_t value_bytes = 20;
     bool is_transactional = false;
     bool is_commit = false;  // the marker that ends the producer's transaction
-    bool is_abort = false;   // the same
+    bool is_abort = false;   // the marker that aborts it
 };
 
 // The record of a transaction marker.

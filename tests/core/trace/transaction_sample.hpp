@@ -75,7 +75,7 @@ public:
                                             .removed = removed});
     }
 
-    // Of the transactional id "shop".
+    // Emits a change in the state of the transactional id "shop".
     void change(NodeId node, const Word<TransactionPhase>& state, const std::string& reason = {}) {
         const PartitionList partitions = "orders-0,orders-1";
         add(node,

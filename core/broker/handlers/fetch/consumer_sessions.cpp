@@ -20,7 +20,7 @@ bool has_topic_ids(protocol::Version version) {
 // True if the request alone is within the limits. Each partition stores the name of its topic, so a
 // small request with a long name could take much memory.
 bool may_be_stored(const FetchRequest& request, const SessionLimits& limits) {
-    constexpr std::size_t name_bytes_max = 249;  // of a valid topic
+    constexpr std::size_t name_bytes_max = 249;  // the longest valid topic name
     std::size_t count = 0;
     for (const FetchRequest::Topic& topic : request.topics) {
         if (topic.topic.size() > name_bytes_max) return false;
@@ -100,7 +100,7 @@ std::vector<FetchRequest::Topic> SessionPartitions::list() const {
     return topics;
 }
 
-// Not sizeof, so that all platforms evict the same sessions.
+// This avoids sizeof, so that all platforms evict the same sessions.
 std::size_t SessionPartitions::bytes_of(const Key& key) {
     constexpr std::size_t node_bytes = 200;
     return node_bytes + key.topic.size();

@@ -55,7 +55,7 @@ private:
     struct Entry {
         protocol::FetchRequest::Partition requested;
         std::uint64_t turn = 0;             // lower ones are read first
-        Offset high_watermark = no_offset;  // of the last response; no_offset after an error
+        Offset high_watermark = no_offset;  // as last sent; no_offset after an error
         Offset log_start = no_offset;
     };
 
@@ -71,8 +71,8 @@ private:
 struct SessionLimits {
     std::size_t session_count_max =
         settings::max_incremental_fetch_session_cache_slots.default_value;
-    std::size_t partition_count_max = 10'000;           // of one session
-    std::size_t memory_bytes_max = 64 << 20;            // of all sessions
+    std::size_t partition_count_max = 10'000;           // in one session
+    std::size_t memory_bytes_max = 64 << 20;            // for all sessions together
     Duration evictable_after = Duration::seconds(120);  // without a request
 };
 

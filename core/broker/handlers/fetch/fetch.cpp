@@ -161,7 +161,8 @@ void fill(FetchResponse::Partition& out, ReadResult&& result) {
     }
     out.preferred_read_replica = result.preferred;
     out.records = std::move(result.records);
-    if (out.aborted_transactions) out.aborted_transactions->clear();  // of an earlier read
+    // An earlier read may have left entries in the list.
+    if (out.aborted_transactions) out.aborted_transactions->clear();
     for (const log::AbortedTransaction& aborted : result.aborted) {
         if (!out.aborted_transactions) out.aborted_transactions.emplace();
         out.aborted_transactions->push_back({aborted.producer_id, aborted.first_offset});
@@ -416,8 +417,8 @@ private:
     std::vector<std::int64_t> brought_;    // bytes, by place
     std::int64_t bytes_ = 0;
     std::int64_t unfilled_bytes_ = 0;
-    std::int64_t bytes_before_ = 0;  // of the previous read
-    std::int64_t room_ = 0;          // of the current read
+    std::int64_t bytes_before_ = 0;  // the size of the previous read
+    std::int64_t room_ = 0;          // how many bytes the current read may return
     bool is_last_ = false;
 };
 

@@ -17,7 +17,7 @@ struct FollowerSession {
     std::int32_t id = 0;  // 0: without a session, for one request
     std::int32_t next_epoch = 1;
     replication::FeedId feed;
-    std::set<ReactorId> owners;  // of its partitions
+    std::set<ReactorId> owners;  // the reactors that own its partitions
     bool is_verified = false;    // the last Fetch of the connection came from a broker
 };
 

@@ -23,7 +23,8 @@ using ShareFetchCall = Call<protocol::ShareFetchRequest>;
 using ShareAcknowledgeCall = Call<protocol::ShareAcknowledgeRequest>;
 using AcknowledgeErrors = std::map<PartitionId, WireError>;
 
-constexpr std::size_t session_name_bytes_max = 1024;  // of its group id, and of its member id
+// This limits the group id and the member id of a session, each by itself.
+constexpr std::size_t session_name_bytes_max = 1024;
 constexpr Duration share_wait_max = Duration::seconds(300);
 
 std::optional<std::string> share_error_text(WireError error) {

@@ -111,7 +111,7 @@ private:
     std::size_t session_count_max_;
     std::map<ShareMember, Session> sessions_;
     std::set<std::pair<ShareConnection, ShareMember>> by_opener_;
-    std::size_t entry_count_ = 0;  // of all sessions
+    std::size_t entry_count_ = 0;  // in all sessions together
     ShareOpening last_opening_ = 0;
     std::vector<ShareEnding> endings_;
 };

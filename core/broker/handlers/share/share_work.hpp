@@ -7,7 +7,7 @@
 
 namespace glasslog::broker {
 
-// Of the partitions whose request has failed.
+// The error of each partition whose request has failed.
 using ShareErrors = std::map<coordinator::TopicIdPartition, protocol::WireError>;
 
 // Sends the requests to the share coordinators, and reports the result to the group coordinator.

@@ -15,7 +15,7 @@ struct DescribeConfigsRequest {
     static constexpr MessageKind kind = MessageKind::request;
     static constexpr ApiKey key{32};
     static constexpr ListenerKinds listener_kinds = on_both;
-    static constexpr ListenerKinds served_on = on_brokers;  // not yet on controllers
+    static constexpr ListenerKinds served_on = on_brokers;  // Controllers do not serve it.
     using Response = struct DescribeConfigsResponse;
     static constexpr VersionRange versions{1, 4};
     static constexpr Version flexible_from{4};

@@ -8,7 +8,7 @@
 
 namespace glasslog::protocol {
 
-// The same as OffsetCommitKey, in logs of early Kafka versions.
+// Early versions of Kafka wrote this key, which has the fields of OffsetCommitKey.
 struct LegacyOffsetCommitKey {
     static constexpr std::string_view message_name = "LegacyOffsetCommitKey";
     static constexpr MessageKind kind = MessageKind::data;
@@ -29,7 +29,7 @@ struct LegacyOffsetCommitKey {
     friend bool operator==(const LegacyOffsetCommitKey&, const LegacyOffsetCommitKey&) = default;
 };
 
-// The same as version 0 of OffsetCommitValue.
+// This has the fields of version 0 of OffsetCommitValue.
 struct LegacyOffsetCommitValue {
     static constexpr std::string_view message_name = "LegacyOffsetCommitValue";
     static constexpr MessageKind kind = MessageKind::data;

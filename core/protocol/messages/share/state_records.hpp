@@ -75,7 +75,7 @@ struct ShareSnapshotValue {
     friend bool operator==(const ShareSnapshotValue&, const ShareSnapshotValue&) = default;
 };
 
-// The same fields as in the key of the snapshot.
+// This key has the same fields as that of the snapshot.
 struct ShareUpdateKey {
     static constexpr std::string_view message_name = "ShareUpdateKey";
     static constexpr MessageKind kind = MessageKind::data;

@@ -90,7 +90,7 @@ TEST(AlterConfigsTest, AnswersAsKafkaDoes) {
 // The controller does not have the file and the hardware of a broker. The broker that forwarded the
 // request has made the checks that need them (core/broker/handlers/alter_configs.cpp).
 TEST(AlterConfigsTest, AcceptsValuesForAllRegisteredNodes) {
-    ControllerLab lab;  // of node 1
+    ControllerLab lab;  // The controller is node 1.
     lab.register_broker(NodeId(2));
     protocol::ControllerRegistrationRequest controller;
     controller.controller_id = NodeId(5);

@@ -176,7 +176,7 @@ TEST_F(PartitionsTest, ElectsLeadersLikeKafka) {
         WireError error;
     };
 
-    // Of `away`, broker 1 has restarted and is not in sync. `lost` has no replica left.
+    // In `away`, broker 1 has restarted and is not in sync. `lost` has no replica left.
     lab_.create("away", {{1, 2}});
     lab_.create("lost", {{3}});
     lab_.fence(3);

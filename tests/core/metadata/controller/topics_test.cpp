@@ -221,7 +221,7 @@ struct Deletion {
 };
 
 TEST(TopicsTest, DeletesTopicsLikeKafka) {
-    const Uuid id{1, 1};  // of the first topic in a lab
+    const Uuid id{1, 1};  // A lab gives this id to its first topic.
     const Uuid unknown{5, 5};
     const std::vector<Deletion> cases = {
         {"unknown name", {{"nosuch", {}}}, {WireError::unknown_topic_or_partition}},

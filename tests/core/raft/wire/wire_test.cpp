@@ -125,7 +125,7 @@ void expect_requests_kept(std::size_t at_least) {
     EXPECT_GE(count, at_least) << protocol::api_name(WireRequest::key);
 }
 
-// The same for responses. `answer` encodes the parsed response.
+// Checks responses in the same way. `answer` encodes the parsed response.
 template <typename WireResponse, typename Answer>
 void expect_responses_kept(std::size_t at_least, Answer answer) {
     std::size_t count = 0;

@@ -55,7 +55,7 @@ public:
     std::optional<Offset> high_watermark;  // empty: the log end
     LeaderEpoch epoch{0};
     OpenLog checkpoints;
-    std::optional<IoError> error;  // of the last pass
+    std::optional<IoError> error;  // set if the last pass has failed
 
 private:
     Offset committed_end() const;

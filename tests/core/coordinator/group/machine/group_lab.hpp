@@ -41,7 +41,7 @@ public:
 
     bool is_answered(Token token) const { return replies_.contains(token); }
 
-    // Of an answered request.
+    // Returns the error code of a request that has been answered.
     WireError error(Token token) const;
 
     template <typename Result>
@@ -62,10 +62,10 @@ public:
     protocol::SyncGroupRequest sync_request(const protocol::JoinGroupResponse& joined) const;
     Partitions assignment(const protocol::SyncGroupResponse& synced) const;
 
-    // Of partition 0 of "orders".
+    // Returns the committed offset of partition 0 of "orders".
     Offset committed();
 
-    // The same with require_stable.
+    // Fetches that offset with require_stable.
     protocol::OffsetFetchResponse::GroupPartition stable();
 
     // A marker that the log accepts.

@@ -34,7 +34,7 @@ StoredGroups replayed(const std::vector<protocol::BatchView>& batches) {
     return replay.take_groups();
 }
 
-// Of a group that consists of one record.
+// The group must consist of one record.
 Record only_record(const StoredGroup& group) {
     const auto row = []<typename Key, typename Value>(const std::map<Key, Value>& table) {
         return Record(Row<Key, Value>{table.begin()->first, table.begin()->second});

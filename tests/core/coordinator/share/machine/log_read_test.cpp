@@ -19,7 +19,7 @@ Bytes with_byte(const Bytes& batch, std::size_t at, std::uint8_t value) {
     return Bytes::from(std::move(copy));
 }
 
-// Of a read at offset 3 of a log with ten records: "3 (4) 5" has a hidden batch.
+// Lists the offsets in a read at offset 3 of a log with ten records: "3 (4) 5" has a hidden batch.
 std::string offsets_in(const std::vector<Bytes>& parts,
                        const log::AbortedTransactions& aborted = {}) {
     Payload records;

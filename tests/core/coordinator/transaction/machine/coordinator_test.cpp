@@ -36,7 +36,7 @@ protected:
         return producer;
     }
 
-    // The same, with the last epoch.
+    // Begins a transaction with the last epoch of the producer id.
     Producer begin_exhausted() {
         lab.preload("t", {.producer = {ProducerId(7), epoch_max - 1}});
         return begin();
