@@ -15,7 +15,7 @@ struct Dialing {
 // path: a file like that of --command-config of Kafka's tools.
 Expected<Dialing, InputError> read_client_settings(const std::string& path);
 
-// For one reactor. It listens without TLS.
+// The transport of one reactor. Only its outgoing connections use TLS; it listens without.
 class DialingTransport final : public runtime::Transport {
 public:
     DialingTransport(const runtime::Runtime& plain, const Dialing& dialing);

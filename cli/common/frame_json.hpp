@@ -8,7 +8,7 @@
 
 namespace glasslog::cli {
 
-// Both as JSON.
+// The header and the body of a message, both as JSON.
 struct DecodedMessage {
     std::string header;
     std::string body;

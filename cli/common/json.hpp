@@ -13,12 +13,12 @@ namespace glasslog::cli {
 
 using Json = nlohmann::ordered_json;
 
-// Indented by two spaces.
+// Returns the JSON, indented by two spaces.
 std::string to_text(const Json& json);
 
 std::string to_line(const Json& json);
 
-// A string; {"hex": "00ff"} when the bytes are not UTF-8; null without bytes.
+// Returns a string, or {"hex": "00ff"} if the bytes are not UTF-8, or null if there are none.
 Json json_of(const std::optional<Bytes>& bytes);
 
 bool is_utf8(ByteView bytes);

@@ -18,7 +18,7 @@ std::string counted(std::uint64_t count, std::string_view noun);
 ExitCode complain(const std::string& command, const InputError& error);
 ExitCode complain(const std::string& command, const std::string& text);
 
-// For a file that cannot be read. The message names the path once.
+// Returns the error for a file that cannot be read. The message names the path once.
 InputError unreadable(const IoError& error, const std::string& expected);
 
 }  // namespace glasslog::cli

@@ -99,8 +99,8 @@ public:
     // Returns all that --help prints about this program and its commands, as values.
     manual::Command describe() const;
 
-    // {true, 0}: the callback of the chosen command has run. Otherwise help (0) or an error was
-    // printed, and the second value is CLI11's exit code.
+    // Returns {true, 0} if the callback of the chosen command has run. Otherwise help (0) or an
+    // error was printed, and the second value is CLI11's exit code.
     std::pair<bool, int> parse(int argc, char** argv);
 
 private:

@@ -1,6 +1,6 @@
 #pragma once
 
-// Kafka's settings sasl.*, of a listener and of a client. where: for errors.
+// Reads Kafka's settings sasl.*, for a listener and for a client. `where` names the file in errors.
 
 #include "core/broker/config/config.hpp"
 
@@ -8,7 +8,7 @@
 
 namespace glasslog::cli {
 
-// Empty: the client does not log in.
+// An empty function means that the client does not log in.
 using CredentialSource = std::function<runtime::Credentials()>;
 
 // file: from broker::listener_settings(). With signed tokens it reads their keys, which blocks.

@@ -23,13 +23,14 @@ public:
     static Expected<NodeTls, InputError> read(const broker::Config& config,
                                               const std::string& where);
 
-    // Why renew() would fail. dynamic: the dynamic settings of this broker.
+    // Returns why renew() would fail with these dynamic settings of this broker, or nothing if it
+    // would succeed.
     std::optional<std::string> complaint(const metadata::ConfigValues& dynamic) const;
 
     // Reads all stores again, for new connections. On an error nothing changes.
     Expected<void, InputError> renew(const metadata::ConfigValues& dynamic) const;
 
-    // Only listeners with TLS.
+    // Only listeners with TLS have an entry.
     const Contexts& listening() const { return listening_; }
 
     const Contexts& dialing() const { return dialing_; }
@@ -42,7 +43,7 @@ private:
     Contexts dialing_;
 };
 
-// settings: of a client. where: for errors.
+// Makes the TLS context of a client from its settings. `where` names their file in errors.
 Expected<os::TlsContext, InputError> read_client_tls(const broker::Properties& settings,
                                                      const std::string& where);
 

@@ -16,7 +16,8 @@ using LeaderEpoch =
 using PartitionIndex = Strong<struct PartitionIndexTag, std::int32_t>;
 using ProducerId = Strong<struct ProducerIdTag, std::int64_t>;        // -1: none
 using ProducerEpoch = Strong<struct ProducerEpochTag, std::int16_t>;  // -1: none
-using Sequence = Strong<struct SequenceTag, std::int32_t>;  // of a producer in a partition
+// Numbers the records of one producer in one partition.
+using Sequence = Strong<struct SequenceTag, std::int32_t>;
 using BrokerEpoch =
     Strong<struct BrokerEpochTag, std::int64_t>;  // offset of the registration record
 using CorrelationId = Strong<struct CorrelationIdTag, std::int32_t>;

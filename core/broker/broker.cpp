@@ -30,7 +30,7 @@ constexpr ReactorId first_reactor(0);
 
 }  // namespace
 
-// The steps of start() and stop(), in their order. On reactor 0.
+// Holds the steps of start() and stop(), in their order. It runs on reactor 0.
 class Broker::Life {
 public:
     Life(std::vector<runtime::Runtime> runtimes, Config config, BrokerRules rules)
@@ -136,7 +136,7 @@ private:
         }
     }
 
-    // cluster_id: in ZooKeeper mode.
+    // cluster_id is set only in ZooKeeper mode.
     void open_directory(std::optional<std::string> cluster_id) {
         start_watch_.enter(StartStep::logs);
         const storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
@@ -500,6 +500,9 @@ private:
         service_->stop(gate_.wrap([this](bool is_log_clean) { close_directory(is_log_clean); }));
     }
 
+    // The clean-shutdown marker is written last, and only if every log was closed. With a marker,
+    // the controller trusts this broker to have all its records, and could elect it although the
+    // unsynced end of a log is lost.
     void close_directory(bool is_log_clean) {
         if (!is_clean_ || !is_log_clean || has_lost_disk_) {
             log(trace::LogLevel::warning,

@@ -87,16 +87,18 @@ public:
     // runs on reactor 0.
     void stop(UniqueFunction<void()> done);
 
-    // For tests, and for checks of the simulator that run outside of all reactors.
+    // Only tests use this, and checks of the simulator that run outside of all reactors.
     Reactor& reactor(std::size_t index);
 
-    // Also for tests and checks. Null until the log directory is open, and in ZooKeeper mode.
+    // Returns null until the log directory is open, and in ZooKeeper mode. Only tests and checks
+    // use it.
     metadata::Service* metadata();
 
-    // Null in KRaft, and before start().
+    // Returns null in KRaft mode, and before start().
     zookeeper::kafka::Coordination* zookeeper_mode();
 
-    // The newest metadata on reactor 0, in either mode. Null while both of the above are.
+    // Returns the newest metadata on reactor 0, in either mode. It is null as long as both
+    // metadata() and zookeeper_mode() are.
     std::shared_ptr<const metadata::Image> image() const;
 
     // `feed` runs on reactor 0 with this image and each later one. Requires that start() is done.

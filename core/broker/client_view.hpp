@@ -1,8 +1,8 @@
 #pragma once
 
-// ClientView: the leaders and replicas in responses to clients of one listener. A broker without
-// this listener is not available for them. Created for each response. Sources: KIP-112 (offline
-// replicas), KIP-226 (listeners).
+// ClientView: the leaders and replicas in responses to the clients of one listener. These clients
+// cannot reach a broker that lacks the listener, so it counts as unavailable. Each response has its
+// own view. Sources: KIP-112 (offline replicas), KIP-226 (listeners).
 
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/errors.hpp"

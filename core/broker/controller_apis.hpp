@@ -45,8 +45,9 @@ public:
     // `is_forwarded`.
     bool serve_forwarded(const Arrival& arrival, const Bytes& body, Done done);
 
-    // Null if the node has none. Until the node has caught up with the metadata log, it allows only
-    // super users: the ACLs that it has so far may be outdated.
+    // Returns null if the node has no authorizer. Until the node has caught up with the metadata
+    // log, it allows only super users. Otherwise a restarted node that has replayed the creation of
+    // an ACL, but not yet its deletion, would admit a user whose right was revoked.
     const metadata::Authorizer* authorizer();
 
     metadata::ImagePtr image() const { return service_.image(); }

@@ -57,7 +57,8 @@ void call_metered(const Route& to,
     const std::string client_id = request.header.client_id.value_or("");
     const Requester requester = reactor.requester(from);
     const QuotaClient client{client_id, metadata::user_of(requester.principal)};
-    // At most one window, as in Kafka: a pause of the broker must not expel members of groups.
+    // The charge is at most one window, as in Kafka: a pause of the broker must not expel members
+    // of groups.
     const Duration window = Duration::seconds(reactor.config().quota_window_seconds);
     request.responder.throttle(std::min(reactor.quotas().delay(kind, client), window));
     const Instant start = reactor.runtime().clock.now();

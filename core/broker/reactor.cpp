@@ -25,10 +25,11 @@
 namespace glasslog::broker {
 namespace {
 
-// The minimum for each reactor: enough for a few Fetch responses.
+// Each reactor gets at least this much, which is enough for a few Fetch responses.
 constexpr std::size_t answer_bytes_min = 8 * 1024 * 1024;
 
-// For all reactors together. The handshake of TLS takes further memory for each stranger.
+// This limits the connections that have yet to log in, on all reactors together. Each takes further
+// memory for its TLS handshake.
 constexpr std::int64_t stranger_count_max = 500;
 constexpr std::int64_t stranger_bytes_max = 32 << 20;
 
@@ -159,7 +160,9 @@ void Reactor::stop(UniqueFunction<void(bool is_clean)> done) {
     server_.stop(runtime_.clock.now() + stop_wait,
                  gate_.wrap([this, done = std::move(done)]() mutable {
                      parked_.clear();
-                     // A controller has none; a broker that has none yet did not open its logs.
+                     // A controller has no replicas. A broker without them has not opened its logs,
+                     // so its stop must not count as clean: the next start would skip the recovery
+                     // that they may still need.
                      if (!replicas_) return done(!config_.roles.is_broker);
                      replicas_->stop(std::move(done));
                  }));

@@ -133,10 +133,11 @@ public:
         return metadata::broker_value({image(), config_.properties, config_.node_id}, declaration);
     }
 
-    // For a controller's listener that of the controller, which exists before the broker is ready.
+    // Returns the metadata for requests on this listener. A controller's listener gets the
+    // controller's image, which exists before the broker is ready.
     metadata::ImagePtr image_at(const std::string& listener) const;
 
-    // Null if the node has none.
+    // Returns null if the node has no authorizer.
     const metadata::Authorizer* authorizer() const { return authorizer_ ? &*authorizer_ : nullptr; }
 
     Requester requester(const rpc::ConnectionFacts& from) const { return logins_.requester(from); }
@@ -163,8 +164,8 @@ public:
 
     FollowerSessions& follower_sessions() { return follower_sessions_; }
 
-    // Only on reactor 0: control() after the metadata log is open, producer_ids() after the broker
-    // has registered.
+    // Only reactor 0 may call these: control() after the metadata log is open, and producer_ids()
+    // after the broker has registered.
     ControllerChannel& control() const { return *channel_; }
 
     ProducerIds& producer_ids() const { return *producer_ids_; }
@@ -196,7 +197,7 @@ public:
 
     void release_fetch_bytes(std::size_t bytes);
 
-    // Unique among all reactors.
+    // Returns an id that is unique among all reactors.
     replication::WaitId next_wait_id() {
         const auto count = static_cast<std::uint64_t>(runtime_.reactor_count);
         const auto own = static_cast<std::uint64_t>(runtime_.reactor.value());

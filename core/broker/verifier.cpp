@@ -73,7 +73,12 @@ void Verifier::verify(PendingWrite write, Done done) {
     if (const auto reply = begin(key)) finish(key, *reply);
 }
 
-// For the first write of a queue. Empty if the coordinator is asked.
+// Begins to verify the first write of a queue. Returns nothing if the coordinator must be asked.
+//
+// The partition stores the guard before the coordinator is asked. Suppose that the coordinator
+// confirms the transaction and then aborts it, and the marker arrives before the confirmation. The
+// marker removes the guard, so the append fails. Otherwise the batch would follow the marker, and
+// begin a transaction that nothing ends.
 std::optional<VerifyReply> Verifier::begin(const Key& key) {
     Queue& queue = queues_.at(key);
     const PendingWrite& write = queue.waiting.front().write;
@@ -112,7 +117,7 @@ void Verifier::finish(const Key& key, VerifyReply reply) {
     }
 }
 
-// In a later task, so that the partitions of one Produce need one request.
+// The request is sent in a later task, so that the partitions of one Produce share it.
 void Verifier::ask_soon(const Key& key) {
     unsent_.push_back(key);
     if (unsent_.size() == 1) reactor_.runtime().executor.post(gate_.wrap([this] { ask_all(); }));
@@ -133,7 +138,7 @@ void Verifier::ask_all() {
         ask(std::move(keys));
 }
 
-// keys: of one transaction.
+// All keys belong to one transaction.
 void Verifier::ask(std::vector<Key> keys) {
     const metadata::Image& image = reactor_.image();
     const PendingWrite& write = queues_.at(keys.front()).waiting.front().write;

@@ -23,7 +23,7 @@ class Reactor;
 struct PendingWrite {
     replication::PartitionId partition;
     std::uint64_t connection = 0;
-    // Shared by the partitions of a request. A write without one only waits for its turn.
+    // The partitions of a request share these bytes. A write without an id only waits for its turn.
     std::optional<Bytes> transactional_id = {};
     ProducerId producer_id{-1};
     ProducerEpoch producer_epoch{-1};
@@ -45,8 +45,9 @@ public:
     // asking again.
     void verify(PendingWrite write, Done done);
 
-    // If true, every further write of the connection to the partition must go through verify(), or
-    // it would overtake the waiting one.
+    // If true, every further write of the connection to the partition must go through verify().
+    // Otherwise a producer's second batch would overtake its first, which still waits for the
+    // coordinator.
     bool is_waiting(const replication::PartitionId& partition, std::uint64_t connection) const {
         return !queues_.empty() && queues_.contains({partition, connection});
     }

@@ -56,7 +56,8 @@ public:
 
     bool is_connected(NodeId node) const;
 
-    // A sentence if the partition has no leader, or if the connection to its leader is down.
+    // Describes the problem in a sentence if the partition has no leader, or if the connection to
+    // its leader is down.
     std::optional<std::string> outage_of(const TopicPartition& partition) const;
 
     // Records the throttle_time_ms of a response. Callers send no Produce or Fetch to that broker

@@ -45,7 +45,8 @@ struct TopicView {
 class ClusterView {
 public:
     // Replaces all brokers, and the topics in the response. Ignores a partition whose leader epoch
-    // is older than the known one, because the metadata of that broker is outdated.
+    // is older than the known one. Otherwise a broker with outdated metadata would lead the client
+    // back to a deposed leader.
     void apply(const protocol::MetadataResponse& response);
 
     void forget(const std::string& topic);

@@ -13,7 +13,8 @@ namespace glasslog::os {
 // "cannot open: No such file or directory", and for some errors what to do.
 IoError io_error(int errno_value, std::string subject, std::string_view doing);
 
-// After a failed open(): this process, or the system, has no file descriptor left.
+// Returns true if open() has failed because this process, or the system, has no file descriptor
+// left.
 bool is_out_of_descriptors(int errno_value);
 
 // Returns the error for a failed fsync(). It is never IoCode::full, because data may be lost, which

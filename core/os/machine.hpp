@@ -40,7 +40,7 @@ struct ProcessUsage {
 
 ProcessUsage process_usage();
 
-// For a process that has secrets in its memory.
+// Keeps the secrets in this process's memory out of core dumps.
 void forbid_core_dumps();
 
 // Reads a line from standard input. At a terminal it prints the prompt, and hides what is typed.

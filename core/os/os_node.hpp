@@ -67,12 +67,13 @@ public:
     // its own thread. When it returns, the other threads have ended.
     void run();
 
-    // Any thread, also before run(), and more than once. Each reactor finishes its current task;
-    // waiting tasks are destroyed with the node.
+    // Any thread may call this, also before run(), and more than once. Each reactor finishes its
+    // current task; waiting tasks are destroyed with the node.
     void stop();
 
-    // Runs all reactors in the calling thread until `finished` returns true; false when `limit` has
-    // passed. For tests, and for commands that wait for one result. Not together with run().
+    // Runs all reactors in the calling thread until `finished` returns true, and returns false if
+    // `limit` passes first. It is for tests, and for commands that wait for one result. Do not
+    // combine it with run().
     bool run_until(UniqueFunction<bool()> finished, Duration limit = Duration::max());
 
     // Runs `task` on the reactor. Called by threads that are not reactors.

@@ -122,7 +122,8 @@ struct ProcessFacts {
 // Empty when there is no such process.
 std::optional<ProcessFacts> process_facts(int pid);
 
-// Any process, not only a child. While the handle exists, its pid cannot be reused.
+// A handle for any process, which need not be a child. While the handle exists, its pid cannot be
+// reused.
 class ProcessHandle {
 public:
     // not_found: there is no such process, or the pid was reused by another process.
@@ -164,7 +165,7 @@ public:
     // Blocks until it has ended.
     Expected<ExitStatus, IoError> wait();
 
-    // Empty while it runs.
+    // Returns nothing while the child still runs.
     Expected<std::optional<ExitStatus>, IoError> poll();
 
     // Sends a signal (SIGTERM, SIGKILL, SIGSTOP, …); not_found when it has ended.
@@ -191,7 +192,7 @@ struct Spawned {
     Descriptor output;  // read here, with has_pipes
 };
 
-// not_found when there is no such program.
+// Fails with IoCode::not_found if there is no such program.
 Expected<Spawned, IoError> spawn(const Command& command);
 
 struct Forked {

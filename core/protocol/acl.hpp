@@ -11,7 +11,7 @@
 
 namespace glasslog::protocol {
 
-// In all four, `any` occurs only in filters.
+// In these four enums, `any` occurs only in filters.
 enum class ResourceType : std::int8_t {
     any = 1,
     topic,
@@ -51,7 +51,8 @@ inline constexpr std::string_view cluster_resource = "kafka-cluster";
 std::string_view name(ResourceType type);
 std::string_view name(AclOperation operation);
 
-// The inverse, in any case, and with or without '_' and '-'. Empty also for "Any".
+// These parse the names above, ignoring case, '_' and '-'. They return nothing for an unknown name,
+// and for "Any".
 std::optional<ResourceType> parse_resource_type(std::string_view text);
 std::optional<AclOperation> parse_acl_operation(std::string_view text);
 
@@ -84,11 +85,11 @@ struct AclFilter {
     bool matches(const Acl& acl) const;
 };
 
-// Why it is invalid; empty if it is valid.
+// These return why the argument is invalid, or nothing if it is valid.
 std::optional<std::string> acl_complaint(const Acl& acl);
 std::optional<std::string> acl_complaint(const AclFilter& filter);
 
-// From a message or record with the members of AccessControlEntryRecord.
+// Converts a message or record that has the members of AccessControlEntryRecord.
 Acl acl_of(const auto& wire, std::int8_t pattern) {
     return {ResourceType{wire.resource_type},
             PatternType{pattern},
@@ -99,7 +100,7 @@ Acl acl_of(const auto& wire, std::int8_t pattern) {
             Permission{wire.permission_type}};
 }
 
-// From DescribeAclsRequest, or a filter of DeleteAclsRequest.
+// Converts a DescribeAclsRequest, or a filter of DeleteAclsRequest.
 AclFilter acl_filter_of(const auto& wire) {
     return {ResourceType{wire.resource_type_filter},
             PatternType{wire.pattern_type_filter},

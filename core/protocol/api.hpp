@@ -1,8 +1,8 @@
 #pragma once
 
 // The name, versions, listeners and header versions of each API, by API key. They are declared with
-// the request in messages/; api_list.hpp lists the requests. To add an API:
-// docs/explanation/architecture.md.
+// the request in messages/; api_list.hpp lists the requests. To add an API, see
+// docs/contributing/adding-an-api.md.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -60,7 +60,7 @@ struct Api {
         served_on;  // where this node serves it; elsewhere a request closes the connection
 };
 
-// Sorted by key.
+// Returns all supported APIs, sorted by key.
 std::span<const Api> apis();
 
 // Null for an API that is not supported.

@@ -22,7 +22,7 @@ struct RequestFrame {
 // responds to ApiVersions in version 0, and closes the connection for other APIs.
 Expected<RequestFrame, DecodeError> decode_request_frame(const Bytes& frame);
 
-// Includes the length. The API in the header must be supported.
+// The frame includes its length. The API in the header must be supported.
 Payload encode_request_frame(const RequestHeader& header, Payload body);
 
 // A response with its decoded header and its encoded body.
@@ -31,7 +31,7 @@ struct ResponseFrame {
     Bytes body;
 };
 
-// key, version: of the request.
+// `key` and `version` are those of the request.
 Expected<ResponseFrame, DecodeError> decode_response_frame(ApiKey key,
                                                            Version version,
                                                            const Bytes& frame);
@@ -43,7 +43,7 @@ struct ResponseTo {
     CorrelationId correlation_id;
 };
 
-// Includes the length.
+// The frame includes its length.
 Payload encode_response_frame(const ResponseTo& request, Payload body);
 
 // The correlation id at the start of a response frame of any API. Empty if the frame is too short.

@@ -39,7 +39,8 @@ public:
     const std::optional<PeerVersions>& peer_versions() const { return peer_versions_; }
 
 private:
-    // A client has few connections, and has requested what arrives.
+    // A frame's length may reserve all its memory at once, because a client has few connections and
+    // has requested what arrives.
     FrameBuffer new_frames() const { return FrameBuffer(config_.response_bytes_max, 16 << 20); }
 
     // none → (waiting →) connecting → negotiating → (logging_in ↔) ready → none

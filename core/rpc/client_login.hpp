@@ -14,7 +14,7 @@ namespace glasslog::rpc {
 
 class ClientLogin {
 public:
-    // nonce: random, without a comma.
+    // The nonce must be random, and must not contain a comma.
     ClientLogin(runtime::Credentials credentials, std::string nonce)
         : credentials_(std::move(credentials)), nonce_(std::move(nonce)) {}
 

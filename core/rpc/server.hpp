@@ -26,23 +26,23 @@
 
 namespace glasslog::rpc {
 
-// Limits of one reactor. 
+// Limits of one reactor.
 struct ServerLimits {
     // Further connections are closed.
     std::size_t connection_count_max = settings::max_connections.default_value;
     std::size_t request_bytes_max = settings::socket_request_max_bytes.default_value;
 
-    // For each connection: requests that the handler has not answered. Further frames are not read.
-    // Only requests that Handler::may_overlap permits are unanswered together. A Fetch overlaps
-    // with no later request, because it may return megabytes.
+    // The most requests of one connection that the handler may leave unanswered. Further frames are
+    // not read. Only requests that Handler::may_overlap permits are unanswered together. A Fetch
+    // overlaps with no later request, because it may return megabytes.
     std::size_t in_flight_count_max = 16;
 
-    // For each connection: while more bytes of responses are unsent, no further request is read or
-    // passed to the handler.
+    // While a connection has more bytes of unsent responses, none of its requests is read or passed
+    // to the handler. Otherwise a client that sends requests and never reads could fill the memory.
     std::size_t response_queue_bytes_max = 1024 * 1024;
 
-    // For each response without its header. A longer one closes the connection, because the length
-    // of a frame is an int32.
+    // The largest response, without its header. A longer one closes the connection, because the
+    // length of a frame is an int32.
     std::size_t answer_frame_bytes_max = INT32_MAX - 1024;
 
     // For all connections: responses that are not yet sent. A Fetch reads at most
@@ -150,17 +150,18 @@ public:
     // body, for the trace.
     void respond(Payload body, std::int16_t error = 0);
 
-    // To a stranger. A bare token arrives as the body of a SaslAuthenticate.
+    // Responds to a connection that has yet to log in. A bare token arrives as the body of a
+    // SaslAuthenticate.
     void respond(Payload body, Login login);
 
-    // Produce with acks=0: sends no response and keeps the connection open.
+    // Sends no response and keeps the connection open, as Produce with acks=0 requires.
     void no_answer();
 
     // Closes the connection after the responses to earlier requests.
     void close_connection();
 
-    // After this response, no request of the connection is handled for `time` (KIP-219). Of several
-    // calls, the longest time counts.
+    // After this response, no request of the connection is handled for `time` (KIP-219). If it is
+    // called several times, the longest time counts.
     void throttle(Duration time);
 
     Duration throttle_time() const { return throttle_time_; }
@@ -215,8 +216,8 @@ public:
         return true;
     }
 
-    // While a Fetch of this connection is unanswered, another request arrives, or the peer has
-    // closed the connection. The handler should not let the Fetch wait any longer. Called once.
+    // Called once if another request arrives, or the peer closes the connection, while a Fetch of
+    // this connection is unanswered. The handler should not let the Fetch wait any longer.
     virtual void interrupt(const ConnectionFacts& /*from*/) {}
 
     // A connection was closed. Never called during handle().
@@ -249,7 +250,7 @@ public:
     bool is_protected(const std::string& listener) const;
     std::size_t connection_count() const;
 
-    // Connections that are not strangers: all, and those of one listener.
+    // These count the connections that are not strangers: all of them, or those of one listener.
     std::size_t member_count() const;
     std::size_t member_count_at(const std::string& listener) const;
 

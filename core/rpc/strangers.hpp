@@ -11,15 +11,15 @@ namespace glasslog::rpc {
 
 class Strangers {
 public:
-    // number: higher for a later connection.
+    // A later connection must have a higher number.
     void add(const std::string& host, std::uint64_t number) {
         if (by_host_[host].insert(number).second) ++size_;
     }
 
     void remove(const std::string& host, std::uint64_t number);
 
-    // The oldest from the address that has most, so that one address cannot displace the others.
-    // Requires that there is one.
+    // Returns the oldest connection from the address that has the most, so that one address cannot
+    // displace the others. There must be at least one.
     std::uint64_t next_to_close() const;
 
     std::size_t size() const { return size_; }

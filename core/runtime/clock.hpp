@@ -10,10 +10,11 @@ class Clock {
 public:
     virtual ~Clock() = default;
 
-    // Monotonic, starts at zero when the node starts.
+    // Returns the monotonic time, which starts at zero when the node starts.
     virtual Instant now() const = 0;
 
-    // May jump. Only for record timestamps and for settings that Kafka defines in wall time.
+    // This clock may jump. Use it only for record timestamps and for settings that Kafka defines in
+    // wall time.
     virtual WallTime wall() const = 0;
 };
 

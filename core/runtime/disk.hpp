@@ -43,7 +43,7 @@ public:
     // have written a part.
     virtual void append(Payload payload, IoDone<void> done) = 0;
 
-    // Up to `max` bytes from `position`; fewer only at the end of the file.
+    // Reads up to `max` bytes from `position`. It returns fewer only at the end of the file.
     virtual void read_at(std::uint64_t position, std::size_t max, IoDone<Bytes> done) = 0;
 
     virtual void sync(IoDone<void> done) = 0;
@@ -91,7 +91,7 @@ public:
 
     virtual void rename(const std::string& from, const std::string& to, IoDone<void> done) = 0;
 
-    // A file or an empty directory.
+    // Removes a file or an empty directory.
     virtual void remove(const std::string& path, IoDone<void> done) = 0;
 
     // Also creates missing parents. Succeeds if the directory exists.
@@ -103,7 +103,7 @@ public:
     // can take longer than a few, because it may also write other files of the same file system.
     virtual void sync_tree(const std::string& path, IoDone<void> done) = 0;
 
-    // Sorted by name.
+    // Returns the entries of a directory, sorted by name.
     virtual void list(const std::string& path, IoDone<std::vector<DirectoryEntry>> done) = 0;
 
     // The time of the last change of the file's content.

@@ -33,7 +33,7 @@ private:
     std::unique_ptr<Pending> pending_;
 };
 
-// One thread: tasks run one after another, each to completion.
+// An executor has one thread: tasks run one after another, each to completion.
 class Executor {
 public:
     virtual ~Executor() = default;

@@ -13,9 +13,9 @@ class Mailbox {
 public:
     virtual ~Mailbox() = default;
 
-    // In order for each pair of sender and receiver. Returns false and does not change `message` if
-    // the queue of the pair is full. Senders limit their outstanding messages, so a full queue
-    // means overload, which the sender must report.
+    // Messages arrive in order for each pair of sender and receiver. Returns false and does not
+    // change `message` if the queue of the pair is full. Senders limit their outstanding messages,
+    // so a full queue means overload, which the sender must report.
     [[nodiscard]] virtual bool post_to(ReactorId receiver, Task&& message) = 0;
 };
 

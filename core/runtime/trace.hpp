@@ -29,8 +29,9 @@ public:
     // not affect anything else.
     virtual bool wants(TraceLevel level) const = 0;
 
-    // Cheap, and without effect on the node. The first cause of the event is current_cause();
-    // `second_cause` is the event of a waiting request that is completed by this event.
+    // Records an event, cheaply and without effect on the node. The first cause of the event is
+    // current_cause(); `second_cause` is the event of a waiting request that is completed by this
+    // event.
     virtual EventId emit(EventKind kind, ByteView bytes, EventId second_cause = no_event) = 0;
 
     // The event that is being handled. A request that waits stores it.

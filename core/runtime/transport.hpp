@@ -85,10 +85,11 @@ public:
 
     virtual ~Listener() = default;
 
-    // The next connection. One accept at a time; until then peers wait in the backlog.
+    // Accepts the next connection. Only one accept may be in progress; until it is called, peers
+    // wait in the backlog.
     virtual void accept(AcceptDone done) = 0;
 
-    // With the port that was bound.
+    // Returns the endpoint with the port that was actually bound.
     virtual const Endpoint& endpoint() const = 0;
 };
 
@@ -111,7 +112,8 @@ public:
 
     virtual void connect(const Endpoint& endpoint, ConnectDone done) = 0;
 
-    // With which rpc::Client logs in after connect(). Called for each login, because tokens change.
+    // Returns the credentials with which rpc::Client logs in after connect(). It is called for each
+    // login, because tokens change.
     virtual std::optional<Credentials> credentials() const { return std::nullopt; }
 
     // The transport with which a node connects to controllers, whose listener has its own security.

@@ -26,13 +26,13 @@ struct RegistryConfig {
     std::function<bool()> is_cancelled = {};
 };
 
-// type, here and below: the registry's name of the format, AVRO, JSON or PROTOBUF.
+// Here and below, `type` is the registry's name of the format: AVRO, JSON or PROTOBUF.
 struct SchemaText {
     std::string type;
     std::string text;
 };
 
-// json: valid, in one line, and nested at most 100 deep.
+// `json` is valid, has one line, and is nested at most 100 deep.
 struct DecodedRecord {
     std::string type;
     std::string json;

@@ -26,7 +26,7 @@ struct PartitionProgress {
     std::optional<std::int64_t> unfinished = {};  // the lag in a share group
 };
 
-// Sorted, without the ends.
+// Returns the group's partitions in sorted order, with their `end` left empty.
 std::vector<PartitionProgress> progress_of(const client::GroupDescription& group,
                                            const client::CommittedOffsets& offsets);
 
@@ -36,7 +36,7 @@ Json group_json(const client::GroupDescription& group,
                 const std::vector<PartitionProgress>& progress);
 Json group_json(const client::GroupSummary& group);
 
-// "" and null for an unknown offset.
+// An unknown offset is "" in a table, and null in JSON.
 std::string offset_cell(std::optional<Offset> offset);
 Json offset_json(std::optional<Offset> offset);
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // Assignments of replicas to brokers: the plan files of kafka-reassign-partitions, and balanced
-// plans. Values only.
+// plans. This file does no I/O.
 
 #include "cli/common/json.hpp"
 #include "core/base/errors.hpp"
@@ -21,8 +21,9 @@ namespace glasslog::cli {
 // The replicas of each partition, the preferred leader first.
 using Assignment = std::map<client::TopicPartition, std::vector<NodeId>>;
 
+// Parses a plan, and refuses log_dirs other than "any". `where` names the file in errors.
+//
 // {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}
-// where: the file, for errors. Refuses log_dirs other than "any".
 Expected<Assignment, InputError> parse_assignment(std::string_view text, const std::string& where);
 Json json_of(const Assignment& assignment);
 
@@ -41,7 +42,7 @@ struct BalanceWish {
 // there are fewer brokers than replicas.
 Expected<Assignment, InputError> balance(const BalanceWish& wish);
 
-// Replicas that must be copied to a broker.
+// Counts the replicas that must be copied to a broker.
 std::size_t copy_count(const Assignment& before, const Assignment& after);
 
 }  // namespace glasslog::cli

@@ -29,7 +29,7 @@ struct PartitionElection {
     std::string reason;       // why the election failed
 };
 
-// wanted: sorted. Partitions without a result needed no election.
+// `wanted` must be sorted. Partitions without a result needed no election.
 std::vector<PartitionElection> report_election(const ElectionScene& scene,
                                                const std::vector<client::TopicPartition>& wanted,
                                                const client::PartitionResults& results);

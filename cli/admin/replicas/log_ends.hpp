@@ -12,7 +12,7 @@
 
 namespace glasslog::cli {
 
-// By partition and broker. Replicas whose broker does not respond are missing.
+// The logs by partition and broker. Replicas whose broker does not respond are missing.
 using LogTable = std::map<client::TopicPartition, std::map<NodeId, client::ReplicaLog>>;
 
 // wanted: the partitions to look up on each broker.

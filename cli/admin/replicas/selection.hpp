@@ -21,15 +21,16 @@ struct SelectionFlags {
     bool has_all = false;                  // --all
 };
 
-// Sorted, without duplicates. Errors: no name and not --all; an unknown topic or partition; a name
-// that is both a topic and a partition of another one.
+// Returns the partitions sorted and without duplicates. Fails if there is neither a name nor --all,
+// if a topic or partition is unknown, or if a name is both a topic and a partition of another one.
 Expected<std::vector<client::TopicPartition>, InputError> select_partitions(
     const std::vector<client::TopicView>& topics, const SelectionFlags& flags);
 
 // The partition that "orders-0" names, or nullopt if the text does not end in a number.
 std::optional<client::TopicPartition> parse_partition(std::string_view text);
 
-// "1,2,3": no duplicates, at least one. where: the option, for errors.
+// Parses "1,2,3". The list needs at least one id, and no duplicates. `where` names the option in
+// errors.
 Expected<std::vector<NodeId>, InputError> parse_nodes(std::string_view text,
                                                       const std::string& where);
 

@@ -1,7 +1,7 @@
 #pragma once
 
 // The replication throttle of `glasslog reassign`: the settings that kafka-reassign-partitions
-// changes (KIP-73). Values only.
+// changes (KIP-73). This file does no I/O.
 
 #include "cli/admin/replicas/assignment.hpp"
 #include "core/client/admin/replicas.hpp"

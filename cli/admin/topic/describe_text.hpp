@@ -1,6 +1,6 @@
 #pragma once
 
-// The output of `glasslog topic describe`. Values only; describe.cpp collects them.
+// Formats the output of `glasslog topic describe`, from the values that describe.cpp collects.
 
 #include "cli/common/json.hpp"
 #include "core/client/admin/admin.hpp"

@@ -23,7 +23,7 @@ struct ConnectionFlags {
     std::string store_password;
 };
 
-// what: empty if the command was interrupted.
+// `what` is empty if the command was interrupted.
 struct Failure {
     std::string what;
     std::string advice;

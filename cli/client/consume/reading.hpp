@@ -46,7 +46,7 @@ struct ReadFlags {
 // --group and the options that depend on it.
 void add_member_flags(CLI::App& command, MemberFlags& flags);
 
-// Those of them that select the protocol, the assignor and the session.
+// Adds only the options that select the protocol, the assignor and the session.
 void add_protocol_flags(CLI::App& command, MemberFlags& flags);
 
 Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags);

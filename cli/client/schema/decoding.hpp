@@ -49,7 +49,7 @@ private:
     bool has_named_option_ = false;
 };
 
-// Prints "glasslog VERB: CONTEXT: cause", and the fix in a second line.
+// Prints "glasslog COMMAND: CONTEXT: cause", and the fix in a second line.
 void print_schema_error(const char* command,
                         std::string_view context,
                         const schema::SchemaError& error);

@@ -17,7 +17,7 @@ struct TransactionFlags {
     std::optional<std::uint64_t> records_max;
 };
 
-// --transactional-id, which it returns, --transaction-timeout and --transaction-records.
+// Adds --transactional-id, --transaction-timeout and --transaction-records, and returns the first.
 CLI::Option* add_transaction_flags(CLI::App& command,
                                    TransactionFlags& flags,
                                    const std::string& about_records);

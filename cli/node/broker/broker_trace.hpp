@@ -46,8 +46,8 @@ private:
     NodeId node_;
     LogFormat format_;
     bool is_write_error_logged_ = false;
-    // Two, so that the events of a start with many partitions do not suppress other lines, such as
-    // "listening on".
+    // There are two limits, so that the events of a start with many partitions do not suppress
+    // other lines, such as "listening on".
     std::map<std::string, LogRateLimit> limits_;  // by component, so that one hides no other
 };
 

@@ -15,8 +15,8 @@ public:
     static constexpr std::uint32_t lines_max = 100;
     static constexpr Duration period = Duration::seconds(1);
 
-    // Empty: suppress this line. Otherwise the number of lines suppressed since the last printed
-    // one.
+    // Returns nothing if this line must be suppressed, and otherwise the number of lines suppressed
+    // since the last printed one.
     std::optional<std::uint64_t> admit(Instant now) {
         if (!since_ || now - *since_ >= period) {
             since_ = now;

@@ -27,7 +27,7 @@ struct NodeFlags {
 void add_node_flags(options::App& command, NodeFlags& flags);
 
 // Options override the configuration file, which overrides the defaults. In ZooKeeper mode without
-// an id, node_id is no_node: see checks/broker_id.hpp.
+// an id, node_id is no_node: see broker_id.hpp.
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags);
 
 // Rejects settings that would let a node run as another node or cluster than the intended one: a

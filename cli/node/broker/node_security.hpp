@@ -19,8 +19,8 @@ struct NodeSecurity {
 Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
                                                       const std::string& where);
 
-// For --require-logins: rejects a listener that others can reach and use without a login, unless
-// glasslog.anonymous.listeners names it.
+// Implements --require-logins: rejects a listener that others can reach and use without a login,
+// unless glasslog.anonymous.listeners names it.
 Expected<void, InputError> check_requires_logins(const broker::Config& config,
                                                  const std::string& where);
 

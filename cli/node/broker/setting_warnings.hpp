@@ -1,6 +1,6 @@
 #pragma once
 
-// Warnings of settings that a node accepts, but does not apply.
+// Warnings about settings that a node accepts, but does not apply.
 
 #include "core/broker/config/config.hpp"
 #include "core/metadata/driver/publisher.hpp"
@@ -10,7 +10,7 @@
 
 namespace glasslog::cli {
 
-// For the configuration file and the options.
+// Returns the warnings about the configuration file and the options.
 std::vector<std::string> static_setting_warnings(const broker::Config& config);
 
 // Logs a warning for such settings in the metadata, once for each name.

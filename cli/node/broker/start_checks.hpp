@@ -18,8 +18,8 @@ struct NodeDirectory {
     NodeId node_id = no_node;  // in meta.properties
 };
 
-// For a directory without meta.properties: fails if it has files that no node has written. Hidden
-// files are accepted, because volumes can have some that cannot be removed.
+// Checks a directory without meta.properties, and fails if it has files that no node has written.
+// Hidden files are accepted, because volumes can have some that cannot be removed.
 Expected<void, InputError> check_foreign_files(const std::string& directory);
 
 // Fails if the data directory has foreign files, lacks files, or belongs to another node, or to a

@@ -42,7 +42,7 @@ std::int64_t connections_within(std::size_t descriptor_count_max);
 // True for equal names, and for localhost and 127.0.0.1.
 bool is_same_host(std::string_view left, std::string_view right);
 
-// Each function appends its findings. The first is a part of the second.
+// Each function appends its findings. The second function includes the checks of the first.
 void diagnose_advertised_ports(const broker::Config& config, Diagnoses& out);
 void diagnose_advertised(const broker::Config& config, Diagnoses& out);
 void diagnose_limits(const broker::Config& config, const LimitFacts& facts, Diagnoses& out);

@@ -29,7 +29,7 @@ struct StorageConfig {
     // host is empty.
     std::optional<protocol::VotersRecord::Endpoint> controller_endpoint;
 
-    // The metadata directory first.
+    // Returns all directories, beginning with the metadata directory.
     std::vector<std::string> directories() const;
 };
 

@@ -1,7 +1,7 @@
 #pragma once
 
-// Courses teach the scripts of ZooKeeper and of old Kafka releases, so people type their words
-// here. Older versions of Glasslog also had other names for some commands.
+// Advice for people who type the commands of ZooKeeper or of old Kafka releases, which courses
+// teach, or the names that older versions of Glasslog had for some commands.
 
 #include <span>
 #include <string_view>

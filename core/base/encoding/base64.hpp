@@ -10,7 +10,7 @@
 
 namespace glasslog {
 
-// With padding.
+// The result is padded with '='.
 std::string encode_base64(ByteView bytes);
 
 // Padding is optional. Empty if a character is not in the alphabet.

@@ -19,7 +19,7 @@ public:
 
     bool empty() const { return text_.empty(); }
 
-    // Only to compute with it, or to send it to the party that checks it.
+    // Use the text only to compute with it, or to send it to the party that checks it.
     const std::string& reveal() const { return text_; }
 
 private:

@@ -14,7 +14,7 @@
 
 namespace glasslog {
 
-// In double quotes, with JSON's escapes. Bytes that are not UTF-8 become U+FFFD.
+// Returns the text in double quotes, with JSON's escapes. Bytes that are not UTF-8 become U+FFFD.
 std::string json_string(std::string_view text);
 
 // Writes an object on one line, with its members in the order of the calls:
@@ -53,7 +53,7 @@ std::string json_array(const Items& items, ToJson to_json) {
 std::string json_number(std::uint64_t bits);
 std::optional<std::uint64_t> parse_json_number(std::string_view text);
 
-// The members of a JSON object, by their type. Of other types only the key is kept.
+// The members of a JSON object, by their type. For members of other types, only the key is kept.
 struct JsonMembers {
     std::vector<std::string> keys;  // the keys of all members, whatever their type
     std::map<std::string, std::int64_t> integers;

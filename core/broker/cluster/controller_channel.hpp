@@ -27,7 +27,8 @@ public:
 
     static constexpr std::string_view client_id_suffix = "-to-controller";
 
-    // For ZooKeeper mode. locate: returns the endpoint of the controller, if it is known.
+    // This constructor is for ZooKeeper mode. `locate` returns the endpoint of the controller, if
+    // it is known.
     ControllerChannel(const runtime::Runtime& runtime, Locate locate, const Config& config);
 
     ControllerChannel(const runtime::Runtime& runtime,
@@ -204,8 +205,9 @@ private:
     ControllerApis* apis_ = nullptr;
     Locate locate_;
     const Config& config_;
-    // To the last active controller. Responses arrive in order, so on one connection a slow request
-    // of a client would delay the heartbeats, and the broker would be fenced.
+    // These links lead to the last active controller. Responses arrive in order, so on a single
+    // connection a slow request of a client would delay the heartbeats, and the broker would be
+    // fenced.
     Link own_;
     Link forwarding_;
     std::deque<Forwarded> waiting_;  // requests that wait for a controller, in order

@@ -13,7 +13,7 @@ namespace {
 using metadata::PartitionState;
 using protocol::AssignReplicasToDirsRequest;
 
-// No broker has it, so a replica in it counts as one whose disk was replaced.
+// No broker has a directory with this id, so a replica in it counts as one whose disk was replaced.
 constexpr Uuid missing_directory{1, 1};
 
 // The replicas of this broker that a checkpoint lists, but that no directory has.
@@ -33,7 +33,8 @@ std::vector<storage::PartitionName> missing_folders(const storage::OpenedDirecto
     return missing;
 }
 
-// In preference to another replica. False if the controller does not know about directories.
+// Returns true if this broker could be elected in preference to another replica. Returns false if
+// the controller does not know about directories.
 bool may_be_elected(const metadata::Image& image, const PartitionState& partition, NodeId self) {
     const auto has_self = [self](const auto& nodes) { return std::ranges::count(nodes, self) > 0; };
     const metadata::Broker* const broker = image.find_broker(self);
@@ -147,7 +148,7 @@ void DirectoryAssignments::note_intact(const std::vector<replication::PartitionI
     }
 }
 
-// In a later task, so that the replicas of a new topic share one request.
+// The report is sent in a later task, so that the replicas of a new topic share one request.
 void DirectoryAssignments::report(const replication::PartitionId& partition,
                                   const Uuid& directory) {
     if (!metadata::has_directory_ids(*service_.image())) return;

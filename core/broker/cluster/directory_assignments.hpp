@@ -17,8 +17,10 @@
 
 namespace glasslog::broker {
 
-// The broker epoch of the last clean shutdown, with which the broker stays an eligible leader. -1
-// after an unclean one, and with a warning if the files of a partition were removed since.
+// Returns the broker epoch of the last clean shutdown, with which the broker stays an eligible
+// leader. Returns -1 after an unclean shutdown, and also, with a warning, if the files of a
+// partition were removed since. Otherwise the controller could elect a replica that has lost
+// committed records, and the followers would truncate their copies.
 BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runtime::Trace& sink);
 
 class DirectoryAssignments {

@@ -23,7 +23,7 @@ IsrChanges::IsrChanges(const runtime::Runtime& runtime,
 void IsrChanges::ask(const PartitionId& partition, replication::AlterIsr change) {
     const bool is_planned = !waiting_.empty() || is_asking_;
     waiting_.insert_or_assign(partition, std::move(change));
-    // In a later task, so that the changes of many partitions go together.
+    // The request is sent in a later task, so that the changes of many partitions go together.
     if (!is_planned) runtime_.executor.post(gate_.wrap([this] { send(); }));
 }
 
@@ -88,7 +88,7 @@ void IsrChanges::take(Changes sent, Expected<AlterPartitionResponse, std::string
     send();
 }
 
-// Until a controller answers. A newer change of the same partition replaces the old one.
+// Retries until a controller answers. A newer change of the same partition replaces the old one.
 void IsrChanges::retry(Changes changes) {
     waiting_.merge(changes);
     retry_timer_ =

@@ -19,8 +19,8 @@ class IsrChanges {
 public:
     using Answered = UniqueFunction<void(const replication::PartitionId&, replication::IsrAltered)>;
 
-    // epoch: of this broker; it changes with each registration. answered: called for each answer of
-    // the controller.
+    // `epoch` refers to the broker epoch, which changes with each registration. `answered` is
+    // called for each answer of the controller.
     IsrChanges(const runtime::Runtime& runtime,
                ControllerChannel& channel,
                const BrokerEpoch& epoch,

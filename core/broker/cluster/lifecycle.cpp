@@ -96,7 +96,9 @@ struct Lifecycle::Stepper {
     void on(const HeartbeatAnswer& answer) {
         if (answer.error == WireError::stale_broker_epoch ||
             answer.error == WireError::broker_id_not_registered) {
-            // The controller has no such registration: register again.
+            // The controller has no such registration, so the broker registers again. Repeating the
+            // old epoch would leave it fenced for ever: the controller rejects that epoch, because
+            // it cannot distinguish this process from a predecessor with delayed requests.
             state.epoch = BrokerEpoch(-1);
             state.is_fenced = true;
             return retry();

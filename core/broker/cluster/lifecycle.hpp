@@ -1,14 +1,24 @@
 #pragma once
 
-// Lifecycle: the states of a broker in its cluster, as a machine of shape 1. The broker registers
-// with the active controller, sends heartbeats, is unfenced when its metadata and logs are ready,
-// and requests a controlled shutdown before it stops. Sources: KIP-631, KIP-841;
+// Lifecycle: the state machine of a broker's membership in its cluster. The broker registers with
+// the active controller, sends heartbeats, is unfenced when its metadata and logs are ready, and
+// requests a controlled shutdown before it stops. Sources: KIP-631, KIP-841;
 // docs/explanation/controller.md.
+//
+//   starting --> recovery --> running
+//       |            |           |
+//       +------------+-----------+--> leaving --> gone
 //
 //   starting -> recovery      the controller reports that the broker's metadata is up to date
 //   recovery -> running       the logs are open, and the controller has unfenced the broker
 //   any      -> leaving       controlled shutdown was requested
 //   leaving  -> gone          the controller permits the shutdown, or does not respond in time
+//   any      -> gone          registration fails for good, or an unregistered broker stops
+//
+// A broker must not lead a partition before it can serve it. So its heartbeats ask to stay fenced
+// until the logs are open (finish), and it runs only after the controller has confirmed both its
+// metadata and its unfencing (on HeartbeatAnswer). Otherwise a restarted broker could be elected
+// while it still recovers its logs, and the partition would be unavailable for that long.
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"

@@ -19,7 +19,7 @@ class ProducerIds {
 public:
     using Done = UniqueFunction<void(Expected<ProducerId, protocol::WireError>)>;
 
-    // epoch: of this broker; it changes with each registration.
+    // `epoch` refers to the broker epoch, which changes with each registration.
     ProducerIds(ControllerChannel& channel, const BrokerEpoch& epoch, NodeId broker);
 
     // Returns a new id. Waits for the next block if necessary. If too many callers wait, returns

@@ -16,7 +16,7 @@ namespace glasslog::broker {
 
 class Registrar {
 public:
-    // registration: returns the request, for each attempt.
+    // `registration` returns the request, and is called for each attempt.
     Registrar(const runtime::Runtime& runtime,
               ControllerChannel& channel,
               metadata::Service& service,

@@ -170,7 +170,7 @@ Expected<void, InputError> complete_advertised(const std::string& where,
     return {};
 }
 
-// Kafka's class names; other selectors are code that this broker cannot load.
+// Accepts Kafka's class names. Any other selector is code that this broker cannot load.
 Expected<void, InputError> read_selector(const std::string& where, Config& config) {
     const std::string* name = config.find(settings::replica_selector_class);
     if (name == nullptr || name->empty() || name->ends_with(".LeaderSelector")) return {};

@@ -11,16 +11,16 @@
 
 namespace glasslog::broker {
 
-// entity: what the id is for; the key of the random numbers.
+// `entity` says what the id is for, and is the key of the random numbers.
 Uuid random_id(runtime::Random& random, std::string_view entity);
 
-// The directories of a node in a KRaft cluster are formatted before; others format their own.
-// cluster_id: in ZooKeeper mode.
+// The directories of a node in a KRaft cluster must have been formatted; other nodes format their
+// own. cluster_id is set only in ZooKeeper mode.
 storage::OpenDirectory how_to_open(const Config& config,
                                    const std::optional<std::string>& cluster_id,
                                    runtime::Random& random);
 
-// For the log: "opened data: cluster …, node 1, 3 partitions, clean shutdown".
+// Returns a line for the log: "opened data: cluster …, node 1, 3 partitions, clean shutdown".
 std::string opened_text(const Config& config, const storage::OpenedDirectory& opened);
 
 // Returns the ids of the directories, which must be open.

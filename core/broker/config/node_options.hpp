@@ -24,7 +24,7 @@ metadata::ServiceOptions service_options(const Config& config,
 // Requires config.zookeeper.
 zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const BrokerRules& rules);
 
-// The levels that this node supports, for its registration.
+// Returns the feature levels that this node supports, for its registration.
 std::vector<protocol::RegisteredFeature> registered_features(const BrokerRules& rules);
 
 // With eligible leader replicas, controllers and brokers must use the same min.insync.replicas
@@ -32,7 +32,7 @@ std::vector<protocol::RegisteredFeature> registered_features(const BrokerRules& 
 std::optional<std::string> ignored_min_isr_warning(const Config& config,
                                                    const metadata::Image& image);
 
-// All of log.dirs.
+// Returns every directory in log.dirs.
 std::vector<std::string> log_directories(const Config& config);
 
 }  // namespace glasslog::broker

@@ -89,7 +89,8 @@ Expected<void, InputError> read_tokens(const std::string& where, Config& config)
     tokens.key = Secret(std::string(trim(config.get(settings::delegation_token_secret_key))));
     tokens.expiry_ms = positive(settings::delegation_token_expiry_time_ms);
     tokens.lifetime_ms_max = positive(settings::delegation_token_max_lifetime_ms);
-    // Larger requests would leave room for too few strangers.
+    // The limit is capped, because larger requests would leave room for too few connections that
+    // have yet to log in.
     config.security.login_bytes_max =
         std::min<std::int64_t>(positive(settings::sasl_server_max_receive_size), 1 << 19);
     if (tokens.key.empty() || !config.zookeeper) return {};

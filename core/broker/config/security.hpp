@@ -7,7 +7,7 @@
 
 namespace glasslog::broker {
 
-// With Kafka's numbers.
+// The numbers are Kafka's.
 enum class SecurityProtocol : std::int16_t {
     plaintext = 0,
     ssl = 1,
@@ -30,10 +30,11 @@ Expected<void, InputError> read_security(const std::string& where, Config& confi
 // Returns true for a setting of the authorizer if the node has no authorizer.
 bool lacks_authorizer(const Config& config, std::string_view key);
 
-// listener: the name of one of this node, or of the listener of controllers.
+// `listener` names a listener of this node, or the listener of the controllers.
 SecurityProtocol protocol_of(const Config& config, const std::string& listener);
 
-// The settings in which those with the prefix listener.name.NAME. have replaced those without.
+// Returns the settings for one listener: each key with the prefix listener.name.NAME. replaces the
+// key without it.
 Properties listener_settings(Properties all, const std::string& listener);
 
 }  // namespace glasslog::broker

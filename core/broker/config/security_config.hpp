@@ -18,7 +18,7 @@
 
 namespace glasslog::broker {
 
-// Who has proved what in a login.
+// The result of a successful login.
 struct Identity {
     std::string user;
     std::optional<WallTime> expires_at = {};  // when the token of the login expires
@@ -33,7 +33,7 @@ struct ListenerSecurity {
     // Zero means that a session does not end.
     Duration session_max = settings::connections_max_reauth.default_value;
 
-    // For OAUTHBEARER. The error is for the log, and does not quote the token.
+    // Checks a token of OAUTHBEARER. The error is for the log, and does not quote the token.
     std::function<Expected<Identity, std::string>(std::string_view token, WallTime now)>
         check_bearer = {};
 
@@ -42,13 +42,14 @@ struct ListenerSecurity {
 };
 
 struct SecurityConfig {
-    // By name. Nobody can log in with SASL at one that is missing.
+    // The key is the listener's name. Nobody can log in with SASL at a listener without an entry.
     std::map<std::string, ListenerSecurity> listeners;
     std::int64_t login_bytes_max = settings::sasl_server_max_receive_size.default_value;
     std::optional<metadata::AuthorizerOptions> authorizer;  // empty: everything is allowed
     metadata::TokenOptions tokens;
 
-    // Why the listeners could not use TLS with these dynamic settings of this broker.
+    // Returns why the listeners could not use TLS with these dynamic settings of this broker, or
+    // nothing if they can.
     std::function<std::optional<std::string>(const metadata::ConfigValues&)> tls_complaint;
 };
 

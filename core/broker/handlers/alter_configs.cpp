@@ -132,7 +132,7 @@ public:
         for (const Resource& resource : whole_.resources)
             ++times[key_of(resource)];
         for (const Resource& resource : whole_.resources) {
-            // Both go to the controller, which rejects a resource that is listed twice.
+            // If a resource is listed twice, both entries go to the controller, which rejects them.
             if (times[key_of(resource)] > 1) continue;
             if (auto sentence = complaint_of(reactor, resource)) {
                 answers_.emplace(

@@ -179,7 +179,7 @@ void respond_all(Call<protocol::OffsetFetchRequest>& call, GroupResponses& resul
     call.answer(response);
 }
 
-// Passes the names in a list, in any case. An empty list passes all.
+// A filter that passes the names in a list, ignoring case. An empty list passes all.
 class NameFilter {
 public:
     explicit NameFilter(const std::vector<std::string>& names) {

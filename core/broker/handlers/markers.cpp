@@ -19,7 +19,7 @@ using protocol::Version;
 using protocol::WireError;
 using replication::PartitionId;
 
-// They are handled in one task. A request with more closes its connection.
+// The partitions of a request are handled in one task. A request with more closes its connection.
 constexpr std::size_t partitions_per_request_max = 100'000;
 
 ReactorId owner_of(const Reactor& reactor, const PartitionId& partition) {

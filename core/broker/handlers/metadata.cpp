@@ -36,11 +36,12 @@ using protocol::WireError;
 
 constexpr std::int32_t not_asked = INT32_MIN;
 
-// Automatic creation. Clients repeat the request while topics are missing.
+// One request creates at most this many topics automatically. Clients repeat the request while
+// topics are missing.
 constexpr std::size_t created_per_request_max = 100;
 constexpr std::size_t asks_while_creating_max = 1'000;  // leaves the rest to Produce
 
-// Depends on the version of the request.
+// What the response shows depends on the version of the request.
 struct Shown {
     const ClientView& reach;
     Version version;

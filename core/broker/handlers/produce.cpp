@@ -1,4 +1,5 @@
-// Produce.
+// Produce: checks each partition's batch, has transactional batches verified, and appends each on
+// the reactor that owns its partition.
 
 #include "core/protocol/messages/partitions/produce.hpp"
 
@@ -63,7 +64,7 @@ std::int64_t stated_record_count(const Payload& records) {
     return batch ? batch->record_count() : 0;
 }
 
-// transactional_id: of the request, if the batch is transactional.
+// transactional_id is that of the request, and is set only if the batch is transactional.
 struct ProducePart {
     AppendRequest append;
     std::uint64_t connection = 0;

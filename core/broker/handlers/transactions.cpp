@@ -31,11 +31,11 @@ using transaction::Addition;
 using TransactionResponses = std::vector<transaction::Response>;
 using AllocatedId = Expected<ProducerId, WireError>;
 
-// They are handled in one task. A request with more closes its connection.
+// The ids of a request are handled in one task. A request with more closes its connection.
 constexpr std::size_t ids_per_request_max = 10'000;
 constexpr std::size_t added_per_request_max = 100'000;
 
-// For ListTransactions, in bytes and in instructions.
+// This limits the pattern of ListTransactions, both in bytes and in instructions.
 constexpr int id_pattern_size_max = 1'000;
 
 struct TransactionPart {
@@ -104,7 +104,7 @@ WireError error_for(const Call<Body>& call, const transaction::Response& respons
     return is_too_new ? WireError::invalid_producer_epoch : *error;
 }
 
-// For InitProducerId and EndTxn.
+// InitProducerId and EndTxn share this function.
 template <typename Body>
 void answer_with_producer(Call<Body>& call, const transaction::Response& response) {
     const auto* found = std::get_if<transaction::Producer>(&response);

@@ -144,7 +144,7 @@ void write_fetch_metrics(const NodeSample& sample, Exposition& to) {
         .value(sample.session_eviction_count);
 }
 
-// With an empty state, all groups.
+// An empty state counts all groups.
 std::int64_t groups_in(const GroupCounts& counts, std::string_view state = "") {
     std::int64_t sum = 0;
     for (const auto& [name, count] : counts) {

@@ -32,7 +32,8 @@ public:
     // How long the client must wait until it is within its quota; zero without one.
     Duration delay(QuotaKind kind, const QuotaClient& client) const;
 
-    // What an idle client may use at once; at most INT32_MAX, which it is without a quota.
+    // Returns what an idle client may use at once. The maximum is INT32_MAX, which a client without
+    // a quota gets.
     std::int32_t burst_amount(QuotaKind kind, const QuotaClient& client) const;
 
     // True if any client has such a quota.

@@ -24,7 +24,7 @@ std::string_view connection_setting(const Reactor& reactor, const std::string& k
     return found == reactor.config().properties.end() ? std::string_view() : found->second;
 }
 
-// At least one, which is needed to change it again.
+// The limit is at least 1, because an operator needs a connection to change it again.
 std::int64_t connection_limit(const Reactor& reactor, const std::string& key) {
     const auto limit = config::parse_integer(connection_setting(reactor, key));
     return std::clamp<std::int64_t>(limit.value_or(INT32_MAX), 1, INT32_MAX);
@@ -47,7 +47,7 @@ std::optional<std::string> exceeded_by_host(const Reactor& reactor, const std::s
     const std::int64_t count = reactor.connection_count_from(host);
     if (own != overrides.end())
         return count >= own->second ? std::optional(overrides_key) : std::nullopt;
-    // Kafka's way to admit only the listed addresses.
+    // A limit of 0 with overrides is Kafka's way to admit only the listed addresses.
     const bool admits_nobody = !overrides.empty() && connection_setting(reactor, key) == "0";
     return admits_nobody || count >= connection_limit(reactor, key) ? std::optional(key)
                                                                     : std::nullopt;

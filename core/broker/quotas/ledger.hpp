@@ -53,7 +53,7 @@ public:
     // record: null if the quota was removed.
     void set(const metadata::QuotaName& name, const protocol::ClientQuotaRecord* record);
 
-    // Empty: no limit.
+    // Returns nothing if no quota limits the client.
     std::optional<QuotaAccount> find(QuotaKind kind, const QuotaClient& client) const;
 
     bool has(QuotaKind kind) const { return kinds_.contains(kind); }

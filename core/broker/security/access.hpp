@@ -18,7 +18,8 @@ using protocol::ResourceType;
 
 inline constexpr std::string_view anonymous_principal = "User:ANONYMOUS";
 
-// For what a broker forwards on its own behalf. No client can have it: theirs begin with "User:".
+// A broker uses this principal for what it forwards on its own behalf. No client can have it,
+// because the principals of clients begin with "User:".
 inline constexpr std::string_view node_principal = "Node:self";
 
 struct Requester {
@@ -26,7 +27,8 @@ struct Requester {
     std::string host = {};  // its IP address
     bool has_delegation_token = false;
 
-    // Only then may it create, renew or see delegation tokens.
+    // Only a client with its own login may create, renew or see delegation tokens. Otherwise the
+    // thief of a token could obtain new ones, and keep access after the stolen one has expired.
     bool has_own_login() const { return principal != anonymous_principal && !has_delegation_token; }
 };
 
@@ -44,7 +46,7 @@ struct AclResource {
         return {ResourceType::transactional_id, of};
     }
 
-    // The error code for a denied operation on it.
+    // Returns the error code for a denied operation on this resource.
     protocol::WireError denial() const;
 };
 
@@ -63,7 +65,8 @@ public:
     Access(const Scene& scene, Requester requester)
         : scene_(scene), requester_(std::move(requester)) {}
 
-    // For what a response leaves out, and for the first of two sufficient rights.
+    // Checks a right without logging a denial. Use it for what a response leaves out, and for the
+    // first of two sufficient rights.
     bool may(AclOperation operation, const AclResource& resource) const;
 
     // Works like may(), but a denial is logged and traced, up to ten times for one request.

@@ -12,7 +12,7 @@ constexpr Duration forgive_interval = Duration::seconds(10);
 constexpr std::int64_t free_failures = 5;
 constexpr std::int64_t counted_failures_max = 30;
 
-// 100 ms after the free failures, doubled by every second one.
+// The delay is 100 ms after the free failures, and doubles with every second failure.
 Duration delay_of_failures(Instant forgiven_at, Instant now) {
     const Duration debt = forgiven_at - now + forgive_interval - Duration::nanoseconds(1);
     const std::int64_t excess = debt.nanoseconds() / forgive_interval.nanoseconds() - free_failures;

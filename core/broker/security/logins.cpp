@@ -118,7 +118,8 @@ void Logins::authenticate(const rpc::ConnectionFacts& from, rpc::Request request
                                        reactor_.config().security.tokens,
                                        token_credentials_,
                                        reactor_.runtime().clock.wall()});
-    // Like a wrong password, or else a renewal would be a way to test those of other users.
+    // Renewing a session as another user fails like a wrong password. Otherwise a renewal would be
+    // a way to test the passwords of other users.
     if (step.identity && session.identity && step.identity->user != session.identity->user)
         step = {.failure = wrong_password, .guessed = step.guessed};
     session.guessed = step.guessed;
@@ -149,7 +150,7 @@ Duration Logins::verdict_delay(const rpc::ConnectionFacts& from, const LoginStep
                          runtime.clock.now());
 }
 
-// Returns its lifetime; zero if it has no end.
+// Returns the lifetime of the session, or zero if it has no end.
 Duration Logins::begin_session(const rpc::ConnectionFacts& from, Identity identity) {
     const runtime::Runtime& runtime = reactor_.runtime();
     Duration lifetime = listener_of(from).session_max;

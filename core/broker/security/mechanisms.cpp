@@ -19,7 +19,7 @@ constexpr const char* other_user = "a user cannot act as another user";
 
 constexpr std::size_t token_credentials_max = 1'000;
 
-// 128 bits.
+// Returns 128 random bits as text.
 std::string random_text(runtime::Random& random) {
     const std::uint64_t first = random.draw("login", "");
     return fmt::format("{:016x}{:016x}", first, random.draw("login", ""));
@@ -137,7 +137,8 @@ private:
         return {.token = "v=" + encode_base64(signature), .identity = identity, .guessed = user_};
     }
 
-    // Invents one in any case, so that an unknown user takes the same time.
+    // Invents a credential even for a known user. Otherwise the time of the response would reveal
+    // which users exist.
     ScramCredential find_credential(const LoginContext& context) const {
         ScramCredential invented = invented_credential(context.security);
         const metadata::ScramName name{user_, mechanism_};
@@ -168,9 +169,10 @@ private:
         return credential;
     }
 
-    // For an unknown user. It resembles the first credential of the mechanism, and is the same on
-    // all brokers. Kafka's tools make salts of digits and small letters. No proof matches its
-    // stored key, which is shorter than a hash.
+    // Makes the credential for an unknown user. It resembles the first credential of the mechanism,
+    // and is the same on all brokers, or a client could find out which users exist by comparing
+    // salts. Kafka's tools make salts of digits and small letters. No proof matches its stored key,
+    // which is shorter than a hash.
     ScramCredential invented_credential(const metadata::Security& security) const {
         ScramCredential model{.salt = Bytes::copy_of(as_bytes(blinding_)),
                               .server_key = Bytes::copy_of(as_bytes("none")),

@@ -38,7 +38,7 @@ using LoginExchange = UniqueFunction<LoginStep(std::string_view token, const Log
 
 bool is_supported_mechanism(std::string_view name);
 
-// mechanism: a supported one.
+// The mechanism must be a supported one.
 LoginExchange begin_exchange(std::string_view mechanism, runtime::Random& random);
 
 }  // namespace glasslog::broker

@@ -75,7 +75,7 @@ void hide_offsets(const Access& access, std::vector<Topic>& topics, std::vector<
     append_results(topics, denied);
 }
 
-// Before version 8. Version 1 has no error of the whole.
+// Screens the versions before 8, which have one group. Version 1 has no top-level error code.
 Screening<OffsetFetchRequest> screen_single_offsets(const Access& access,
                                                     OffsetFetchRequest& body,
                                                     Version version) {

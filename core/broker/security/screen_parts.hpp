@@ -53,8 +53,9 @@ Result failed_topic(const Topic& asked, protocol::WireError error) {
     return result;
 }
 
-// The error for a topic that a request names, or identifies by its id. An unknown id must not reach
-// the handler, whose reactor may have newer metadata.
+// Returns the error for a topic that a request names, or identifies by its id. An unknown id must
+// not reach the handler: its reactor may have newer metadata, find the topic there, and serve a
+// client whose rights were never checked.
 protocol::WireError topic_denial(const Access& access,
                                  AclOperation operation,
                                  const std::string& name,
@@ -118,7 +119,7 @@ Screening<Body> appending(std::vector<Result> denied,
     }};
 }
 
-// For requests and responses with a list `topics` of partitions.
+// Screens a request that, like its response, has a list `topics` of partitions.
 template <typename Body>
 Screening<Body> screen_topics(const Access& access, AclOperation operation, Body& body) {
     using Response = typename Body::Response;
@@ -127,7 +128,7 @@ Screening<Body> screen_topics(const Access& access, AclOperation operation, Body
         &Response::topics);
 }
 
-// For a response with an error of the whole.
+// Screens a request whose response has a top-level error code.
 template <typename Body>
 Screening<Body> screen_whole(const Access& access,
                              AclOperation operation,

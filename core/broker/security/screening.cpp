@@ -15,7 +15,8 @@ using protocol::WireError;
 
 namespace {
 
-// Their handlers check each entry, or they concern only the client itself.
+// These APIs need no right here: their handlers check each entry, or they concern only the client
+// itself.
 constexpr std::array open_apis{protocol::ApiVersionsRequest::key,
                                protocol::SaslHandshakeRequest::key,
                                protocol::SaslAuthenticateRequest::key,

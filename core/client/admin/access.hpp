@@ -13,10 +13,10 @@ namespace glasslog::client {
 
 using Acls = std::vector<protocol::Acl>;
 
-// All, sorted by resource.
+// Returns all ACLs, sorted by resource.
 void describe_acls(Retries& retries, ClientDone<Acls> done);
 
-// They return the ACLs that exist now, or that were removed.
+// These return the ACLs that exist afterwards, or those that were removed.
 void create_acls(Retries& retries, const Acls& acls, ClientDone<Acls> done);
 void delete_acls(Retries& retries, const Acls& acls, ClientDone<Acls> done);
 

@@ -48,8 +48,8 @@ struct ListedOffset {
     LeaderEpoch leader_epoch = no_leader_epoch;
 };
 
-// What has settings: by default a topic. A broker's name is its id, or empty for the defaults of
-// all brokers.
+// A resource with settings, by default a topic. A broker's name is its id, or empty for the
+// defaults of all brokers.
 struct ConfigResource {
     std::string name;
     protocol::ConfigResourceType type = protocol::ConfigResourceType::topic;

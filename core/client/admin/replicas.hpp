@@ -70,10 +70,10 @@ class ReplicaAdmin {
 public:
     ReplicaAdmin(const runtime::Runtime& runtime, const ClusterConfig& cluster);
 
-    // By id, with fenced brokers.
+    // Returns the brokers in the order of their ids, including fenced ones.
     void describe_brokers(ClientDone<std::vector<BrokerView>> done);
 
-    // Cause::unsupported: a broker before Kafka 3.8.
+    // Fails with Cause::unsupported if the broker is older than Kafka 3.8.
     void describe_replicas(const std::vector<std::string>& topics,
                            ClientDone<std::map<TopicPartition, ReplicaSets>> done);
 

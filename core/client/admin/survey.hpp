@@ -47,7 +47,7 @@ class Survey {
 public:
     explicit Survey(Cluster& cluster) : cluster_(cluster) {}
 
-    // Two requests to each leader.
+    // Asks for the start and the end of each log, with two requests to each leader.
     void ask_ends(const std::set<TopicPartition>& partitions);
 
     // The first offset at or after `time`; -1 if there is no such record.

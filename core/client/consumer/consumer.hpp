@@ -94,7 +94,8 @@ public:
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
     std::optional<Offset> last_stable_offset(const TopicPartition& partition) const;
 
-    // Cluster::outage_of the first assigned partition that has one; poll() only retries.
+    // Returns Cluster::outage_of() for the first assigned partition that has an outage. poll() does
+    // not report outages; it only retries.
     std::optional<std::string> outage() const;
 
     // The last error of a Fetch, even if a retry has succeeded.

@@ -54,7 +54,7 @@ private:
     PartitionSet assigned_;
     std::int32_t assigned_generation_ = -1;
 
-    // Only on the leader.
+    // These are set only on the leader of the group.
     PartitionCounts counts_;  // that the assignment is based on
     Instant follow_up_at_ = Instant::never();
 

@@ -86,7 +86,8 @@ public:
         }
     }
 
-    // Closes the connections; waiting callbacks are not called. Not from within such a callback.
+    // Closes the connections, without calling the waiting callbacks. Such a callback must not call
+    // it.
     void cancel_requests();
 
     // Records that the present coordinator has accepted the member's generation. A former

@@ -28,7 +28,8 @@ struct CommittedOffset {
 
 using CommittedOffsets = std::map<TopicPartition, CommittedOffset>;
 
-// Who commits. The default is a tool, whose commits only a group without members accepts.
+// Identifies the sender of a commit. The default stands for a tool, whose commits only a group
+// without members accepts.
 struct Committer {
     std::string member_id;
     std::optional<std::string> instance_id;

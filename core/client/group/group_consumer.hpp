@@ -94,7 +94,7 @@ public:
     // succeeded.
     const std::optional<ClientError>& last_failure() const;
 
-    // For high watermarks and counters.
+    // Gives access to high watermarks and counters.
     const Consumer& consumer() const;
 
 private:

@@ -105,11 +105,11 @@ private:
     runtime::Gate gate_;
 };
 
-// How often a member repeats a request whose failure someone else has to mend: a missing topic, a
-// full group.
+// How often a member repeats a request whose failure someone else has to fix, such as a missing
+// topic or a full group.
 inline constexpr Duration slow_retry_interval = Duration::seconds(1);
 
-// For the fields of requests.
+// Converts a duration to the milliseconds in a field of a request.
 std::int32_t wire_milliseconds(Duration duration);
 
 }  // namespace glasslog::client

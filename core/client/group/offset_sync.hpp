@@ -17,7 +17,8 @@ public:
     OffsetSync(Membership& membership, Consumer& consumer)
         : group_(membership), consumer_(consumer) {}
 
-    // See GroupConsumer::commit. Owned partitions are not released before is_idle().
+    // See GroupConsumer::commit. Owned partitions are not released before is_idle(). Otherwise
+    // their next owner could start at the previous offset, and process records a second time.
     void commit(const GroupOffsets& offsets, ClientDone<void> done);
 
     Expected<GroupCommit, ClientError> prepare_commit(const GroupOffsets& offsets) const;

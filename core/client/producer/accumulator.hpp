@@ -6,7 +6,8 @@
 // A batch that may be stored keeps its producer epoch and sequence, so that the broker recognizes
 // it when it arrives again. If an earlier batch was not stored, the later ones do not follow the
 // last sequence that the broker knows: then the partition gets a new producer epoch, which begins
-// at sequence 0. Batches that may be stored are never renumbered.
+// at sequence 0. Batches that may be stored are never renumbered: if only the response was lost,
+// the broker would take the renumbered batch for a new one, and store its records twice.
 
 #include "core/base/time.hpp"
 #include "core/client/cluster.hpp"
@@ -72,8 +73,9 @@ struct AccumulatorConfig {
     bool is_transactional = false;
 };
 
-// The batches of one partition: waiting and in flight. After a failure the failed batch returns to
-// the front, and no batch is sent until all batches in flight have returned.
+// The batches of one partition that wait or are in flight. After a failure the failed batch returns
+// to the front, and no batch is sent until all batches in flight have returned. Otherwise a new
+// batch could be sent before the retry of an older one that fails a moment later.
 class PartitionQueue {
 public:
     // `config` must outlive the queue.
@@ -97,8 +99,9 @@ public:
     // Removes a batch that was in flight. The caller completes its records.
     std::unique_ptr<Batch> remove_in_flight(const Batch& batch);
 
-    // Until then only one batch is in flight. A broker accepts any sequence from a producer that it
-    // has not seen, so a second batch could overtake the first (KAFKA-15591).
+    // Until the first acknowledgement, only one batch is in flight. A broker accepts any sequence
+    // from a producer that it has not seen, so a second batch could overtake the first
+    // (KAFKA-15591).
     void note_acknowledgement() { is_known_to_leader_ = true; }
 
     // Returns a failed batch to its position in the queue. No batch is sent before `not_before`.

@@ -21,8 +21,9 @@ enum class Acks : std::int16_t { all = -1, none = 0, leader = 1 };
 
 enum class Idempotence : std::uint8_t { off, on };
 
-// Below transaction.version 2. never: as in the Java client, a request without a response can later
-// count for the next transaction. For the exhibits of the simulator.
+// When a producer renews its epoch below transaction.version 2. With `never`, as in the Java
+// client, a request without a response can later count for the next transaction. The exhibits of
+// the simulator use that.
 enum class EpochRenewal : std::uint8_t { after_lost_response, never };
 
 struct ProducerConfig {

@@ -35,13 +35,15 @@ public:
     // Called for each record. Returns an error if it cannot be part of a transaction now.
     Expected<void, ClientError> admit_record();
 
-    // False until the coordinator has added the partition; requests that if necessary.
+    // Returns false until the coordinator has added the partition, and requests that if necessary.
+    // The coordinator writes markers only to the partitions that it knows, so a batch sent earlier
+    // could stay in an open transaction for ever.
     bool may_send(const TopicPartition& partition);
 
     // A record was not delivered, so the transaction cannot commit.
     void fail(const ClientError& error);
 
-    // If set, batches are not sent any more, but fail with this error.
+    // If this is set, batches are not sent, but fail with this error.
     const std::optional<ClientError>& failure() const { return failure_; }
 
     rpc::SendOptions produce_options() const;
@@ -87,7 +89,7 @@ private:
     std::optional<ClientError> failure_;
     ClientDone<void> call_;  // the callback of the call in progress
 
-    // Before transaction.version 2.
+    // The producer adds partitions itself only before transaction.version 2.
     PartitionSet added_;
     PartitionSet wanted_;
     bool is_adding_ = false;

@@ -48,7 +48,7 @@ public:
     bool is_poisoned = false;
     bool is_syncing = false;
 
-    // Only for the thread that executes writes (FileWrite).
+    // Only the thread that executes writes (FileWrite) uses this.
     struct Writer {
         std::uint64_t file_end = 0;
         int failure = 0;                 // errno of the latest failed write
@@ -101,7 +101,8 @@ public:
     void end_remove(const Renamed& removed, bool has_happened);
 
     // Called after a failed sync. All later operations on the file fail, even if it is opened
-    // again.
+    // again. Linux may mark the unwritten pages as clean, so a second fsync() would succeed, and
+    // the broker would acknowledge records that are not on the disk.
     void poison(FileNode& node);
 
     // Closes some of the least recently used descriptors, because the process has none left. False

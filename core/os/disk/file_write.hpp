@@ -32,9 +32,9 @@ struct FileWrite {
     int failure = 0;             // errno
     std::uint64_t file_end = 0;  // afterwards
 
-    // Any thread, one at a time for each reactor. What an append has written before it failed is
-    // removed. Writes of the same epoch then fail, too: otherwise a file could contain an append
-    // without the one before.
+    // Any thread may call this, but only one at a time for each reactor. What an append has written
+    // before it failed is removed. Writes of the same epoch then fail, too: otherwise a file could
+    // contain an append without the one before.
     void execute();
 
 private:

@@ -57,11 +57,11 @@ public:
     // Executes the requested writes. Their callbacks run before it returns.
     Outcome run_between_tasks() override;
 
-    // On the thread that does not run the reactor: returns true when it must run it, because the
-    // other thread is blocked by a write; false when the reactor has ended.
+    // Called on the thread that does not run the reactor. Returns true when it must take over,
+    // because the other thread is blocked by a write, and false when the reactor has ended.
     bool watch_writes();
 
-    // After the reactor has been stopped.
+    // Called after the reactor has been stopped.
     void end_writes() { writes_.end(); }
 
     // --- for OsFile
@@ -141,10 +141,12 @@ private:
     void end_turn();
     bool has_free_turn() const;
 
-    // After a job got no descriptor. True if another attempt may get one.
+    // Called after a job got no descriptor. Returns true if another attempt may get one.
     bool make_room(bool was_alone);
 
-    // One sync serves all requests for the same file that were made before it starts.
+    // One sync serves all requests for the same file that were made before it starts. A later
+    // request needs its own: the running sync may miss its append, which a power failure would then
+    // lose although it was reported as durable.
     void sync(const std::shared_ptr<FileNode>& node, Waiting<void> waiting);
     void queue_sync(const std::shared_ptr<FileNode>& node);
     void begin_sync(const std::shared_ptr<FileNode>& node);

@@ -19,14 +19,14 @@ public:
 
     explicit WorkerPool(std::int32_t threads);
 
-    // stop().
+    // Calls stop().
     ~WorkerPool();
 
     WorkerPool(const WorkerPool&) = delete;
     WorkerPool& operator=(const WorkerPool&) = delete;
 
-    // Any thread. Jobs start in order and run in parallel. The queue needs no limit, since reactors
-    // limit their operations in flight.
+    // Any thread may call this. Jobs start in order and run in parallel. The queue needs no limit,
+    // since reactors limit their operations in flight.
     void submit(Job job);
 
     // Waits for running jobs. Jobs that have not started are destroyed in the calling thread.

@@ -32,7 +32,7 @@ struct WebLimits {
     Duration idle_timeout = Duration::seconds(30);  // a ping is sent after half of it
 };
 
-// Numbers are not reused.
+// Identifies a connection. Numbers are not reused.
 enum class WebConnection : std::uint64_t {};
 
 // A text message from a client. Without `text`: a connection that has sent messages has ended.
@@ -65,7 +65,7 @@ public:
     // Closes the port. Messages that still wait get a quarter of a second.
     ~WebServer();
 
-    // The oldest events. Does not wait.
+    // Returns the oldest events, without waiting for any.
     std::vector<WebEvent> take(std::size_t count_max);
 
     // Applies all messages at once. Those for connections that have ended are skipped.
@@ -73,7 +73,7 @@ public:
 
     std::uint16_t port() const;
 
-    // "/c/" and ten random characters.
+    // Returns the secret path: "/c/" and ten random characters.
     const std::string& path() const;
 
 private:

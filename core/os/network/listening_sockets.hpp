@@ -40,8 +40,8 @@ public:
         std::unique_ptr<Share> share;
     };
 
-    // Any thread. exists: another process, or this reactor, already listens; not_found: no such
-    // host.
+    // Any thread may call this. Fails with IoCode::exists if another process or this reactor
+    // already listens, and with IoCode::not_found if there is no such host.
     Expected<Opened, IoError> open(ReactorId reactor, const runtime::Endpoint& endpoint);
 
 private:

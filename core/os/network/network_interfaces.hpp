@@ -17,7 +17,7 @@ struct NetworkInterface {
     std::string name;
     std::string address;
 
-    // A guess from the name and the address.
+    // Guesses the reach from the name and the address.
     Reach reach() const;
 };
 

@@ -102,7 +102,7 @@ private:
     std::optional<IoError> broken_;  // by the peer or the network
     bool is_detached_ = false;
 
-    // reading
+    // The state of reading.
     runtime::Connection::ReadDone read_done_;
     std::size_t read_max_ = 0;
     std::shared_ptr<std::uint8_t[]> buffer_;
@@ -113,7 +113,7 @@ private:
     bool is_waiting_for_bytes_ = false;
     bool is_reporting_end_ = false;  // read_done_ is running with the end or an error
 
-    // writing
+    // The state of writing.
     Fifo<Write> writes_;
     std::size_t queued_bytes_ = 0;
     std::size_t flushed_bytes_ = 0;  // by the current flush
@@ -123,7 +123,7 @@ private:
     bool is_closing_ = false;
     bool is_stream_ended_ = false;  // shutdown(send) done
 
-    // after close() and destruction
+    // These are used after close(), when the Connection has been destroyed.
     runtime::Timer linger_;
     std::size_t drained_bytes_ = 0;
 };

@@ -19,7 +19,7 @@ public:
         std::int32_t reactor_count = 1;
     };
 
-    // listening: shared by the reactors of the node.
+    // The reactors of the node share `listening`.
     OsTransport(OsExecutor& executor, ListeningSockets& listening, Place place);
 
     Expected<std::unique_ptr<runtime::Listener>, IoError> listen(

@@ -28,11 +28,11 @@ public:
         full,  // the message was not added
     };
 
-    // Any thread.
+    // Any thread may call this.
     Pushed push_from(std::size_t sender, CausedTask&& message);
 
-    // Any thread. The number of tasks is not limited. For completions of operations, and for
-    // threads that are not reactors.
+    // Any thread may call this, and the number of tasks is not limited. It is for completions of
+    // operations, and for threads that are not reactors.
     Pushed push(CausedTask&& message);
 
     // Moves all waiting tasks, in order of arrival, to `out`, which must be empty.

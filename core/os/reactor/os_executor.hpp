@@ -84,7 +84,7 @@ public:
         return current == timer_cause_ ? runtime::no_event : current;
     }
 
-    // At most one; null: none.
+    // Replaces the work that runs between tasks. A null pointer removes it.
     void set_between_tasks(BetweenTasks* work) { between_tasks_ = work; }
 
     // Calls run_between_tasks() again soon.
@@ -105,7 +105,7 @@ public:
 
     // --- for OsNode
 
-    // Returns true after stop(). False: another thread runs the reactor now.
+    // Returns true after stop(), or false if another thread has taken over the reactor.
     bool run();
 
     // Runs what is ready, or waits for at most `wait`. True when something ran.

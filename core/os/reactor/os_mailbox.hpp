@@ -12,7 +12,7 @@ namespace glasslog::os {
 // Sends the messages of one reactor.
 class OsMailbox final : public runtime::Mailbox {
 public:
-    // executors: of all reactors, in order; this one is number `sender`.
+    // `executors` has those of all reactors, in order. This reactor's index is `sender`.
     OsMailbox(ReactorId sender, std::vector<OsExecutor*> executors);
 
     bool post_to(ReactorId receiver, runtime::Task&& message) override;

@@ -17,14 +17,14 @@
 
 namespace glasslog::os {
 
-// By user name.
+// The password of each user, by name.
 using Passwords = std::map<std::string, std::string, std::less<>>;
 
 struct LoginModule {
     std::string name;  // the name of a Java class
     std::map<std::string, std::string> options;
 
-    // From the options user_NAME.
+    // Returns the users that the options user_NAME declare.
     Passwords users() const;
 };
 

@@ -25,7 +25,7 @@ public:
 
     std::shared_ptr<const JwtKeys> keys() const;
 
-    // For a token with an unknown key. The keys are read at most once in 10 s.
+    // Called for a token with an unknown key. The keys are read at most once in 10 s.
     void refresh_soon();
 
 private:

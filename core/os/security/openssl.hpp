@@ -37,7 +37,7 @@ Bio bio_of(std::string_view bytes);
 // Takes what was written to a BIO in memory.
 std::string text_in(const Bio& memory);
 
-// As in RFC 2253: "CN=alice,O=example".
+// Returns the subject in the form of RFC 2253: "CN=alice,O=example".
 std::string subject_of(const X509& certificate);
 
 }  // namespace glasslog::os

@@ -21,15 +21,15 @@ struct SaslConfig {
     Passwords passwords;
 };
 
-// Must outlive its exchanges.
+// A server must outlive its exchanges.
 class SaslServer {
 public:
     explicit SaslServer(SaslConfig config);
     SaslServer(const SaslServer&) = delete;
     SaslServer& operator=(const SaslServer&) = delete;
 
-    // For one client. It rejects a client that asks to act as another user, and every token after
-    // a success or a failure.
+    // Begins the exchange with one client. It rejects a client that asks to act as another user,
+    // and every token after a success or a failure.
     protocol::SaslExchange begin(SaslMechanism mechanism);
 
 private:

@@ -11,7 +11,7 @@ inline constexpr std::size_t sha1_bytes = 20;
 
 std::string sha1(std::string_view bytes);
 
-// In base64 with padding, as in an ACL of the digest scheme.
+// Returns the hash in base64 with padding, as in an ACL of the digest scheme.
 std::string sha1_base64(std::string_view bytes);
 
 }  // namespace glasslog::os

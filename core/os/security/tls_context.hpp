@@ -13,7 +13,8 @@
 
 namespace glasslog::os {
 
-// Whether a server asks for a certificate. A client with an invalid one is rejected also by `want`.
+// Whether a server asks for a certificate. Even `want` rejects a client that presents an invalid
+// one.
 enum class ClientAuth : std::uint8_t { none, want, need };
 
 struct TlsConfig {
@@ -25,7 +26,7 @@ struct TlsConfig {
     Duration handshake_timeout = Duration::seconds(10);
 };
 
-// Immutable. Copies share the certificates, and several reactors can use them.
+// A context is immutable. Copies share the certificates, and several reactors can use them.
 class TlsContext {
 public:
     // Reads the stores, which blocks.

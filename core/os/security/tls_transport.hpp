@@ -9,7 +9,7 @@
 
 namespace glasslog::os {
 
-// Must outlive its listeners.
+// The transport must outlive its listeners.
 class TlsTransport final : public runtime::Transport {
 public:
     TlsTransport(const runtime::Runtime& runtime, std::shared_ptr<const RenewableTls> context)

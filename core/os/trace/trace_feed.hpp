@@ -28,14 +28,14 @@ public:
     static constexpr std::size_t bytes_max = std::size_t(8) << 20;
     static constexpr std::size_t watchers_max = 4;
 
-    // file: may be null.
+    // `file` may be null.
     explicit TraceFeed(trace::Sink* file) : file_(file) {}
 
     ~TraceFeed() override;
     TraceFeed(const TraceFeed&) = delete;
     TraceFeed& operator=(const TraceFeed&) = delete;
 
-    // Accepts watchers from now on. ports: of the listeners of this node. Call it once.
+    // Begins to accept watchers. `ports` are those of this node's listeners. Call it once.
     Expected<void, IoError> open(const std::vector<std::uint16_t>& ports);
 
     Expected<void, IoError> write(ByteView frame) override;
@@ -46,7 +46,8 @@ public:
     bool is_wanted() const { return file_ != nullptr || is_watched(); }
 
 private:
-    // frame: being sent, from `sent` on. next: number of the frame after it.
+    // A watching program. `frame` is being sent, from byte `sent` on, and `next` is the number of
+    // the frame after it.
     struct Watcher {
         Descriptor socket;
         Bytes frame;

@@ -155,7 +155,7 @@ private:
 // Iterates over uncompressed records. Allocates nothing.
 class RecordIterator {
 public:
-    // count: from the batch header.
+    // `count` is the record count in the batch header.
     RecordIterator(ByteView records, std::int32_t count) : all_(records), count_(count) {}
 
     // Moves to the next record. Returns false at the end and at the first malformed byte: see
@@ -188,7 +188,7 @@ public:
 
     RecordIterator records() const { return {view_, count_}; }
 
-    // Uncompressed.
+    // Returns the records, uncompressed.
     ByteView bytes() const { return view_; }
 
 private:

@@ -100,7 +100,7 @@ public:
 
     bool ok() const { return !error_.has_value(); }
 
-    // Only when !ok().
+    // Requires that ok() is false.
     const DecodeError& error() const { return *error_; }
 
 private:

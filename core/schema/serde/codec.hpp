@@ -48,7 +48,7 @@ Result<std::unique_ptr<Codec>> make_avro_codec(const Schema& schema);
 Result<std::unique_ptr<Codec>> make_json_codec(const Schema& schema);
 Result<std::unique_ptr<Codec>> make_protobuf_codec(const Schema& schema);
 
-// One of the above, by the type of the schema.
+// Calls one of the functions above, according to the type of the schema.
 Result<std::unique_ptr<Codec>> make_codec(const Schema& schema);
 
 // Rejects JSON that is nested deeper than depth_max, so that callers can use recursion.

@@ -40,7 +40,7 @@ public:
 
     std::size_t size() const { return entries_.size(); }
 
-    // An estimate.
+    // Returns an estimate of the memory that the session uses.
     std::size_t memory_bytes() const { return memory_bytes_; }
 
 private:

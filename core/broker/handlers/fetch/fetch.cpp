@@ -253,8 +253,9 @@ public:
     // The next read is the last one.
     void end_wait() { is_last_ = true; }
 
-    // A waiting Fetch keeps neither records nor its request: it may wait for a long time. Returns
-    // false if it must not wait: wide ones use only half of the memory, so that they stop nobody.
+    // A waiting Fetch keeps neither records nor its request, because it may wait for a long time.
+    // Returns false if it must not wait: requests with many partitions may use only half of the
+    // memory, so that they cannot block other clients.
     bool prepare_wait() {
         rpc::Server& server = reactor_.server();
         const std::size_t kept = protocol::decoded_size(plan_.response) + call_.client_id.size();

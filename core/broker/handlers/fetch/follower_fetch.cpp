@@ -27,7 +27,9 @@ struct FeedPart {
     std::vector<FeedResult> results;
 };
 
-// The broker can be in the ISR if it is active, and if this is its current incarnation.
+// A follower may join the ISR only if its broker is active, and if the Fetch is from its current
+// incarnation. Otherwise a delayed Fetch from before a crash could bring a broker into the ISR that
+// has restarted with an empty disk, and its election would lose committed records (KIP-903).
 replication::Reader follower(Reactor& reactor, const Call<FetchRequest>& call) {
     const NodeId node = verified_follower_of(reactor, call);
     const metadata::Broker* const broker = reactor.image().find_broker(node);
@@ -244,6 +246,7 @@ void close_feeds(Reactor& reactor, const FollowerSession& session) {
 
 void fetch_as_follower(Reactor& reactor, Call<FetchRequest> call) {
     // A leader rejects all epochs below the highest that it has accepted, so this one must be real.
+    // With a forged, higher epoch, one Fetch would lock the real follower out.
     const metadata::Broker* const broker = reactor.image().find_broker(follower_of(call));
     const bool has_epoch = broker != nullptr && broker->epoch != BrokerEpoch(-1);
     if (has_epoch && call.body.replica_state.replica_epoch > broker->epoch)

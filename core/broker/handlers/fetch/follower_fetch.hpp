@@ -25,17 +25,17 @@ bool is_from_broker(Reactor& reactor, const Call<protocol::FetchRequest>& call);
 // because they wait for its Fetch.
 std::size_t answer_bytes_left(Reactor& reactor, const Call<protocol::FetchRequest>& call);
 
-// For a Fetch that may wait: frees the lists and long texts of the body, and stops counting its
-// memory.
+// Prepares a Fetch that may wait: frees the lists and long texts of the body, and stops counting
+// its memory.
 void release_request(Reactor& reactor, Call<protocol::FetchRequest>& call);
 
-// Version 13 or later.
+// Requires version 13 or later of Fetch.
 void fetch_as_follower(Reactor& reactor, Call<protocol::FetchRequest> call);
 
 // The waiting Fetch of the session gets its response now.
 void interrupt_feeds(Reactor& reactor, const FollowerSession& session);
 
-// The connection was closed, or the follower has begun a new session.
+// Called when the connection has closed, or the follower has begun a new session.
 void close_feeds(Reactor& reactor, const FollowerSession& session);
 
 }  // namespace glasslog::broker

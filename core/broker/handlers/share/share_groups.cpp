@@ -13,7 +13,7 @@ using coordinator::ShareWork;
 using coordinator::TopicIdPartition;
 using protocol::WireError;
 
-// A request that concerns more closes its connection.
+// A request for more offsets than this closes its connection.
 constexpr std::size_t share_offsets_max = 20'000;
 
 // Returns true if it has responded.

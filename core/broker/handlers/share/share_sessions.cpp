@@ -27,7 +27,8 @@ ShareSessions::Found ShareSessions::open(const ShareVisit& visit) {
         sessions_.try_emplace(visit.member, Session{coordinator::share::SessionId(opening)});
     Session& session = at->second;
     if (!is_new) {
-        // Nobody may be left to read the response to a waiting fetch of the former opening.
+        // The client may never read the response to a fetch that still waits from the session's
+        // former opening, so that fetch must end.
         endings_.push_back({visit.member.group, session.id, session.opening, session.fetchers});
         by_opener_.erase({session.opener, visit.member});
         entry_count_ -= std::exchange(session.partitions, {}).size();

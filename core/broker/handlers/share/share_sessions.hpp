@@ -84,7 +84,7 @@ public:
     // Ends the sessions that this connection has opened.
     void close_all(const ShareConnection& connection);
 
-    // What the calls since the last one have ended.
+    // Returns the sessions that have ended since the last call.
     std::vector<ShareEnding> take_endings() { return std::exchange(endings_, {}); }
 
 private:

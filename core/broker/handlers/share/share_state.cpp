@@ -11,7 +11,8 @@ namespace {
 using coordinator::share::StateRequest;
 using coordinator::share::StateResult;
 
-// Each has a copy of the group id. A request with more closes its connection.
+// Each entry has a copy of the group id. A request whose entries need more memory closes its
+// connection.
 constexpr std::size_t state_entry_bytes_max = 16 << 20;
 
 void ask_share_coordinator(Reactor& there, StateRequest request, AnswerDone<StateResult> done) {

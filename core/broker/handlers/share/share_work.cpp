@@ -13,7 +13,7 @@ void send_state_request(Reactor& here, StateRequest request, AnswerDone<StateRes
     here.shares().channel().send(std::move(request), std::move(done));
 }
 
-// results: of the starts, then of the removed partitions.
+// `results` has those of the start offsets first, then those of the removed partitions.
 coordinator::ShareWorkDone work_done(const coordinator::ShareWork& work,
                                      const std::vector<StateResult>& results,
                                      ShareErrors& errors) {

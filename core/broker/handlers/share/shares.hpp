@@ -13,7 +13,7 @@ class Reactor;
 
 class Shares {
 public:
-    // After the reactor has its replicas.
+    // The reactor must already have its replicas.
     explicit Shares(Reactor& reactor);
 
     void apply(const metadata::ImagePtr& image);
