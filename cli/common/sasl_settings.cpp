@@ -45,7 +45,7 @@ Expected<void, InputError> read_plain_users(broker::Properties& file,
         "with the listener in lower case; see docs/how-to/secure.md");
 }
 
-// unit_ms: of the setting.
+// unit_ms is the unit of the setting, in milliseconds.
 Expected<void, InputError> read_sasl_time(broker::Properties& file,
                                           const std::string& key,
                                           std::int64_t unit_ms,

@@ -537,8 +537,9 @@ private:
     std::unique_ptr<ControllerChannel> channel_;
     std::unique_ptr<BrokerWatch> watch_;
     std::unique_ptr<ControllerRegistrar>
-        controller_registrar_;              // only of a controller with listeners
-    std::unique_ptr<Registrar> registrar_;  // only of a broker
+        // Only a controller with listeners has this.
+        controller_registrar_;
+    std::unique_ptr<Registrar> registrar_;  // only a broker has this
     std::unique_ptr<ProducerIds> producer_ids_;
     std::unique_ptr<IsrChanges> isr_changes_;
     std::optional<DirectoryAssignments> assignments_;

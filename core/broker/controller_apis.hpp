@@ -29,7 +29,7 @@ public:
         protocol::ApiKey key{};
         protocol::Version version;
         Access access = {};
-        std::string listener = {};  // its name
+        std::string listener = {};  // the name of the listener
     };
 
     ControllerApis(const runtime::Runtime& runtime,

@@ -230,7 +230,7 @@ private:
     const Config& config_;
     ReactorTable& table_;
     std::size_t fetch_bytes_reserved_ = 0;
-    std::size_t ask_count_ = 0;  // in parked_
+    std::size_t ask_count_ = 0;  // the calls that wait in parked_
     std::uint64_t last_wait_ = 0;
     std::unique_ptr<ConsumerSessions> consumer_sessions_;
     std::unique_ptr<ClientQuotas> quotas_;

@@ -53,7 +53,7 @@ public:
     }
 
 private:
-    using Key = std::pair<replication::PartitionId, std::uint64_t>;  // with the connection
+    using Key = std::pair<replication::PartitionId, std::uint64_t>;  // a partition and a connection
 
     struct Waiting {
         PendingWrite write;

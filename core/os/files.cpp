@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// For error messages.
+// Names a descriptor for error messages.
 std::string stream_name(int fd) {
     if (fd == STDIN_FILENO) return "standard input";
     if (fd == STDOUT_FILENO) return "standard output";

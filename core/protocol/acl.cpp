@@ -10,7 +10,7 @@ namespace {
 
 using AclNames = std::span<const std::string_view>;
 
-// By number.
+// These names are indexed by their number.
 constexpr std::array<std::string_view, 8> resource_type_names{
     "Unknown", "Any", "Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"};
 

@@ -52,7 +52,7 @@ constexpr bool is_forwarded() {
 struct Api {
     ApiKey key;
     std::string_view name;    // "ListOffsets"
-    VersionRange versions;    // that can be encoded and decoded
+    VersionRange versions;    // those that can be encoded and decoded
     VersionRange advertised;  // in the response to ApiVersions, as Kafka 4.4 does
     Version flexible_from;
     ListenerKinds listener_kinds;  // where Kafka serves it

@@ -4,7 +4,7 @@
 
 namespace glasslog::protocol {
 
-// Only the facts: nothing calls the typed codecs of these messages.
+// Only the facts are instantiated, because nothing calls the typed codecs of these messages.
 template const MessageFacts& MessageCodec<GetTelemetrySubscriptionsRequest>::facts();
 template const MessageFacts& MessageCodec<GetTelemetrySubscriptionsResponse>::facts();
 template const MessageFacts& MessageCodec<PushTelemetryRequest>::facts();

@@ -10,7 +10,8 @@
 namespace glasslog::rpc {
 namespace {
 
-// With fewer, a false server could guess the password faster; with many more it could stall us.
+// With fewer iterations, a false server could guess the password faster. With many more it could
+// stall the client.
 constexpr std::int32_t login_iterations_min = 4'096;
 constexpr std::int32_t login_iterations_max = 65'536;
 

@@ -25,7 +25,7 @@ struct RequestTimes {
 
     // Times above the previous bound, up to and including this one.
     std::array<std::uint64_t, bounds_microseconds.size()> buckets{};
-    std::uint64_t count = 0;  // with times above the last bound
+    std::uint64_t count = 0;  // all requests, also those above the last bound
     std::int64_t sum_microseconds = 0;
 
     void add(Duration time);

@@ -320,7 +320,8 @@ void Server::Reactor::memory_released() {
     runtime.executor.post(gate_.wrap([this] { resume_waiting(); }));
 }
 
-// In turn, so that no connection waits until it counts as stalled. Until then nobody can take it.
+// The connections get the overdraft in turn, so that none waits until it counts as stalled. Nobody
+// can take it before it is offered.
 void Server::Reactor::offer_overdraft(std::uint64_t number) {
     overdrawn = UINT64_MAX;  // the number of no connection
     runtime.executor.post(gate_.wrap([this, number] {

@@ -96,8 +96,8 @@ public:
 // What a client presents to a listener with SASL.
 struct Credentials {
     std::string mechanism;  // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER
-    std::string user;       // or the id of a delegation token
-    Secret password;        // or a bearer token
+    std::string user;       // a name, or the id of a delegation token
+    Secret password;        // a password or a bearer token
     bool is_delegation_token = false;
 };
 

@@ -20,7 +20,7 @@ constexpr Duration wait_step = Duration::milliseconds(20);
 // The child limits its own time. This is for one that was stopped.
 constexpr Duration silence_max = Duration::seconds(60);
 
-// In the directory of this program, or else in PATH.
+// Looks for the program in the directory of this one, and then in PATH.
 std::string serde_program() {
     const std::string own = os::executable_path();
     const std::string beside = own.substr(0, own.rfind('/') + 1) + "glasslog-serde";

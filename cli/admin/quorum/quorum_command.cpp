@@ -53,7 +53,7 @@ struct Asked {
     std::string endpoints;
 };
 
-// For a timeout of this client, or of the leader (REQUEST_TIMED_OUT).
+// Returns advice for a timeout of this client, or of the leader (REQUEST_TIMED_OUT).
 std::string advice_on_time(const client::ClientError& error, const Asked& asked) {
     if (error.cause != client::Cause::timed_out) {
         return "the leader could not make the change in time. Possible reasons: another change is "

@@ -21,7 +21,7 @@ bool has_log_dirs(const Json& entry) {
     return std::ranges::any_of(entry["log_dirs"], [](const Json& one) { return one != "any"; });
 }
 
-// Empty if the list is not one of different node ids.
+// Returns nothing unless the entry lists distinct node ids.
 std::vector<NodeId> replicas_of(const Json& entry) {
     std::vector<NodeId> replicas;
     if (!entry.contains("replicas") || !entry["replicas"].is_array()) return {};

@@ -33,7 +33,7 @@ Assignment current_assignment(const std::vector<client::TopicView>& topics,
 
 struct BalanceWish {
     Assignment current;
-    std::vector<client::BrokerView> brokers;        // that can have replicas
+    std::vector<client::BrokerView> brokers;        // those that can have replicas
     std::optional<std::size_t> replication_factor;  // nullopt: keep that of each partition
 };
 

@@ -140,7 +140,7 @@ private:
         }
     }
 
-    // Only of partitions with a leader.
+    // Adds the tiers of those partitions that have a leader.
     Expected<void, ClientError> add_tiers(std::vector<PartitionFacts>& partitions) {
         std::vector<client::TopicPartition> led;
         for (const PartitionFacts& one : partitions) {
@@ -164,7 +164,7 @@ private:
         return {};
     }
 
-    // Only of brokers that are running.
+    // Only the logs on running brokers are requested.
     void want_logs(const PartitionFacts& one,
                    std::map<NodeId, std::vector<client::TopicPartition>>& wanted) {
         for (const NodeId id : one.view.replicas) {

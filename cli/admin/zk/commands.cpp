@@ -88,7 +88,7 @@ Result<Request> creation_of(const Flags& flags) {
 
 // --- output -------------------------------------------------------------------------------------
 
-// With ZooKeeper's names. Zxids and sessions are text, because JavaScript would round them.
+// The keys are ZooKeeper's names. Zxids and sessions are text, because JavaScript would round them.
 Json stat_json(const zookeeper::Stat& stat) {
     return {{"cZxid", hex(stat.czxid)},
             {"ctime", stat.ctime},
@@ -111,7 +111,7 @@ std::string acl_text(const zookeeper::Acl& acl) {
     return text;
 }
 
-// At once, because a command may go on running.
+// Prints the line at once, because a command may go on running.
 void print_now(const std::string& line) {
     fmt::print("{}\n", line);
     std::fflush(stdout);
@@ -123,7 +123,7 @@ std::string child_path(const std::string& parent, const std::string& name) {
     return (parent == "/" ? "" : parent) + "/" + name;
 }
 
-// Like a tree: /a, /a/b, /a-b.
+// Orders paths like a tree: /a, /a/b, /a-b.
 bool is_listed_before(const std::string& left, const std::string& right) {
     const auto rank = [](unsigned char c) { return c == '/' ? 0 : c; };
     return std::ranges::lexicographical_compare(left, right, {}, rank, rank);

@@ -432,9 +432,10 @@ private:
     Instant progress_at_;  // when the last record or rebalance arrived
     Instant outage_since_ = Instant::never();
     Instant refreshed_at_;
-    std::size_t partition_count_ = 0;  // that alone_ has started with or added
+    // How many partitions alone_ has started with or added.
+    std::size_t partition_count_ = 0;
     std::uint64_t count_ = 0;
-    std::uint64_t reset_count_ = 0;  // that were reported
+    std::uint64_t reset_count_ = 0;  // resets that were already reported
     bool has_reported_outage_ = false;
     bool has_reported_storage_ = false;
     bool has_explained_join_ = false;

@@ -109,7 +109,7 @@ Expected<void, ClientError> Copy::write(client::ConsumedRecord record) {
     return processor_.produce(std::move(copy));
 }
 
-// One transaction.
+// Copies the records of one transaction.
 Expected<void, ClientError> Copy::copy_once() {
     const auto records_max = static_cast<std::size_t>(
         flags_.transaction.records_max.value_or(default_transaction_records));
@@ -123,7 +123,7 @@ Expected<void, ClientError> Copy::copy_once() {
     return {};
 }
 
-// Only after a commit, when the positions are the committed offsets.
+// Call this only after a commit, when the positions are the committed offsets.
 bool Copy::is_at_end() const {
     const client::GroupConsumer& member = processor_.consumer();
     if (!flags_.source.stops_at_end || member.assignment().empty()) return false;

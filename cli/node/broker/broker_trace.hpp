@@ -46,9 +46,9 @@ private:
     NodeId node_;
     LogFormat format_;
     bool is_write_error_logged_ = false;
-    // There are two limits, so that the events of a start with many partitions do not suppress
-    // other lines, such as "listening on".
-    std::map<std::string, LogRateLimit> limits_;  // by component, so that one hides no other
+    // Each component has its own limit, so that the events of a start with many partitions do not
+    // suppress other lines, such as "listening on".
+    std::map<std::string, LogRateLimit> limits_;
 };
 
 }  // namespace glasslog::cli

@@ -167,7 +167,7 @@ Expected<void, InputError> check_single_node(const broker::Config& config,
     return {};
 }
 
-// Before any directory is opened, which would remove its marker of a clean shutdown.
+// This runs before any directory is opened, because opening removes its marker of a clean shutdown.
 Expected<void, InputError> check_further_are_formatted(const broker::Config& config,
                                                        const std::string& cluster_id) {
     for (const std::string& further : config.further_log_directories) {

@@ -158,7 +158,7 @@ private:
         return reject("rsm.config.s3.addressing is not valid", "use path or host");
     }
 
-    // Empty, or ends with a slash.
+    // The prefix is empty, or ends with a slash.
     Expected<std::string, InputError> key_prefix() const {
         const std::string written = text(settings::rsm_config_s3_prefix.key);
         std::string prefix;

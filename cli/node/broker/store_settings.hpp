@@ -15,7 +15,7 @@ namespace glasslog::cli {
 struct StoreSettings {
     std::optional<os::S3Options> s3;  // empty: the directory
     std::string directory;
-    bool creates_directory = false;  // only the default one
+    bool creates_directory = false;  // true only for the default directory
     os::StoreThreadOptions threads;
 };
 

@@ -12,7 +12,7 @@ namespace {
 
 // A segment or a snapshot.
 struct Scanned {
-    std::optional<raft::Batch> last;  // with voters
+    std::optional<raft::Batch> last;  // the last batch that has voters
     bool is_intact = false;
 };
 

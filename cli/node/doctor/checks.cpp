@@ -30,7 +30,7 @@ bool is_loopback_host(std::string_view name) {
     return name.starts_with("127.") || name == "::1" || name == "localhost";
 }
 
-// Only a warning, because a proxy on this host may forward the port.
+// This is only a warning, because a proxy on this host may forward the port.
 bool is_other_port(const runtime::Endpoint& bound, const runtime::Endpoint& published) {
     return published.port != 0 && published.port != bound.port &&
            is_same_host(bound.host, published.host);

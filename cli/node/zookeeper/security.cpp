@@ -15,7 +15,8 @@ constexpr std::size_t secrets_bytes_max = 16U << 20;
 // A key that ends in a dot stands for all that begin with it. The first rule for a key counts.
 struct SecurityRule {
     std::string_view key;
-    std::string_view values;  // that Glasslog supports, in lower case; empty: all
+    // The values that Glasslog supports, in lower case. Empty means all.
+    std::string_view values;
     std::string_view lacking;
 };
 

@@ -60,8 +60,9 @@ private:
     storage::MetaProperties own_;
     bool has_one_directory_;
     UniqueFunction<void()> missing_reported_;
-    std::set<replication::PartitionId> intact_;        // among wanted_
-    std::map<replication::PartitionId, Uuid> wanted_;  // until the image has this directory
+    std::set<replication::PartitionId> intact_;  // among wanted_
+    // An entry stays until the image shows the replica in this directory.
+    std::map<replication::PartitionId, Uuid> wanted_;
     // The image can show the wanted directory and then an earlier one that is still on its way.
     std::set<replication::PartitionId> corrected_;
     bool is_asking_ = false;

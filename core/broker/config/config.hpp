@@ -53,7 +53,7 @@ struct ConfiguredVoter {
 
 // The addresses and times of the quorum of the metadata log.
 struct QuorumConfig {
-    std::vector<ListenerAddress> listeners;  // with a name in controller.listener.names
+    std::vector<ListenerAddress> listeners;  // those in controller.listener.names
     std::string listener_name;               // the first of these names, or empty
     std::vector<runtime::Endpoint> bootstrap_servers;
     std::vector<ConfiguredVoter> voters;  // empty: the log has the voters (KIP-853)

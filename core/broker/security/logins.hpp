@@ -38,7 +38,7 @@ private:
         std::optional<std::string> guessed;  // the user whose password was checked last
         LoginExchange exchange;              // during a login
         bool has_bare_tokens = false;
-        bool awaits_verdict = false;  // or was rejected
+        bool awaits_verdict = false;  // stays true after a rejection
         int api_versions_left = 2;
         runtime::Timer delay;  // holds back the verdict
     };

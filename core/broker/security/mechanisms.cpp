@@ -201,7 +201,7 @@ private:
     Sha2 hash_;
     std::string nonce_;
     std::string blinding_;
-    std::string user_;  // or the id of a delegation token
+    std::string user_;  // a name, or the id of a delegation token
     bool has_token_ = false;
     std::string header_;  // "n,,"
     std::string said_;    // the start of the AuthMessage

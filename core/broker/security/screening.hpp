@@ -107,7 +107,8 @@ Screening<Body> screen(const Access& access,
     } else if constexpr (OneOf<Body,
                                protocol::ProduceRequest,
                                protocol::DescribeTopicPartitionsRequest>) {
-        return {};  // their responses have no error of the whole; their handlers check each topic
+        // Their responses have no top-level error code, and their handlers check each topic.
+        return {};
     } else {
         const auto operation = cluster_operation(Body::key, at);
         if (!operation || access.require(*operation, AclResource::cluster())) return {};

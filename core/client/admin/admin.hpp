@@ -53,7 +53,8 @@ struct ListedOffset {
 struct ConfigResource {
     std::string name;
     protocol::ConfigResourceType type = protocol::ConfigResourceType::topic;
-    NodeId broker = no_node;  // that must receive the request; it must be in the cluster's view
+    // The broker that must receive the request. It must be in the cluster's view.
+    NodeId broker = no_node;
 };
 
 struct ConfigEntry {

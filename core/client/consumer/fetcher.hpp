@@ -78,7 +78,7 @@ private:
         std::optional<StartAt> looking_for;  // until ListOffsets returns
         bool is_asked = false;               // a Fetch or ListOffsets is in flight
         std::uint64_t generation = 0;        // ignores responses to requests from before a seek
-        Uuid topic_id;  // that the offsets belong to; zero until the first Fetch
+        Uuid topic_id;  // the topic of these offsets; zero until the first Fetch
         Offset consumed = no_offset;
         Offset decoded = no_offset;
         Offset fetched = no_offset;

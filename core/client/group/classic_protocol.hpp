@@ -43,7 +43,7 @@ private:
     Membership& group_;
     MemberState& state_;
     bool is_cooperative_;
-    bool is_waiting_ = false;  // for a response
+    bool is_waiting_ = false;  // a request is in flight
     bool is_id_unknown_ = false;
     Instant not_before_;
     Instant heartbeat_at_ = Instant::never();
@@ -55,7 +55,7 @@ private:
     std::int32_t assigned_generation_ = -1;
 
     // These are set only on the leader of the group.
-    PartitionCounts counts_;  // that the assignment is based on
+    PartitionCounts counts_;  // the counts that the assignment is based on
     Instant follow_up_at_ = Instant::never();
 
     runtime::Gate gate_;

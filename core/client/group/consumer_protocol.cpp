@@ -58,8 +58,8 @@ void ConsumerProtocol::heartbeat() {
         request.server_assignor = group_.config.server_assignor;
         if (!sent_->pattern.empty()) options.version_min = protocol::Version{1};
     }
-    // Also when unchanged: after a lost response the coordinator may be waiting for the revocation
-    // of a partition that never arrived here.
+    // The partitions are sent even if they are unchanged: after a lost response the coordinator may
+    // be waiting for the revocation of a partition that never arrived here.
     request.topic_partitions.emplace();
     for (const auto& [id, indexes] : held_)
         request.topic_partitions->push_back({id, {indexes.begin(), indexes.end()}});

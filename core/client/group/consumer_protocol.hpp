@@ -37,7 +37,7 @@ private:
 
     Membership& group_;
     MemberState& state_;
-    bool is_waiting_ = false;  // for a response
+    bool is_waiting_ = false;  // a request is in flight
     Instant not_before_;
     Instant heartbeat_at_;
     std::uint64_t metadata_version_ = 0;

@@ -154,7 +154,8 @@ GroupOffsets GroupConsumer::Member::positions() const {
     return known;
 }
 
-// Only while the application waits, so all records up to the positions are processed.
+// Commits only while the application waits, when it has processed all records up to the positions.
+// Otherwise a crash could follow the commit, and the next owner would skip unprocessed records.
 void GroupConsumer::Member::commit_automatically() {
     if (!group.config.auto_commit_interval.has_value()) return;
     auto_commit_at_ = Instant::never();
@@ -219,7 +220,8 @@ void GroupConsumer::Member::close(ClientDone<void> done) {
     group.wake();
 }
 
-// After all partitions are released. The callback is posted, so it follows those of the commits.
+// Runs after all partitions are released. The callback is posted, so it follows those of the
+// commits.
 void GroupConsumer::Member::advance_close() {
     if (state_.standing == Standing::active) {
         state_.standing = Standing::leaving;

@@ -26,7 +26,8 @@ void OffsetSync::commit(const GroupOffsets& offsets, ClientDone<void> done) {
 
 Expected<GroupCommit, ClientError> OffsetSync::prepare_commit(const GroupOffsets& offsets) const {
     TRY(admit(offsets));
-    // Without a member id, the coordinator would accept the offsets unchecked.
+    // Without a member id, the coordinator would accept the offsets unchecked, and a removed member
+    // could overwrite the progress of the partition's next owner.
     const bool is_member = group_.state.standing == Standing::active &&
                            group_.state.generation >= 0 && !group_.state.member_id.empty();
     if (!is_member && !offsets.empty()) {

@@ -56,7 +56,7 @@ private:
     PartitionSet unstarted_;
     // Lower bounds for the start of those partitions in unstarted_ that were read before.
     GroupOffsets lowest_;
-    bool is_waiting_ = false;  // for a response
+    bool is_waiting_ = false;  // a request is in flight
     Instant commit_not_before_;
     Instant look_up_not_before_;
     runtime::Gate gate_;

@@ -133,7 +133,7 @@ void Transaction::init(ClientDone<void> done) {
     identity_.is_known() ? request_epoch() : read_transaction_version();
 }
 
-// After a transaction has ended.
+// Decides, after a transaction has ended, whether the producer needs a new epoch.
 bool Transaction::needs_epoch() const {
     return has_gaps_ && !bumps_epoch_ && config_.epoch_renewal != EpochRenewal::never;
 }
@@ -157,7 +157,8 @@ void Transaction::read_transaction_version() {
     });
 }
 
-// With the current epoch in the request, this cannot fence a producer that has replaced us.
+// The request names the current epoch. Without it, a paused producer that wakes up would get the
+// newest epoch, and fence the producer that has replaced it.
 void Transaction::request_epoch() {
     using protocol::InitProducerIdRequest;
     const auto attempt = [this](ClientDone<ProducerIdentity> done) {
@@ -328,7 +329,8 @@ void Transaction::end(Decision decision, ClientDone<ProducerIdentity> done) {
                 has_gaps_ = has_gaps_ || !got;
                 if (ok && !bumps_epoch_) return reply(identity_);
                 if (ok) return reply(ProducerIdentity{got->producer_id, got->producer_epoch});
-                // Also after an error of a coordinator that resigns: its record may still count.
+                // The request may count even after an error: a coordinator that resigns may already
+                // have written its record.
                 const bool may_count = !got || is_retriable(ok.error());
                 if (request.committed && may_count) state_ = TransactionState::in_doubt;
                 reply(Unexpected{ok.error()});

@@ -159,7 +159,7 @@ private:
     std::vector<CausedTask> received_;
 
     std::atomic<bool> is_stopped_ = false;
-    std::atomic<std::thread::id> thread_;  // that is in run()
+    std::atomic<std::thread::id> thread_;  // the thread that is in run()
 
     std::unique_ptr<Asio> asio_;  // null after close()
 };

@@ -42,7 +42,7 @@ private:
         return parsed;
     }
 
-    // With or without quotes.
+    // Reads a word, with or without quotes.
     Expected<std::string, InputError> word(const char* expected) {
         if (take("\"")) return quoted('"');
         if (take("'")) return quoted('\'');

@@ -156,7 +156,7 @@ void Writer::put_optional(const Type& type,
         return put(*type.inner, name, inner, spec);
     }
     if (spec.may_be_null_in(version_)) return put_null(shape, spec);
-    // Before it may be null, an absent value is written as an empty one.
+    // In versions where the field may not be null, an absent value is written as an empty one.
     if (shape == Shape::structure) {
         const FieldTable& table = type.inner->structure();
         return structure(table, table.initial);

@@ -41,7 +41,8 @@ public:
     ~Arena() { AVRO_CURRENT_ALLOCATOR = before_; }
 
 private:
-    // Before each block: for a string of length -1, avro-c writes the final zero there.
+    // Each block has this margin before it: for a string of length -1, avro-c writes the final zero
+    // there.
     static constexpr std::size_t margin = alignof(std::max_align_t);
 
     static void* reallocate(void* self, void* old, std::size_t old_size, std::size_t size) {

@@ -113,7 +113,7 @@ std::string indexes_of(const pb::Descriptor& type) {
 
 Result<void> check_shown(const pb::Message& message);
 
-// index: of the item, if the field is repeated.
+// `index` selects the item if the field is repeated.
 Result<void> check_shown(const pb::Message& message, const pb::FieldDescriptor* field, int index) {
     const pb::Reflection& values = *message.GetReflection();
     const bool is_item = field->is_repeated();

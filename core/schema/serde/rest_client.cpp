@@ -96,7 +96,7 @@ void RestClient::begin_call() {
     bytes_left_ = response_bytes_max;
 }
 
-// names: of the references that were requested so far; this also ends a cycle.
+// `names` has the references that were requested so far, which also ends a cycle.
 Result<void> RestClient::add_references(const Json& from,
                                         std::set<std::string>& names,
                                         Schema& to) {

@@ -54,7 +54,7 @@ using ShareOpening = std::uint64_t;
 struct ShareTicket {
     coordinator::share::SessionId session;
     ShareOpening opening = 0;
-    std::vector<replication::PartitionId> partitions = {};  // to fetch
+    std::vector<replication::PartitionId> partitions = {};  // those to fetch
     std::uint64_t revision = 0;                             // see coordinator::share::Demand
     std::size_t turn = 0;  // counts the fetches, so that each begins at another partition
 };
@@ -93,7 +93,7 @@ private:
         ShareOpening opening = 0;
         ShareConnection opener = {};
         std::int32_t next_epoch = 1;
-        std::set<replication::PartitionId> partitions = {};  // that it fetches
+        std::set<replication::PartitionId> partitions = {};  // those that it fetches
         std::set<replication::PartitionId> used = {};  // also forgotten ones, which can have locks
         std::set<ReactorId> fetchers = {};
         std::uint64_t revision = 0;

@@ -8,7 +8,7 @@
 
 namespace glasslog::protocol {
 
-// broker_id, broker_epoch: of the sender.
+// broker_id and broker_epoch identify the sender.
 struct AllocateProducerIdsRequest {
     static constexpr std::string_view message_name = "AllocateProducerIdsRequest";
     static constexpr MessageKind kind = MessageKind::request;

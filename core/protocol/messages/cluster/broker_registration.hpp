@@ -9,8 +9,8 @@
 
 namespace glasslog::protocol {
 
-// log_dirs: ids of the directories that are online. previous_broker_epoch: of the registration
-// before a clean shutdown, otherwise -1 (KIP-966).
+// log_dirs has the ids of the directories that are online. previous_broker_epoch is the epoch of
+// the registration before a clean shutdown, and otherwise -1 (KIP-966).
 struct BrokerRegistrationRequest {
     static constexpr std::string_view message_name = "BrokerRegistrationRequest";
     static constexpr MessageKind kind = MessageKind::request;

@@ -8,7 +8,7 @@
 
 namespace glasslog::protocol {
 
-// broker_epoch: of the receiver. type: 0, except during a migration to KRaft.
+// broker_epoch is that of the receiver. `type` is 0, except during a migration to KRaft.
 struct LeaderAndIsrRequest {
     static constexpr std::string_view message_name = "LeaderAndIsrRequest";
     static constexpr MessageKind kind = MessageKind::request;

@@ -9,7 +9,7 @@
 
 namespace glasslog::protocol {
 
-// replica_id: the sender. position: of the first requested byte.
+// replica_id identifies the sender. `position` is that of the first requested byte.
 struct FetchSnapshotRequest {
     static constexpr std::string_view message_name = "FetchSnapshotRequest";
     static constexpr MessageKind kind = MessageKind::request;
@@ -76,8 +76,8 @@ struct FetchSnapshotRequest {
     friend bool operator==(const FetchSnapshotRequest&, const FetchSnapshotRequest&) = default;
 };
 
-// size: of the whole snapshot. unaligned_records: its bytes from position on; batches may be
-// incomplete.
+// `size` is that of the whole snapshot. unaligned_records has its bytes from `position` on, so
+// batches may be incomplete.
 struct FetchSnapshotResponse {
     static constexpr std::string_view message_name = "FetchSnapshotResponse";
     static constexpr MessageKind kind = MessageKind::response;

@@ -10,7 +10,7 @@
 
 namespace glasslog::protocol {
 
-// voter_id, voter_directory_id: of the sender.
+// voter_id and voter_directory_id identify the sender.
 struct UpdateRaftVoterRequest {
     static constexpr std::string_view message_name = "UpdateRaftVoterRequest";
     static constexpr MessageKind kind = MessageKind::request;
