@@ -78,7 +78,7 @@ struct StreamsOptions {
         settings::group_streams_initial_rebalance_delay.default_value;
     std::int64_t standby_count = settings::group_streams_num_standby_replicas.default_value;
     std::string rack_tags;            // keys of client tags, separated by commas
-    bool keeps_descriptions = false;  // of topologies (KIP-1331)
+    bool keeps_descriptions = false;  // whether topology descriptions are kept (KIP-1331)
     std::int64_t member_count_max = settings::group_streams_max_size.default_value;
 };
 
