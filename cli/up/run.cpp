@@ -279,8 +279,9 @@ ScenarioPlayer::Hooks UpRun::hooks() {
                 },
             .on_link =
                 [this](NodeId from, NodeId to, LinkState state) {
-                    const char* const working = state.delay > Duration() ? "slow" : "up";
-                    if (trace_) trace_->add_link({from, to, state.is_cut ? "cut" : working});
+                    using Traced = trace::LinkState;
+                    const Traced working = state.delay > Duration() ? Traced::slow : Traced::up;
+                    if (trace_) trace_->add_link({from, to, state.is_cut ? Traced::cut : working});
                 }};
 }
 
