@@ -14,9 +14,9 @@ using runtime::EventId;
 using runtime::EventKind;
 using runtime::no_event;
 
-// time: since the start of the simulation, or of the process. cause: the event that was being
-// handled when this one was emitted. second_cause: the waiting request that this event completes.
-// payload: the fields of the kind, encoded.
+// `time` counts from the start of the simulation, or of the process. `cause` is the event that was
+// being handled when this one was emitted, and `second_cause` the waiting request that this event
+// completes. `payload` has the encoded fields of the kind.
 struct Event {
     Instant time;
     EventId id;

@@ -89,7 +89,7 @@ public:
 
     explicit AnyKind(const KindType& type) : type_(&type), fields_(type.make()) {}
 
-    // Implicit, as for std::any.
+    // It is implicit, like the constructor of std::any.
     template <typename Kind>
         requires requires { Kind::kind.number; }
     AnyKind(Kind kind) : AnyKind(kind_type<Kind>()) {
@@ -176,7 +176,7 @@ std::optional<Kind> decode(const Bytes& bytes) {
 
 AnyKind decode_kind(std::uint16_t number, const Bytes& bytes);
 
-// "batch_appended"; "kind 999" when unknown.
+// Returns a name such as "batch_appended", or "kind 999" for an unknown kind.
 std::string kind_name(std::uint16_t number);
 
 // The inverse; empty when there is no such kind.
@@ -193,7 +193,8 @@ struct Field {
 // Returns the field with this name, also if it is tagged and has its default value.
 std::optional<Field> field_of(const AnyKind& kind, std::string_view name);
 
-// In declaration order; one field "bytes" in hex for an unknown kind and for unreadable bytes.
+// Returns the fields in the order of their declaration. An unknown kind, or one with unreadable
+// bytes, has the one field "bytes" in hex.
 std::vector<Field> fields_of(std::uint16_t number, const Bytes& bytes);
 
 // The fields as one JSON object, in declaration order: {"topic":"orders","partition":0,…}. Unknown

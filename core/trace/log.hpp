@@ -13,7 +13,7 @@ namespace glasslog::trace {
 
 enum class LogLevel : std::int8_t { debug, info, warning, error };
 
-// room: the component that logs, named like its folder in core ("rpc").
+// `room` is the component that logs, named like its folder in core: "rpc".
 inline EventId log(runtime::Trace& trace, LogLevel level, std::string_view room, std::string text) {
     return emit(trace,
                 kinds::LogLine{.level = static_cast<std::int8_t>(level),

@@ -74,13 +74,14 @@ std::string Classroom::show(const HandIn& hand_in, Session& session) {
     const auto base = std::ranges::find(branches, hand_in.base, [](const Branch& one) {
         return scenario_text(one.origin());
     });
-    const bool has_base = base != branches.end();  // not after the teacher has changed the lesson
+    // There is no base after the teacher has changed the lesson.
+    const bool has_base = base != branches.end();
     session.play(false);
     if (has_base) session.switch_to(std::size_t(base - branches.begin()));
     if (hand_in.is_change || !has_base) {
         session.add_run(hand_in.name, scenario_text(hand_in.origin));
     } else {
-        // Not forward, where the answer to a question could be seen.
+        // It never seeks forward, where the answer to a question could be seen.
         session.seek(std::min(session.time(), hand_in.origin.from - Duration::milliseconds(1)));
         if (!session.act_refusal().empty()) return session.act_refusal();
         Origin origin = hand_in.origin;

@@ -29,8 +29,9 @@ public:
     // Call it when the window replaces its session.
     void begin_lesson() { ++lesson_; }
 
-    // For each frame: sends the state of the session, handles a bounded number of messages, and
-    // stores the votes in the session. True if the window must be drawn again.
+    // Call it for each frame. It sends the state of the session, handles a bounded number of
+    // messages, and stores the votes in the session. Returns true if the window must be drawn
+    // again.
     bool poll(Session& session);
 
     // Shows a hand-in beside the run that it came from, and lets the phones follow again. Returns

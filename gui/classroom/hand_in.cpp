@@ -47,7 +47,7 @@ bool may_follow(const SharedRun& run, const std::vector<Act>& before, const Act&
     return is_fault_step(run, act.step) || run.settings.contains(act.step);
 }
 
-// "branch at 3201ms crash b1"
+// Reads a line such as "branch at 3201ms crash b1".
 std::optional<Act> act_in(const std::string& line) {
     const std::vector<std::string> words = split(line, ' ');
     if (words.size() < 4 || words[0] != "branch" || words[1] != "at") return std::nullopt;

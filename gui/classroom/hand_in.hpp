@@ -32,8 +32,8 @@ struct HandIn {
     bool is_change = false;
 };
 
-// lines: all `branch` lines of the student's run, after a `change` line if the scenario offers it.
-// Empty if a line is not allowed, or if the student has added nothing.
+// `lines` has all `branch` lines of the student's run, after a `change` line if the scenario offers
+// it. Returns nothing if a line is not allowed, or if the student has added nothing.
 std::optional<HandIn> read_hand_in(const SharedRun& run, const std::vector<std::string>& lines);
 
 }  // namespace glasslog::gui

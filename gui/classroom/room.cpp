@@ -15,7 +15,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// In the order of sending: a view refers to its run.
+// They are sent in this order, because a view refers to its run.
 enum Topic { run_topic, view_topic, status_topic, farewell_topic, close_topic };
 
 constexpr Duration view_interval = Duration::milliseconds(200);
@@ -171,7 +171,7 @@ Room::Text Room::status_of(const Student& student) const {
                     {"branch", student.reply}});
 }
 
-// Of its question; 0 without one.
+// Returns the number of the view's question, or 0 if it has no question.
 std::int64_t Room::number_of(const TeacherView& view) const {
     return view.question.empty() ? 0 : questions_.at(view.question);
 }

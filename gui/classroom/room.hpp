@@ -17,7 +17,7 @@ namespace glasslog::gui {
 inline constexpr std::size_t students_max = 300;
 inline constexpr std::size_t address_students_max = 8;
 
-// follow: phones show what the teacher shows. free: students play on their own.
+// Phones either follow what the teacher shows, or students are free to play on their own.
 enum class ClassMode : std::uint8_t { follow, free };
 
 // What the teacher's window shows.
@@ -41,7 +41,8 @@ struct HandInGroup {
 // For each frame, the window calls show(), receive() for some events, and take_messages().
 class Room {
 public:
-    // now: a real time. If only the time of the view changes, phones get it five times a second.
+    // `now` is a real time. If only the time of the view changes, phones get it five times a
+    // second.
     void show(const TeacherView& view, Instant now);
 
     // A connection that violates the protocol is closed.
@@ -72,9 +73,9 @@ public:
 private:
     using Text = std::shared_ptr<const std::string>;
 
-    // It stays when its phone disconnects.
+    // A student stays in the room when their phone disconnects.
     struct Student {
-        std::string address;                        // of its first connection
+        std::string address;                        // where its first connection came from
         std::map<std::int64_t, std::size_t> votes;  // the choice, by question
         std::optional<HandIn> hand_in;
         const char* reply = "none";  // to its last hand-in for the run that phones show

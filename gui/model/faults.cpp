@@ -32,7 +32,7 @@ const trace::NodePicture* named_node(const trace::Snapshot& now, NodeId id) {
     return found == now.nodes->end() || is_hidden(*found->second) ? nullptr : &*found->second;
 }
 
-// Empty if the fault applies.
+// Returns why the fault does not apply, or "" if it does.
 std::string refusal(Needs needs, const trace::NodePicture& node, Translator tr) {
     const bool is_paused = node.state == NodeState::paused;
     const bool is_running = node.state == NodeState::up || is_paused;

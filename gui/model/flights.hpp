@@ -18,10 +18,10 @@ std::vector<trace::MessagePicture> flights(const trace::Timeline& timeline,
                                            Instant time,
                                            Duration length);
 
-// The same for the simulated messages that travel for less than `length`: a request arrives, and a
-// response leaves, at its true time. Of the messages of one API and direction on a link, only the
-// first in each period of `length` is returned. Broken links and closed connections have no such
-// messages.
+// Returns the simulated messages that travel for less than `length`, slowed down to that length. A
+// request arrives, and a response leaves, at its true time. For each link, API and direction, it
+// returns only the first message in each period of `length`. Broken links and closed connections
+// have no such messages.
 std::vector<trace::MessagePicture> slowed_flights(const trace::Timeline& timeline,
                                                   const trace::Snapshot& now,
                                                   Instant time,

@@ -22,11 +22,11 @@ struct Inspection {
     std::vector<Fact> facts;
     trace::EventId event = trace::no_event;
 
-    // "role: leader, epoch: 3".
+    // Returns the facts in one line: "role: leader, epoch: 3".
     std::string summary() const;
 };
 
-// id: of objects.hpp. now: a snapshot of `run`.
+// `id` is an id of objects.hpp, and `now` a snapshot of `run`.
 Inspection inspect(const Run& run,
                    const trace::Snapshot& now,
                    const std::string& id,

@@ -23,12 +23,12 @@ using AnswerSheet = std::map<std::string, Answers>;
 // it, but not after a user has changed the run, which may then answer differently.
 struct LessonState {
     const Stop* stop = nullptr;  // null before the first one
-    std::size_t number = 0;      // of this stop, from 1
+    std::size_t number = 0;      // this stop's number, from 1
     std::size_t count = 0;
     const Question* question = nullptr;
     bool is_revealed = false;
     bool has_stop_before_reveal = false;
-    std::optional<Instant> reveal;  // of the question; empty if this run does not get there
+    std::optional<Instant> reveal;  // when the answer comes; empty if this run ends before
 };
 
 LessonState lesson_at(const Run& run, Instant time);

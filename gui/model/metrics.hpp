@@ -10,15 +10,15 @@
 
 namespace glasslog::gui {
 
-// is_alarm: a healthy cluster has the value 0.
+// With `is_alarm`, a healthy cluster has the value 0.
 struct Metric {
     std::string name;
     std::int64_t value = 0;
     bool is_alarm = false;
 };
 
-// The same metrics, in the same order, for every snapshot of a run. Internal topics do not count.
-// all: the last snapshot; only simulated clients report their records.
+// Every snapshot of a run has the same metrics, in the same order. Internal topics do not count.
+// `all` is the last snapshot. Only simulated clients report their records.
 std::vector<Metric> metrics_of(const trace::Snapshot& now,
                                const trace::Snapshot& all,
                                Translator tr);

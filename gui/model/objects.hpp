@@ -21,7 +21,7 @@ std::string log_id(const trace::PartitionName& partition);
 std::string session_id(std::int64_t session);
 std::string event_id(std::string_view kind, trace::EventId event);
 
-// "log" and "orders-0" of "log:orders-0".
+// These return "log" and "orders-0" for "log:orders-0".
 std::string_view kind_in(std::string_view id);
 std::string_view name_in(std::string_view id);
 

@@ -17,8 +17,8 @@ Replicas replicas_of(const trace::Snapshot& now, const trace::PartitionName& par
 // As the latest leader has reported them; empty before its first report.
 std::vector<NodeId> in_sync_replicas(const Replicas& replicas);
 
-// Sorted by name, after the partition `focus`; internal topics of Kafka ("__…") last, and empty
-// logs after the others.
+// Returns the partition `focus` first, and then the others by name. Empty logs follow the others,
+// and Kafka's internal topics come last.
 Replicas logs_in_order(const trace::Snapshot& snapshot, const std::string& focus = {});
 
 // The records that consumers can read after the offset `committed`.
@@ -27,7 +27,7 @@ std::int64_t lag_at(Offset committed, const Replicas& replicas);
 // The sum for all partitions. An assigned one without a committed offset counts from its start.
 std::int64_t lag_of(const trace::Snapshot& now, const trace::GroupPicture& group);
 
-// "b1, b3".
+// Returns a list such as "b1, b3".
 std::string names_of(const trace::Snapshot& now, const std::vector<NodeId>& nodes);
 
 }  // namespace glasslog::gui

@@ -21,12 +21,12 @@ inline bool is_hidden(const trace::Snapshot& snapshot, NodeId id) {
     return found != snapshot.nodes->end() && is_hidden(*found->second);
 }
 
-// By a fault, not by a clean shutdown.
+// True if a fault has ended the node, as opposed to a clean shutdown.
 inline bool has_crashed(const trace::NodePicture& node) {
     return node.state == trace::NodeState::crashed || node.state == trace::NodeState::lost_power;
 }
 
-// Empty for a node that runs.
+// Returns "" for a node that runs.
 inline std::string state_text(trace::NodeState state, Translator tr) {
     constexpr const char* texts[] = {tr_later("not started"),
                                      "",

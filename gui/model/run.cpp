@@ -16,7 +16,7 @@ namespace {
 namespace kinds = trace::kinds;
 
 constexpr std::size_t marks_max = 2'000;
-constexpr std::size_t election_marks_max = 200;  // of partitions other than the focus
+constexpr std::size_t election_marks_max = 200;  // for partitions other than the focus
 constexpr std::size_t stops_max = 1'000;
 constexpr std::size_t choices_max = 4;
 

@@ -14,8 +14,8 @@
 
 namespace glasslog::gui {
 
-// fault: also a truncated log and a violated invariant. cure: a restart, resume or heal. election:
-// of the quorum, or of a partition.
+// A truncated log and a violated property also count as faults. A cure is a restart, a resume or a
+// heal. An election is one of the quorum, or of a partition.
 enum class MarkKind : std::uint8_t { fault, cure, election };
 
 // A mark on the time axis.
@@ -96,15 +96,15 @@ public:
     // The time of the last event.
     Instant edge() const { return events().empty() ? Instant() : events().back().time; }
 
-    // Where playing ends. For a lesson this is before the simulator heals all faults for its
-    // checks.
+    // Returns where playing ends. For a lesson this is before the simulator heals all faults for
+    // its checks.
     Instant story_end() const;
 
     trace::Snapshot at(Instant time) const { return timeline_.after(timeline_.count_at(time)); }
 
     trace::Snapshot all() const;
 
-    // Of the events before `time`.
+    // Returns the hash of the events before `time`.
     std::uint64_t hash_before(Instant time) const;
 
     // Both are sorted by time.
@@ -130,7 +130,7 @@ public:
     // How they were lost, in two sentences; empty if that is unknown.
     const Bilingual& loss_reason() const { return loss_reason_; }
 
-    // Of a running cluster of which only the responses are known, not the events.
+    // True if the run shows a live cluster from its responses alone, without its events.
     bool is_sampled = false;
 
 private:
@@ -153,9 +153,9 @@ private:
     std::optional<trace::EventId> loss_;
     Bilingual loss_reason_;
     std::vector<trace::NodePicture> expected_nodes_;
-    std::map<NodeId, std::string> names_;           // of nodes that have started
+    std::map<NodeId, std::string> names_;           // the nodes that have started
     std::map<std::string, trace::EventId> starts_;  // the last step that has started each node
-    std::map<std::string, NodeId> leaders_;         // of partitions
+    std::map<std::string, NodeId> leaders_;         // by partition
 };
 
 }  // namespace glasslog::gui

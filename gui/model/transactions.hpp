@@ -27,24 +27,24 @@ struct TransactionEffects {
     std::set<NodeId> fenced;                          // producers
 };
 
-// now: the snapshot of the run at `time`. Aborted reads are left out if the run has too many reads
-// or transactional batches to count them.
+// `now` is the snapshot of the run at `time`. Aborted reads are left out if the run has too many
+// reads or transactional batches to count them.
 TransactionEffects transaction_effects(const Run& run, const trace::Snapshot& now, Instant time);
 
-// "open", "committed" or "aborted".
+// Returns "open", "committed" or "aborted".
 std::string outcome_word(trace::Outcome outcome, Translator tr);
 
-// Kafka's name of the state of a transactional id in plain words: "committing" for PrepareCommit.
+// Returns the state of a transactional id in plain words, such as "committing" for PrepareCommit.
 std::string transaction_state_text(const trace::Word<trace::TransactionPhase>& state,
                                    Translator tr);
 
 // "orders-0 ✓, orders-1": a partition has the sign when it has its marker.
 std::string marked_partitions_text(const trace::TransactionPicture& transaction);
 
-// "epoch 0, PRODUCER_FENCED".
+// Returns a text such as "epoch 0, PRODUCER_FENCED".
 std::string rejection_text(const trace::RejectionPicture& rejection, Translator tr);
 
-// "a=4, b=2", or "empty".
+// Returns a text such as "a=4, b=2", or "empty".
 std::string table_text(const trace::TablePicture& table, Translator tr);
 
 // Null if no client has reported the record.
@@ -52,7 +52,7 @@ const trace::RecordPicture* record_at(const trace::Snapshot& now,
                                       const trace::PartitionName& partition,
                                       Offset offset);
 
-// "a=4", "4" without a key, "a: tombstone".
+// Returns a text such as "a=4", "a: tombstone", or "4" for a record without a key.
 std::string record_text(const trace::RecordPicture& record, Translator tr);
 
 }  // namespace glasslog::gui

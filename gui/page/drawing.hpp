@@ -23,7 +23,7 @@ struct Drawing {
     std::string texts;
 };
 
-// before: what the canvas shows, in the same theme; null to paint everything.
+// `before` is what the canvas shows, in the same theme. If it is null, everything is painted.
 Drawing drawing_of(const gui::Scene& scene, gui::Theme theme, const gui::Scene* before);
 
 }  // namespace glasslog::page

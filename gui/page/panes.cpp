@@ -16,8 +16,8 @@ constexpr double compared_width = 480;  // on a phone, so that both runs are vis
 constexpr double details_height_max = 1600;
 constexpr double phone_width_max = 600;
 
-// With these proportions, and at least as large as `least`. Where there is plenty of room, it is
-// smaller than the room, so that it is shown enlarged.
+// Returns a size with the proportions of `room` that is at least as large as `least`. Where there
+// is plenty of room, it is smaller than the room, so that it is shown enlarged.
 Size fitted(Size room, Size least) {
     constexpr double zoom_max = 1.3;
     const double needed = std::max(least.width / room.width, least.height / room.height);

@@ -16,7 +16,7 @@ using Text = const std::string&;
 
 constexpr Instant beginning = Instant::never();  // as a wanted time; see beginning_of()
 constexpr int receive_budget_ms = 24;
-constexpr int free_speed = 8;  // of a run without narration: half of the real speed
+constexpr int free_speed = 8;  // half of the real speed, for a run without narration
 constexpr double finger_radius = 18;
 constexpr std::size_t objects_max = 60;
 constexpr Duration drift_max = Duration::milliseconds(400);  // behind the teacher, in playing time

@@ -14,10 +14,11 @@
 
 namespace glasslog::page {
 
-// Of all branches; beyond it, the oldest ones are discarded. An event takes about 200 bytes.
+// Beyond this many events in all branches, the oldest branches are discarded. An event takes about
+// 200 bytes.
 inline constexpr std::size_t kept_events_max = 250'000;
 
-// blank: it no longer has the last picture.
+// A blank canvas has lost the last picture.
 enum class Canvas : std::uint8_t { kept, blank };
 
 // Simulates a scenario up to a time in advance, because a branch is likely to begin there.
@@ -33,8 +34,8 @@ public:
     // Unknown commands, and all but `open` before a scenario is open, have no effect.
     void run(std::string_view command);
 
-    // Called for each frame: receives events, and moves the time. True if anything has changed
-    // since the last call.
+    // Call it for each frame, to receive events and move the time. Returns true if anything has
+    // changed since the last call.
     bool tick(Duration elapsed);
 
     // A JSON object with all that the page shows as text; see state.hpp. "null" without a scenario.
@@ -82,7 +83,7 @@ private:
     PaneHeights heights_;
     std::optional<Instant> wanted_;  // shown as soon as the run gets there
     std::optional<Lead> lead_;
-    int discarded_count_ = 0;  // of branches
+    int discarded_count_ = 0;  // counts branches
     bool plays_after_act_ = false;
     bool has_changed_ = false;
 };

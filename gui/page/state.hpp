@@ -8,13 +8,13 @@
 
 namespace glasslog::page {
 
-// is_loading: the run has not yet reached the time to show. is_moving: time passes, by playing or
-// by following the teacher.
+// With `is_loading`, the run has not yet reached the time to show. With `is_moving`, time passes,
+// by playing or by following the teacher.
 struct Activity {
     bool is_loading = false;
     bool is_moving = false;
     bool is_following = false;
-    int discarded_count = 0;  // of branches
+    int discarded_count = 0;  // counts branches
 };
 
 // An object with these members, of which `clock` is the first; those that do not apply are null or

@@ -21,12 +21,12 @@ constexpr double member_width_min = 96;
 constexpr double member_width_max = 220;
 constexpr double more_width = 76;  // "+12 more"
 constexpr double line_height = 19;
-constexpr double name_width_min = 90;  // of a group's name beside its offset
+constexpr double name_width_min = 90;  // for a group's name beside its offset
 constexpr std::size_t shown_groups_max = 3;
 constexpr std::size_t shown_offsets_max = 4;  // under one log
 constexpr double queue_height = 46;
 constexpr double queued_width = 78;
-constexpr std::size_t shown_queues_max = 2;  // of one share group
+constexpr std::size_t shown_queues_max = 2;  // for each share group
 
 bool is_rebalancing(const GroupPicture& group) {
     return !group.state.empty() && group.state != trace::GroupState::stable &&

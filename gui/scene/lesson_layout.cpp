@@ -40,8 +40,8 @@ private:
 
     const LessonView& view_;
     Scene scene_;
-    int pixels_;   // of the narration
-    int smaller_;  // of all else
+    int pixels_;   // the size of the narration
+    int smaller_;  // the size of all other texts
     int vote_count_;
     double y_ = 8;
 };

@@ -17,7 +17,7 @@ struct LessonView {
     Bilingual suggestion;
     std::string verdict;
     bool is_verdict_bad = false;
-    Bilingual reason;  // of the verdict
+    Bilingual reason;  // explains the verdict
     bool is_solved = false;
     bool is_playing = false;
     bool is_changed = false;  // by a fault of the user
@@ -29,7 +29,7 @@ struct LessonView {
 // "choice:INDEX", "offer:INDEX", and "command:NAME" for buttons.
 Scene layout_lesson(const LessonView& view);
 
-// "A", "B", …
+// Returns "A" for 0, "B" for 1, and so on.
 std::string choice_letter(std::size_t index);
 
 }  // namespace glasslog::gui

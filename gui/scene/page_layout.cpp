@@ -21,7 +21,7 @@ namespace {
 
 constexpr double page_margin = 16;
 constexpr double heading_height = 36;
-constexpr double task_height = 190;  // of a hand-out, below the picture
+constexpr double task_height = 190;  // below the picture of a hand-out
 constexpr std::size_t blanks_max = 4;
 
 constexpr Letters task_letters{.pixels = sizes::title};

@@ -9,7 +9,7 @@
 
 namespace glasslog::gui {
 
-// A4, landscape.
+// This is A4 in landscape format.
 inline constexpr Size handout_size{1120, 792};
 
 // The view of a run at a time, with the highlights of its lesson.
@@ -26,7 +26,7 @@ Scene layout_details(const View& view, const Run& run);
 // The height with which layout_details() shows all logs.
 double details_height(const View& view, const Run& run);
 
-// Title, time and narration above the map and the details.
+// Draws title, time and narration above the map and the details.
 Scene layout_page(const View& view, const Run& run);
 
 // A page for each question of the lesson, and one for the moment that answers it, with blanks for

@@ -22,7 +22,7 @@ constexpr double row_height = 58;
 constexpr double legend_height = 62;
 constexpr double hexagon_width = 78;
 constexpr double hexagon_height = 42;
-constexpr double gutter = 44;  // of the votes, right of the hexagons
+constexpr double gutter = 44;  // for the votes, right of the hexagons
 constexpr double words_width = 158;
 constexpr double end_width = 56;  // right of the cells: "end 1234"
 
@@ -154,7 +154,7 @@ private:
     Scene scene_;
     std::vector<NodeId> voters_;    // each has a row
     std::vector<NodeId> electing_;  // the voters now
-    Offset first_;                  // of the first column
+    Offset first_;                  // the offset of the first column
     std::int64_t columns_ = 0;      // shown
     double cell_width_ = sizes::cell_width;
     std::map<LeaderEpoch, Offset> begins_;  // the first cell of each epoch on screen
@@ -286,7 +286,8 @@ void QuorumLayout::draw_row(std::size_t row) {
     if (const ReplicaPicture* const its = log(id)) draw_log(*its, y + 8);
 }
 
-// Double line: the leader. Dotted: asks for votes. Dashed: not running. Thin and grey: not a voter.
+// The leader has a double line. A dotted line asks for votes, a dashed one is not running, and a
+// thin grey one is not a voter.
 void QuorumLayout::draw_hexagon(const NodePicture& one, NodeId id, double middle) {
     const Box box =
         Box::around({margin + hexagon_width / 2, middle}, {hexagon_width, hexagon_height});
@@ -390,7 +391,7 @@ void QuorumLayout::draw_committed(const ReplicaPicture& its, double y) {
     scene_.text_at({begin, bottom + 6}, text, letters);
 }
 
-// Above the columns: where each epoch begins.
+// The ruler above the columns shows where each epoch begins.
 void QuorumLayout::draw_ruler() {
     double free_from = left - 30;
     const double bottom = top_of(voters_.size()) - 10;

@@ -20,7 +20,7 @@ std::vector<NodeId> voters_of(const trace::Snapshot& all);
 // True when there are several voters: only then the quorum is shown.
 bool has_quorum(const trace::Snapshot& all);
 
-// Height of the picture with this number of rows, in pixels.
+// Returns the height of the picture with this number of rows, in pixels.
 int quorum_height(std::size_t voters);
 
 }  // namespace glasslog::gui

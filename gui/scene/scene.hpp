@@ -26,7 +26,7 @@ struct Look {
     double width = 1;
     Dash dash = Dash::solid;
     Fill fill = Fill::none;
-    Color color = Color::none;  // of the fill or the hatch
+    Color color = Color::none;  // fills or hatches the shape
     double corner = 0;
 
     static Look stroke(Color color, double width = 1, Dash dash = Dash::solid) {
@@ -37,7 +37,7 @@ struct Look {
         return {.width = 0, .fill = Fill::solid, .color = color, .corner = corner};
     }
 
-    // Filled, with an outline.
+    // Returns a look that is filled and has an outline.
     static Look framed(Color line, double width, Color color, double corner = 0) {
         return {line, width, Dash::solid, Fill::solid, color, corner};
     }
@@ -45,12 +45,12 @@ struct Look {
     friend bool operator==(const Look&, const Look&) = default;
 };
 
-// id: what it represents (gui/model/objects.hpp); several drawables may share one. Empty:
-// decoration.
+// `id` says what it represents (gui/model/objects.hpp), and several drawables may share one. A
+// decoration has no id.
 struct Drawable {
     Shape shape = Shape::rectangle;
     std::string id;
-    Box box;         // of every shape; the ends of a line are in points
+    Box box;         // bounds every shape; the ends of a line are in `points`
     Polygon points;  // polygon and line
     Look look;
     std::string text;
@@ -95,7 +95,7 @@ public:
     // pixels.
     std::string hit(Point point) const;
 
-    // For a finger: as hit(), or else the nearest object within `radius`.
+    // Returns hit(), or else the nearest object within `radius`, because a finger is not exact.
     std::string hit_near(Point point, double radius) const;
 
     // The ids of the lines that `stroke` crosses, each once.

@@ -19,12 +19,12 @@ constexpr std::int64_t tick_width = 110;
 
 constexpr Color mark_colors[] = {Color::trouble, Color::cure, Color::quorum};
 
-// Left of the axis.
+// Returns the width of the names left of the axis.
 double names_width(const TimeView& view) {
     return view.rows.size() > 1 ? std::min(150.0, view.size.width / 4) : 0;
 }
 
-// X, triangle and diamond, in the order of MarkKind.
+// Draws an X, a triangle or a diamond, in the order of MarkKind.
 void add_mark_shape(Scene& scene, const Mark& mark, Point at) {
     const Look look = Look::framed(Color::paper, 1, mark_colors[int(mark.kind)]);
     const Box box = Box::around(at, {13, 13});
@@ -76,7 +76,7 @@ private:
         return time >= view_.begin && (time <= view_.end || view_.end >= run.head().end);
     }
 
-    // Above the line of a row, and on top of the lines that cross it.
+    // Draws the label above the line of a row, and on top of the lines that cross it.
     void draw_label(Point at, const std::string& text, const Letters& letters) {
         scene_.rectangle({at.x - 1, at.y - 22, letters.width(text), 14}, Look::solid(Color::paper));
         scene_.text_at(at - Point(0, 15), text, letters);
@@ -211,7 +211,7 @@ Instant TimeAxis::time_at(double x) const {
     return begin_ + Duration::nanoseconds(std::int64_t(part * double(length_.nanoseconds())));
 }
 
-// 1, 2 or 5 times a power of ten, of seconds or of minutes.
+// Returns 1, 2 or 5 times a power of ten, in seconds or in minutes.
 Duration TimeAxis::tick() const {
     const auto pixels = std::int64_t(width_);
     const std::int64_t tick_count =

@@ -52,7 +52,7 @@ private:
 
 double time_height(std::size_t row_count);
 
-// Ids: "event:EVENT" for the marks that the current run has, "stop:INDEX", "branch:INDEX".
+// The ids are "stop:INDEX", "branch:INDEX", and "event:EVENT" for the marks of the current run.
 Scene layout_time(const TimeView& view);
 
 }  // namespace glasslog::gui

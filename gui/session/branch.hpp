@@ -21,7 +21,7 @@ struct Act {
     std::string label;
 };
 
-// step: may end with "as LABEL".
+// `step` may end with "as LABEL".
 Act act_of(Instant time, const std::string& step);
 
 // How a branch was made. A run that was opened has no parent. from: the time of the first act that

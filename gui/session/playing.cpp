@@ -12,7 +12,7 @@
 namespace glasslog::gui {
 namespace {
 
-// In playing time.
+// A message flies for this long in playing time.
 constexpr Duration flight_length = Duration::milliseconds(350);
 constexpr Duration stretch_length_max = Duration::seconds(7);  // between two stops
 constexpr Duration hurried_stretch_length = Duration::milliseconds(600);

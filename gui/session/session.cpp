@@ -54,7 +54,7 @@ bool Session::receive(int budget_ms) {
 
 void Session::wait_for(Instant time) {
     constexpr Duration pause = Duration::milliseconds(2);
-    constexpr Duration quiet_max = Duration::milliseconds(500);  // of a file that is still written
+    constexpr Duration quiet_max = Duration::milliseconds(500);  // for a file that is still written
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
     for (Duration quiet; pending_ || (!branch().is_ended() && run().edge() <= time);) {
         const bool is_late = std::chrono::steady_clock::now() > deadline;

@@ -29,7 +29,7 @@ enum class Direction : std::uint8_t { back, forward };
 // advance() for each frame.
 class Session {
 public:
-    // simulate: runs the branches; a session that gets no acts does not need it.
+    // `simulate` runs the branches. A session that gets no acts does not need it.
     explicit Session(std::unique_ptr<Source> source, Simulate simulate = {}, Origin origin = {});
 
     // Simulates the text of a scenario.
@@ -76,7 +76,8 @@ public:
     // Pauses at this event, and selects it; false if the run does not have it.
     bool go_to(trace::EventId event);
 
-    // "3.2s", "#1202" for an event, "orders-0@52" for the first append of an offset.
+    // Accepts a time such as "3.2s", an event such as "#1202", or "orders-0@52" for the first
+    // append of an offset.
     bool go_to(const std::string& place);
 
     // Goes to the first violation, or else to the verdict.
@@ -111,7 +112,7 @@ public:
     // Adds another run, such as the twin of a lesson, and shows it beside the current one.
     void add_run(std::string name, std::unique_ptr<Source> source);
 
-    // The same for the text of a scenario.
+    // Adds a run from the text of a scenario.
     void add_run(std::string name, const std::string& scenario);
 
     // The changes that an exercise offers; empty for other scenarios.
@@ -129,7 +130,7 @@ public:
 
     void switch_to(std::size_t branch);
 
-    // To the neighbour on the timeline.
+    // Switches to the neighbouring branch on the timeline.
     void switch_to(Direction direction);
 
     // Shows the parent of the branch, or its newest child. No branch is discarded.
@@ -144,7 +145,8 @@ public:
     // The run that is compared with the current one: the one that was shown before it.
     std::optional<std::size_t> other() const { return other_; }
 
-    // Of the first event in which the two differ; empty while they are equal.
+    // Returns the position of the first event in which the two runs differ, or nothing while they
+    // are equal.
     std::optional<std::size_t> difference() const;
 
     // --- queries
@@ -155,7 +157,7 @@ public:
 
     const Branch& branch() const { return branches_[current_]; }
 
-    // Of all branches.
+    // Counts the events of all branches.
     std::size_t event_count() const;
 
     std::string name_of(std::size_t branch) const;
@@ -171,7 +173,7 @@ public:
 
     int speed_index() const { return speed_.value_or(default_speed); }
 
-    // As `speeds`, at the time shown.
+    // Returns the speed at the time shown, in the unit of `speeds`.
     std::int64_t speed() const;
 
     Instant time() const { return time_; }
@@ -243,9 +245,9 @@ private:
     std::size_t current_ = 0;
     std::optional<std::size_t> other_;
     std::optional<std::size_t> pending_;
-    Bilingual problem_;  // of the last act
+    Bilingual problem_;  // what was wrong with the last act
     AnswerSheet answers_;
-    mutable std::size_t equal_count_ = 0;  // of the first events of the compared runs
+    mutable std::size_t equal_count_ = 0;  // the compared runs agree on this many events
 
     Instant time_;
     trace::Snapshot now_;

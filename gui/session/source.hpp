@@ -1,7 +1,7 @@
 #pragma once
 
-// Where the events of a run come from. gui/window/sources implements it for the window, page/ for
-// the browser.
+// Where the events of a run come from. gui/window/sources implements it for the window, gui/page
+// for the browser.
 
 #include "core/runtime/transport.hpp"
 #include "core/trace/event.hpp"
@@ -16,8 +16,8 @@
 
 namespace glasslog::gui {
 
-// problem: why reading stopped early. is_ended: there will be no further events.
-// is_sampled: a running broker sends no trace events, so its state comes from polling.
+// `problem` says why reading stopped early. With `is_ended`, there will be no further events. With
+// `is_sampled`, a running broker sends no trace events, so its state comes from polling.
 struct Batch {
     std::vector<trace::Event> events;
     std::optional<trace::TraceHeader> header;

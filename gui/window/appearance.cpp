@@ -14,7 +14,7 @@
 
 #include <cmath>
 
-// Outside of all namespaces, as Qt requires.
+// Qt requires this function to be outside of all namespaces.
 static void load_resources() {
     Q_INIT_RESOURCE(resources);
 }

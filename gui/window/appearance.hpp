@@ -9,10 +9,10 @@
 
 namespace glasslog::gui {
 
-// Once, before the first widget.
+// Call it once, before the first widget.
 void use_style();
 
-// Of every tr() from now on, and of Qt's own dialogs.
+// Sets the language of every later tr(), and of Qt's own dialogs.
 void use_language(Language language);
 
 // Sets palette and font of the application.

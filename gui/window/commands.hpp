@@ -12,8 +12,8 @@ namespace glasslog::gui {
 
 class MainWindow;
 
-// keys: as QKeySequence reads them, separated by spaces. refusal: why it is not possible now, or
-// empty. Both functions are optional.
+// `keys` are separated by spaces, and spelled as QKeySequence reads them. `refusal` returns why the
+// command is not possible now, or nothing. Both functions are optional.
 struct Command {
     std::string name;
     const char* text;

@@ -19,14 +19,14 @@ struct Column {
     const char* panes;
 };
 
-// hidden: panes that only the user shows. shown: panes that are always there.
+// Only the user shows the `hidden` panes, and the `shown` ones are always there.
 struct Arrangement {
     std::array<Column, 3> columns;
     const char* hidden;
     const char* shown;
 };
 
-// In the order of Layout. The timeline is below all columns.
+// These are in the order of Layout. The timeline is below all columns.
 constexpr Arrangement arrangements[] = {
     {{{{35, "map"},
        {42, "comparison browser quorum zookeeper failover groups transactions logs message"},

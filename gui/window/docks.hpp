@@ -14,8 +14,8 @@ class QMainWindow;
 
 namespace glasslog::gui {
 
-// teach: map, logs and lesson. debug: also events and inspector. present: one pane and the lesson,
-// large enough for a projector. print: what the hand-out has.
+// `teach` has map, logs and lesson, and `debug` adds events and inspector. `present` has one pane
+// and the lesson, large enough for a projector. `print` has what the hand-out has.
 enum class Layout : std::uint8_t { teach, debug, present, print };
 
 // Shows the panes that the layout and the session call for, unless the user has chosen otherwise.
@@ -26,7 +26,7 @@ public:
     // Creates all panes, for a new session or language.
     void make_panes();
 
-    // Before the session ends.
+    // Call it before the session ends.
     void delete_panes();
 
     // Puts the docks into their places, and ends the choices of the user.

@@ -16,10 +16,10 @@ namespace glasslog::gui {
 // cluster.
 struct Input {
     QStringList paths;
-    std::optional<std::uint64_t> seed;  // of a scenario, instead of its own
+    std::optional<std::uint64_t> seed;  // replaces the scenario's own seed
     std::string address;
     std::string schema_registry;  // a URL, for the records of the cluster
-    std::string text;             // of a scenario, or a link to the page
+    std::string text;             // a scenario, or a link to the page
     bool has_zookeeper_option = false;
 
     bool is_scenario() const { return !paths.isEmpty() && paths.front().endsWith(".scenario"); }
@@ -27,7 +27,7 @@ struct Input {
     // True if `address` lists the servers of an ensemble: by the option, or by the port 2181.
     bool is_zookeeper() const;
 
-    // For the title of the window.
+    // Returns the name for the title of the window.
     QString name() const;
 };
 

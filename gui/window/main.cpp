@@ -207,7 +207,7 @@ Simulator find_simulator() {
     return Simulator(QFileInfo::exists(beside) ? beside.toStdString() : "glasslog");
 }
 
-// Without arguments, the first lesson.
+// Without arguments, the input is the first lesson.
 Expected<Input, QString> input_of(const QCommandLineParser& parser, const Simulator& simulator) {
     Input input{.paths = parser.positionalArguments(),
                 .address = parser.value("attach").toStdString(),

@@ -201,7 +201,7 @@ void MainWindow::resume_stop() {
     refresh();
 }
 
-// Not for the twin of a lesson, whose narration leads to its failure.
+// The twin of a lesson is exempt, because its narration leads to its failure.
 void MainWindow::show_failure_once() {
     if (!session_->branch().is_ended() || !std::exchange(is_failure_wanted_, false)) return;
     const bool has_failed = session_->run().all().scenario->is_held == false;

@@ -32,15 +32,15 @@ struct Preferences {
 // Draws the session once for each frame in which it has changed.
 class MainWindow final : public QMainWindow, public Host {
 public:
-    // source: of `input`, which is opened again by Reload.
+    // `source` has the events of `input`, which Reload opens again.
     MainWindow(std::unique_ptr<Source> source,
                const Input& input,
                const Simulator& simulator,
                const Preferences& preferences = {});
     ~MainWindow() override;
 
-    // Replaces the session, in the next frame, unless the user keeps unsaved branches. The same
-    // input continues at the same stop. An error is shown in the status bar.
+    // Replaces the session in the next frame, unless the user keeps unsaved branches. If the input
+    // is unchanged, it continues at the same stop. An error is shown in the status bar.
     void open(const Input& input);
 
     // Waits for the run to reach `time`, and shows that time. Instant::never(): its end.

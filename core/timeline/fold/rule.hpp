@@ -28,8 +28,8 @@ struct RuleOf<function> {
     static constexpr Rule value{Kind::kind.number, &apply};
 };
 
-// rule<node_started> for void node_started(const Step&, const kinds::NodeStarted&). Events whose
-// bytes cannot be read are skipped.
+// rule<node_started> is the rule for `void node_started(const Step&, const kinds::NodeStarted&)`.
+// It skips an event whose bytes cannot be read.
 template <auto function>
 inline constexpr Rule rule = RuleOf<function>::value;
 

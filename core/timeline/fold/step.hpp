@@ -17,7 +17,7 @@ struct Step {
     // The node of the event.
     NodePicture& node() const;
 
-    // Like node(), and sets the state of the node.
+    // Returns node() after it has set the node's state.
     NodePicture& enter(NodeState state) const;
 
     // The replica of a partition on the node of the event.

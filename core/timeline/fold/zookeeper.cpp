@@ -89,7 +89,7 @@ bool is_first_report(const Step& step, std::int64_t zxid) {
     return true;
 }
 
-// Of several changes in a row only the last one is kept: a controller writes one for each
+// Keeps only the last of several changes in a row, because a controller writes one for each
 // partition.
 void add_change_to_history(const Step& step) {
     std::deque<Event>& history = step.snapshot.zookeeper.edit().history.edit();

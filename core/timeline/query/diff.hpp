@@ -11,8 +11,8 @@
 
 namespace glasslog::trace {
 
-// position: of the first event that differs in time, node, kind or payload, or that only one run
-// has.
+// `position` is that of the first event that differs in time, node, kind or payload, or that only
+// one run has.
 struct Divergence {
     std::size_t position = 0;
     std::optional<Event> left;
@@ -22,8 +22,8 @@ struct Divergence {
 std::optional<Divergence> first_divergence(std::span<const Event> left,
                                            std::span<const Event> right);
 
-// "equal: 18402 events, hash 0x…", or the last equal event and the first two that differ. For
-// `glasslog sim trace diff`.
+// Returns "equal: 18402 events, hash 0x…", or the last equal event and the first two that differ,
+// for `glasslog sim trace diff`.
 std::string diff_text(std::span<const Event> left, std::span<const Event> right);
 
 }  // namespace glasslog::trace

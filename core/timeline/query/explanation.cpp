@@ -30,8 +30,8 @@ constexpr std::size_t shown_changes_max = 6;
 struct Subject {
     std::set<PartitionName> partitions;
     std::set<std::string> groups;
-    std::set<NodeId> nodes;        // that work on them
-    std::optional<Offset> offset;  // of the record that a check names
+    std::set<NodeId> nodes;        // the nodes that work on them
+    std::optional<Offset> offset;  // the record that a check names
 
     bool is_cluster() const { return partitions.empty() && groups.empty(); }
 
@@ -46,7 +46,8 @@ struct Subject {
     }
 };
 
-// names: of partitions, groups and clients. A client stands for the partitions that it uses.
+// `names` are those of partitions, groups and clients. A client stands for the partitions that it
+// uses.
 Subject subject_named(const std::set<std::string>& names, const Snapshot& last) {
     Subject subject;
     for (const auto& [key, log] : *last.replicas) {
@@ -62,7 +63,7 @@ Subject subject_named(const std::set<std::string>& names, const Snapshot& last) 
     return subject;
 }
 
-// Of the last event.
+// Returns the subject of the last event.
 Subject subject_of(std::span<const Event> events, const Snapshot& last) {
     AnyKind kind = decode(events.back());
     const kinds::Affected affected = affected_by(kind);
@@ -124,7 +125,7 @@ private:
 
     const Subject& subject_;
     const Snapshot& names_;
-    Incident incident_;  // of the present event
+    Incident incident_;  // describes the present event
     NodeId node_ = no_node;
     bool is_acknowledged_ = false;
     std::set<NodeId> started_;
@@ -185,7 +186,7 @@ void Chronicle::see_disk(const kinds::DiskCrashed& file) {
     }
 }
 
-// Of the reports of all servers, only the first.
+// Every server reports a change of a session, and only the first report counts.
 void Chronicle::see_session(const kinds::SessionChanged& change) {
     const SessionPicture* const session = names_.zookeeper->session(change.session);
     if (change.change != SessionChange::expired || session == nullptr ||
@@ -358,7 +359,7 @@ std::set<std::size_t> awaited_appends(const Timeline& timeline, std::size_t posi
     return positions;
 }
 
-// Of a chain of messages, only the last one: each Fetch is the cause of the next.
+// Keeps only the last message of a chain, because each Fetch is the cause of the next.
 std::vector<Incident> recorded_causes(const Timeline& timeline, EventId id, const Snapshot& names) {
     std::set<std::size_t> positions = awaited_appends(timeline, timeline.find(id).value());
     bool has_message = false;
@@ -384,14 +385,14 @@ std::string section_text(std::string_view title, const std::vector<Incident>& in
     return text;
 }
 
-// are_recorded: the trace links the causes to the event; otherwise they are only likely.
+// With `are_recorded`, the trace links the causes to the event. Otherwise they are only likely.
 struct Explanation {
     Incident event;
     std::vector<Incident> causes;
     bool are_recorded = true;
 };
 
-// Of all events; the last one always has a sentence.
+// Returns the incidents among all events. The last event always has a sentence.
 std::vector<Incident> chronicle_of(std::span<const Event> events,
                                    const Subject& subject,
                                    const Snapshot& names) {

@@ -11,7 +11,7 @@ namespace glasslog::trace {
 
 // An event in one sentence, without the full stop.
 struct Incident {
-    // acknowledgement, loss: of the record that a failed check names.
+    // An acknowledgement or a loss concerns the record that a failed check names.
     enum class Sort : std::uint8_t { fault, change, acknowledgement, loss };
 
     Instant time;

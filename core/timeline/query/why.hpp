@@ -10,8 +10,8 @@
 
 namespace glasslog::trace {
 
-// depth: 0 for the event itself, 1 for its causes, and so on. is_second: it is the waiting request
-// that was completed by the event at the previous depth.
+// `depth` is 0 for the event itself, 1 for its causes, and so on. With `is_second`, the event is
+// the waiting request that the event at the previous depth has completed.
 struct Reason {
     std::size_t position = 0;  // in Timeline::events()
     std::size_t depth = 0;
@@ -24,8 +24,8 @@ struct Reason {
 // has this id.
 std::vector<Reason> why(const Timeline& timeline, EventId id, std::size_t max = 64);
 
-// The same as text, one line for each event. If no event has this id, one line with this error. For
-// `glasslog sim trace why --all`.
+// Returns the result of why() as text, one line for each event, for `glasslog sim trace why --all`.
+// If no event has this id, one line reports that.
 std::string why_text(const Timeline& timeline, EventId id, std::size_t max = 64);
 
 }  // namespace glasslog::trace

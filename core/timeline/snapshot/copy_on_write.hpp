@@ -18,7 +18,8 @@ public:
 
     const T* operator->() const { return value_.get(); }
 
-    // Returns the value for changing it. Copies it first if it is shared. Not thread-safe.
+    // Returns the value for changing it, and copies it first if it is shared. It is not
+    // thread-safe.
     T& edit() {
         if (value_.use_count() > 1) value_ = std::make_shared<T>(*value_);
         return *value_;

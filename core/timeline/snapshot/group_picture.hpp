@@ -84,7 +84,7 @@ struct QueuePicture {
     friend bool operator==(const QueuePicture&, const QueuePicture&) = default;
 };
 
-// protocol and state: as in group_changed; empty if the trace began after the last one.
+// `protocol` and `state` are those of the last group_changed, or empty if the trace began after it.
 struct GroupPicture {
     NodeId coordinator = no_node;
     std::set<NodeId> former_coordinators;
@@ -96,7 +96,7 @@ struct GroupPicture {
     std::map<std::string, Offset> committed;
     std::optional<RefusalPicture> refusal;  // the last one
     ProcessingPicture processing;
-    std::map<std::string, QueuePicture> queues;  // of a share group, by partition
+    std::map<std::string, QueuePicture> queues;  // a share group's, by partition
 
     friend bool operator==(const GroupPicture&, const GroupPicture&) = default;
 };

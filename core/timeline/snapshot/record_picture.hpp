@@ -34,7 +34,7 @@ struct TransactionalPicture {
     Offset last;  // inclusive
     ProducerId producer_id;
     Outcome outcome = Outcome::open;
-    Offset marker{-1};        // that has ended the transaction; `base` if this is the marker
+    Offset marker{-1};        // the transaction's marker; `base` if this is the marker
     NodeId writer = no_node;  // the client that has received the acknowledgement
 
     bool is_marker() const { return marker == base; }
@@ -89,7 +89,7 @@ struct TransactionPicture {
     std::vector<std::string> partitions;        // "orders-0"
     std::set<std::string> marked;               // those of them that have their marker
     std::optional<RejectionPicture> rejection;  // the last one
-    EventId event;                              // that changed `state`
+    EventId event;                              // the last change of `state`
 
     friend bool operator==(const TransactionPicture&, const TransactionPicture&) = default;
 };

@@ -17,8 +17,8 @@
 
 namespace glasslog::trace {
 
-// lost: removed by a crash or a truncation. torn: the first lost batch, when a part of it was found
-// on disk.
+// A crash or a truncation has removed a lost batch. The first such batch is torn if a part of it
+// was found on disk.
 enum class BatchFate : std::uint8_t { present, lost, torn };
 
 struct BatchPicture {
@@ -78,7 +78,7 @@ struct ReplicaPicture {
     std::int64_t acked_lost = 0;  // acknowledged records among the lost ones
     std::deque<BatchPicture> recent;
     std::deque<BatchPicture> lost;
-    EventId log_end_event;  // that changed log_end last
+    EventId log_end_event;  // the last change of log_end
     EventId high_watermark_event;
     EventId synced_event;
     std::vector<TransactionalPicture> transactional;  // ascending; also those being appended
@@ -86,7 +86,7 @@ struct ReplicaPicture {
     std::optional<Offset> held_at;  // the last stable offset, if it is below the high watermark
     EventId held_event;
     std::string directory;    // empty: its broker has one log directory
-    bool is_offline = false;  // that directory has failed
+    bool is_offline = false;  // its log directory has failed
     EventId directory_event;
 
     // Removes the transactional batches from `end` on, and reopens the transactions whose marker

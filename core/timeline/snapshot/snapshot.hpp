@@ -30,7 +30,7 @@ const char* name(NodeState state);
 // The last response of a voter to a vote request.
 struct VotePicture {
     NodeId candidate = no_node;
-    LeaderEpoch epoch;  // of the request
+    LeaderEpoch epoch;  // the epoch in the request
     bool is_pre_vote = false;
     bool is_granted = false;
     Instant time;
@@ -46,7 +46,7 @@ struct QuorumPicture {
     NodeId leader = no_node;
     NodeId voted = no_node;  // in this epoch
     Offset committed{0};     // exclusive: the high watermark on this node
-    EventId event;           // that changed the role
+    EventId event;           // the last change of the role
     std::optional<VotePicture> answer;
 
     friend bool operator==(const QuorumPicture&, const QuorumPicture&) = default;
@@ -91,16 +91,16 @@ struct NodePicture {
     Word<NodeRole> role;
     std::int32_t reactors = 0;
     NodeState state = NodeState::unknown;
-    Instant since;            // of `state`
-    EventId since_event;      // that changed `state`
+    Instant since;            // when `state` began
+    EventId since_event;      // the last change of `state`
     std::string disk_state;   // as in DiskState; empty before the first one
-    std::int32_t starts = 0;  // of its process, so far
+    std::int32_t starts = 0;  // how often its process has started
     std::int64_t metadata_offset = -1;
     bool is_fenced = false;  // as the newest metadata of any node has it
     QuorumPicture quorum;
     bool is_voter = false;       // has had a role other than observer, before or after a restart
     std::vector<NodeId> voters;  // the last reported set; empty before the first report
-    Offset voters_offset{-1};    // of the VotersRecord
+    Offset voters_offset{-1};    // where the VotersRecord is
 
     std::map<SecuritySign, SecurityNote> security;
     std::vector<AttackPicture> attacks;  // those that last now
@@ -182,14 +182,14 @@ struct ClientPicture {
     PartitionName name;
     std::int64_t produced = 0;  // records sent
     std::int64_t acked = 0;     // records acknowledged
-    std::int64_t unasked = 0;   // of these, without an offset: no response was requested (acks=0)
+    std::int64_t unasked = 0;   // the part of `acked` without a response (acks=0)
     std::int64_t failed = 0;
     std::int64_t consumed = 0;
     Offset acked_upto{0};     // exclusive; after the highest acknowledged record
     Offset consumed_upto{0};  // position of the consumer
     EventId acked_event;
     EventId consumed_event;
-    std::optional<TablePicture> table;  // of a consumer that reports records with keys
+    std::optional<TablePicture> table;  // only if the consumer reports records with keys
 
     friend bool operator==(const ClientPicture&, const ClientPicture&) = default;
 };
@@ -211,7 +211,7 @@ struct ScenarioPicture {
     std::string fault;
     EventId fault_event;
     Instant fault_at;
-    std::vector<std::string> store_faults;  // that last now: "slow-store by 500ms"
+    std::vector<std::string> store_faults;  // the lasting ones: "slow-store by 500ms"
     std::vector<ViolationPicture> violations;
     std::int32_t expectations_met = 0;
     std::int32_t expectations_failed = 0;
@@ -244,7 +244,7 @@ struct ZookeeperPicture;  // zookeeper_picture.hpp
 struct Snapshot {
     Snapshot();
 
-    Instant time;  // of the last event
+    Instant time;  // when the last event happened
     EventId last;
     std::uint64_t event_count = 0;  // folded so far
     CopyOnWrite<std::map<NodeId, CopyOnWrite<NodePicture>>> nodes;

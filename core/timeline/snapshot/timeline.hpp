@@ -23,7 +23,7 @@ public:
 
     const std::vector<Event>& events() const { return events_; }
 
-    // After the first `count` events, 0 <= count <= events().size().
+    // Returns the snapshot after the first `count` events, where 0 <= count <= events().size().
     Snapshot after(std::size_t count) const;
 
     // Events with time <= `when`.
@@ -41,7 +41,7 @@ private:
     std::vector<Event> events_;
     std::vector<Snapshot> keyframes_;                 // by event_count; the first is empty
     Snapshot tip_;                                    // after all events
-    std::vector<std::pair<EventId, Instant>> times_;  // of each event, by id
+    std::vector<std::pair<EventId, Instant>> times_;  // sorted by the id of the event
 };
 
 }  // namespace glasslog::trace

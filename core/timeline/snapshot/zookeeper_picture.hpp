@@ -27,12 +27,12 @@ inline constexpr std::size_t pictured_sessions_max = 4'096;
 inline constexpr std::size_t pictured_watches_max = 20'000;
 inline constexpr std::size_t pictured_claims_max = 1'024;
 inline constexpr std::size_t pictured_seen_max = 1'024;
-inline constexpr std::size_t pictured_receivers_max = 256;  // of one watch event
+inline constexpr std::size_t pictured_receivers_max = 256;  // for each watch event
 
 // Beyond these limits, the oldest entry is removed.
 inline constexpr std::size_t ended_sessions_max = 256;
 inline constexpr std::size_t zookeeper_history_max = 32;
-inline constexpr std::size_t pictured_values_max = 5;  // of one client
+inline constexpr std::size_t pictured_values_max = 5;  // for each client
 
 // A znode with its subtree. A change copies only the znodes on its path. A parent that the trace
 // has not reported has no event.
@@ -46,7 +46,8 @@ struct ZnodePicture {
     std::size_t ephemeral_count = 0;  // in the subtree, with this znode
     std::map<std::string, CopyOnWrite<ZnodePicture>, std::less<>> children;
 
-    // path: below this znode, "/brokers/ids". Null if it does not exist.
+    // Returns the znode at a path below this one, such as "/brokers/ids", or null if it does not
+    // exist.
     const ZnodePicture* find(std::string_view path) const;
 
     friend bool operator==(const ZnodePicture&, const ZnodePicture&) = default;
@@ -94,7 +95,7 @@ struct WatchKey {
     friend auto operator<=>(const WatchKey&, const WatchKey&) = default;
 };
 
-// lost: the connection or the process of the client ended first.
+// A watch event is lost if the connection or the process of its client has ended first.
 enum class Delivery : std::uint8_t { sent, received, lost };
 
 // The watch events that one change of a znode has fired.
@@ -121,7 +122,7 @@ struct ClaimPicture {
 
 // What the process of a client has seen.
 struct SeenPicture {
-    std::vector<std::string> values;    // of the znode that it follows, the oldest first
+    std::vector<std::string> values;    // its znode's values, the oldest first
     std::optional<std::int64_t> token;  // the highest in the commands that it has received
 
     friend bool operator==(const SeenPicture&, const SeenPicture&) = default;
@@ -140,7 +141,7 @@ struct ZookeeperPicture {
     ChangePosition newest;
     std::map<NodeId, ChangePosition> applied;  // by each server, since its start
     CopyOnWrite<ZnodePicture> root;
-    std::size_t child_count_max = 0;  // of any znode, so far
+    std::size_t child_count_max = 0;  // the most children that any znode has had
     CopyOnWrite<std::deque<DeletedZnodePicture>> deleted;
     CopyOnWrite<std::map<std::int64_t, SessionPicture>> sessions;
     CopyOnWrite<std::deque<std::int64_t>> ended_sessions;

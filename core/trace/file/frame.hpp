@@ -13,7 +13,7 @@ namespace glasslog::trace {
 
 enum class FrameType : std::uint8_t { header = 1, block = 2, index = 3 };
 
-// Before the body: type, length, checksum.
+// Type, length and checksum precede the body.
 inline constexpr std::size_t frame_head_bytes = 1 + 4 + 4;
 
 // The part of a block's body before its zstd frame.
@@ -42,7 +42,7 @@ std::vector<std::uint8_t> make_frame(FrameType type, ByteView body);
 // Reads the start of a block's body; the caller has checked its size.
 BlockPlace block_facts(ByteView body, std::uint64_t position);
 
-// u32 length, then the text.
+// Appends the length as a u32, and then the text.
 void append_string(std::vector<std::uint8_t>& out, const std::string& text);
 
 }  // namespace glasslog::trace

@@ -10,7 +10,7 @@
 namespace glasslog::trace {
 namespace {
 
-// Two decimal digits, so that the reader of an id sees its file.
+// The file's number takes the last two decimal digits of an id, where a person can read it.
 constexpr std::int64_t id_stride = 100;
 
 static_assert(merged_files_max < id_stride);

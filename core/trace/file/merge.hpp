@@ -43,7 +43,7 @@ private:
     struct File {
         std::string name;
         ClockOrigin origin;
-        NodeId node = no_node;  // that the process runs; no_node before its node_started
+        NodeId node = no_node;  // the process's node; no_node before its node_started
         Instant first;
         Instant last;
     };
@@ -55,7 +55,8 @@ private:
         Instant time;
     };
 
-    // (address of the side that connected, address of the side that accepted).
+    // The first address is that of the side that connected, and the second that of the side that
+    // accepted.
     using Addresses = std::pair<std::string, std::string>;
     using Ends = std::map<Addresses, std::vector<End>>;
 

@@ -158,7 +158,7 @@ private:
     bool is_ok_ = true;
 };
 
-// Computed unsigned, so that invalid bytes cause no overflow.
+// It computes without a sign, so that invalid bytes cause no overflow.
 std::int64_t wrapping_add(std::int64_t a, std::int64_t b) {
     return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
 }

@@ -20,7 +20,8 @@ void append_bytes(std::vector<std::uint8_t>& out, ByteView bytes) {
     out.insert(out.end(), bytes.begin(), bytes.end());
 }
 
-// 0: no cause. The distance is never 0, since an event does not cause itself.
+// Returns 0 for an event without a cause. A real distance is never 0, since an event does not cause
+// itself.
 std::int64_t cause_distance(EventId id, EventId cause) {
     return cause == no_event ? 0 : static_cast<std::int64_t>(id - cause);
 }

@@ -78,9 +78,9 @@ private:
     bool is_too_long_ = false;
 };
 
-// sole: the only writer of the Sink; writes header and index. joint: one of several writers of a
-// thread-safe Sink. The owner of the Sink calls write_header() before their first event, and writes
-// the index after the last one.
+// A sole writer has the Sink to itself, and writes header and index. Joint writers share a
+// thread-safe Sink, whose owner calls write_header() before their first event and writes the index
+// after the last one.
 enum class Share : std::uint8_t { sole, joint };
 
 // Writes the magic and the header frame.
@@ -116,7 +116,7 @@ private:
     Share share_;
     std::vector<std::uint8_t> raw_;  // the block being built
     BlockPlace block_;
-    EventId last_id_;  // of the block
+    EventId last_id_;  // the last id in the open block
     Instant last_time_;
     FrameIndex index_;  // if sole
     std::uint64_t left_out_ = 0;

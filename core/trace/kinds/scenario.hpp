@@ -88,7 +88,7 @@ struct FaultInjected {
 // What a violation or a failed check is about, as far as it is known. Empty fields do not apply.
 struct Affected {
     std::string partition = {};  // "orders-0"
-    Offset offset = no_offset;   // of the record in question
+    Offset offset = no_offset;   // the record in question
     std::string group = {};
     std::string client = {};
     std::int64_t lost_count = 0;  // acknowledged records of `client`; the first was at `offset`

@@ -156,7 +156,8 @@ BatchCopy* RecordHistory::present_on(NodeId node) {
     return found == copies_.end() ? nullptr : &*found;
 }
 
-// Of the last batch before the acknowledgement that no replica has kept. The first is the leader's.
+// Returns the copies of the last batch before the acknowledgement that no replica has kept. The
+// first copy is the leader's.
 std::vector<BatchCopy> RecordHistory::lost_copies() const {
     for (const BatchCopy& candidate : copies_ | std::views::reverse) {
         std::vector<BatchCopy> same = copies_;

@@ -6,8 +6,8 @@
 
 namespace glasslog::gui {
 
-// For Run::loss_reason(). It follows the copies of the first lost record through the trace, and is
-// empty if the trace does not show what has removed them.
+// Computes Run::loss_reason() by following the copies of the first lost record through the trace.
+// The result is empty if the trace does not show what has removed them.
 Bilingual explain_loss(const Run& run);
 
 }  // namespace glasslog::gui

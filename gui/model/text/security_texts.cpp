@@ -3,7 +3,7 @@
 namespace glasslog::gui {
 namespace {
 
-// lasts: how long the map shows it.
+// The map shows a sign for as long as it `lasts`.
 struct SecuritySort {
     trace::SecuritySign sign;
     const char* title;

@@ -117,7 +117,7 @@ bool is_of_zookeeper(std::int16_t api_key) {
 
 std::string api_name(std::int16_t api_key) {
     if (is_of_zookeeper(api_key)) return name(zookeeper::OpCode(api_key - zookeeper::api_key_base));
-    if (api_key == -1) return "TCP";  // not a message of Kafka
+    if (api_key == -1) return "TCP";  // bytes that are no Kafka message
     return protocol::api_name(static_cast<protocol::ApiKey>(api_key));
 }
 

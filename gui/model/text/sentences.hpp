@@ -11,7 +11,7 @@ namespace glasslog::gui {
 // gives the bytes of a kind that this build does not have.
 std::string sentence(const trace::Event& event, const trace::Snapshot& names, Translator tr = {});
 
-// "1.250 s  b1: orders-0 appends 0 to 2".
+// Returns a line such as "1.250 s  b1: orders-0 appends 0 to 2".
 std::string event_line(const trace::Event& event, const trace::Snapshot& names, Translator tr);
 
 // True for the events of messages and requests.
@@ -23,19 +23,19 @@ bool is_traffic(const trace::Event& event);
 // True for the number that a trace has instead of the API key in a message of ZooKeeper.
 bool is_of_zookeeper(std::int16_t api_key);
 
-// "Produce", "Fetch", ZooKeeper's "getData", …; "API 99" when unknown.
+// Returns a name such as "Produce" or ZooKeeper's "getData", or "API 99" for an unknown key.
 std::string api_name(std::int16_t api_key);
 
-// "UNKNOWN_MEMBER_ID".
+// Returns a name such as "UNKNOWN_MEMBER_ID".
 std::string error_name(std::int16_t error);
 
-// "1.250 000", in seconds.
+// Returns seconds with six decimals: "1.250 000".
 std::string time_text(Instant time);
 
-// "1.250 s"; from two minutes on "2 min 05 s".
+// Returns "1.250 s", or from two minutes on "2 min 05 s".
 std::string short_time_text(Instant time);
 
-// "3s", "14.8s", "250ms", "20us", "2min".
+// Reads a time such as "3s", "14.8s", "250ms", "20us" or "2min".
 std::optional<Instant> parse_time(std::string_view text);
 
 }  // namespace glasslog::gui

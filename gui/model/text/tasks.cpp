@@ -10,7 +10,7 @@
 namespace glasslog::gui {
 namespace {
 
-// In English and in lower case, with a space before each word.
+// Returns the English narration in lower case, with a space before each word.
 std::string narration_of(const Run& run) {
     std::string text;
     for (const Stop& stop : run.stops())
@@ -36,7 +36,7 @@ public:
     std::vector<ReadingTask> take() { return std::move(tasks_); }
 
 private:
-    // term: the beginning of the words that the lesson must use.
+    // Adds the task only if the lesson uses a word that begins with `term`.
     void add(const std::string& term, ReadingTask task) {
         if (narration_.empty() || narration_.find(" " + term) != narration_.npos)
             tasks_.push_back(std::move(task));

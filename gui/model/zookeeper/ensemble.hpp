@@ -19,19 +19,19 @@ std::string ensemble_text(const trace::Snapshot& now, Translator tr);
 // Only the leader expires sessions, and a new one gives each its whole timeout again.
 bool lacks_leader(const trace::Snapshot& now);
 
-// "z2", for the id of a server in session_changed.
+// Returns a name such as "z2" for the id of a server in session_changed.
 std::string server_name(const trace::Snapshot& snapshot, std::int32_t server);
 
 // The name of its client, or else the server and the last digits of its id: "0x1…002a".
 std::string session_name(const trace::Snapshot& snapshot, std::int64_t session);
 
-// "alive", "✕ expired" or "ended".
+// Returns "alive", "✕ expired" or "ended".
 std::string session_state_text(const trace::SessionPicture& session, Translator tr);
 
 // Empty if it is unknown, or if the session has ended.
 std::optional<Duration> time_left(const trace::SessionPicture& session, Instant time);
 
-// "4.2 s".
+// Returns a text such as "4.2 s".
 std::string seconds_text(Duration duration);
 
 // The sessions that have a watch on this path, each once.
@@ -45,7 +45,7 @@ const trace::NotificationPicture* notification_in_flight(const trace::Snapshot& 
 // "highest token: 1"; empty if the node has received no command with a token.
 std::string highest_token_text(const trace::Snapshot& now, NodeId node, Translator tr);
 
-// stale: the client acts as the holder, although its session has ended.
+// A client is stale if it acts as the holder, although its session has ended.
 enum class Standing : std::uint8_t { waiting, holding, stale };
 
 // What a client believes about being the controller or holding a lock.
@@ -57,7 +57,8 @@ struct Role {
     std::string narrow_label = {};  // without the token
 };
 
-// Of several roles, one that it holds. Empty if the node has not tried to get one.
+// Returns nothing if the node has not tried to get a role. Among several, it prefers one that the
+// node holds.
 std::optional<Role> role_of(const trace::Snapshot& now, NodeId node, Translator tr);
 
 }  // namespace glasslog::gui

@@ -17,7 +17,7 @@ struct Failover {
     double work_seconds = 0;  // from then until all partitions are served
 };
 
-// In the order of the table: by system, then by partitions.
+// Returns the rows in the order of the table: by system, and then by partitions.
 std::vector<Failover> measured_failovers();
 
 }  // namespace glasslog::gui

@@ -12,7 +12,7 @@ namespace {
 
 using trace::ZnodePicture;
 
-constexpr std::size_t shown_children_max = 8;  // of a znode that is not opened
+constexpr std::size_t shown_children_max = 8;  // for a znode that is not opened
 constexpr std::size_t searched_children_max = 256;
 
 // Adds paths to the chosen ones, as long as their rows fit.
@@ -55,7 +55,7 @@ std::optional<std::int64_t> sequence_number_in(const std::string& path) {
     return parse_digits<std::int64_t>(std::string_view(path).substr(path.size() - digit_count));
 }
 
-// "", or the chroot.
+// Returns the chroot, which is "" if Kafka's znodes are at the root.
 std::optional<std::string> RowChooser::kafka_root() const {
     if (picture_.root->find("/brokers/ids") != nullptr) return "";
     for (const std::string& path : children_of("", searched_children_max)) {
@@ -93,7 +93,7 @@ bool RowChooser::has_own_row(const std::string& path) const {
     return !znode->data.empty() || is_watched || std::ranges::count(wish_.opened, path) > 0;
 }
 
-// With its parents. False if it does not exist or does not fit.
+// Adds the znode and its parents. Returns false if it does not exist or does not fit.
 bool RowChooser::add(const std::string& path) {
     if (chosen_.contains(path)) return true;
     if (row_count_ >= wish_.row_count || !path.starts_with('/')) return false;

@@ -28,8 +28,8 @@ struct TreeRows {
     std::size_t hidden_count = 0;  // as that of a row, for the root
 };
 
-// opened: paths whose subtrees come first, after Kafka's controller and brokers. is_brief: of the
-// rest of Kafka's tree, only the topics of users are shown.
+// The subtrees of the `opened` paths come first, after Kafka's controller and brokers. With
+// `is_brief`, the rest of Kafka's tree shows only the topics of users.
 struct TreeWish {
     std::size_t row_count = 0;
     Instant time;

@@ -9,7 +9,7 @@ const speeds = [[3, "1/100"], [6, "1/10"], [8, "1/2"], [9, "1"], [11, "5"]];
 
 const letterOf = (index) => String.fromCharCode(65 + index);
 
-// app: see main.js.
+// `app` is the object of main.js.
 export class Card {
     #selected = null;
     #suggestion = {};

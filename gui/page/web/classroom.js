@@ -37,7 +37,7 @@ function studentId() {
     return made;
 }
 
-// app: see main.js.
+// `app` is the object of main.js.
 export class Classroom {
     #id = studentId();
     #socket = null;

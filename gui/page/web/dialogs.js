@@ -5,7 +5,7 @@ import { textLengthMax } from "./editor.js";
 import { entries, entryOf, sandbox, textOf, titleOf } from "./library.js";
 import { linkOf, qrCodeOf, save } from "./share.js";
 
-// build: receives the function that closes the dialog.
+// `build` receives the function that closes the dialog.
 export function showDialog(title, build) {
     const close = () => dialog.close();
     const dialog = el("dialog", { "aria-label": title, onclose: () => dialog.remove() },
@@ -37,7 +37,7 @@ function pasteForm(open) {
     ];
 }
 
-// app: see main.js.
+// `app` is the object of main.js.
 export function showLibrary(app) {
     const current = entryOf(app.page.state?.text ?? "");
     showDialog(tr("Lessons"), (close) => {

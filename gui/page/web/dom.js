@@ -32,7 +32,7 @@ export function el(tag, attributes = {}, ...children) {
     return element;
 }
 
-// key: identifies it for fill(), and for tests.
+// `key` identifies the button for fill(), and for tests.
 export function button(key, label, onclick, attributes = {}) {
     return el("button", { type: "button", "data-key": key, onclick, ...attributes }, label);
 }

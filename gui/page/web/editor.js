@@ -9,7 +9,7 @@ export const textLengthMax = 100_000;
 
 const faultLines = /^branch .*\n?/gm;
 
-// app: see main.js.
+// `app` is the object of main.js.
 export class Editor {
     #shown = null;  // the text of the run; the user may have changed it since
     #search = null;

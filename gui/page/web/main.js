@@ -62,7 +62,7 @@ class App {
         return "";
     }
 
-    // As open(), for a link.
+    // Opens the scenario of a link, as open() does.
     openLink(link) {
         const texts = scenariosIn(link);
         if (texts.some((text) => this.open(text) === "")) return "";

@@ -39,10 +39,10 @@ export async function compile({ unpacker, packed, size }) {
 
 // One instance of a module. After an error its memory is undefined, and it must not be used again.
 export class Instance {
-    reply = "";  // of the last call
+    reply = ""; // what the last call has replied
     output = ""; // the text of a failed CHECK
 
-    // imports: the functions that module.cpp declares, as far as the calls need them.
+    // `imports` has the functions that module.cpp declares, as far as the calls need them.
     static async of(module, imports = {}) {
         const self = new Instance();
         const known = {
@@ -54,7 +54,7 @@ export class Instance {
             },
             ...imports,
         };
-        const notSupported = 52;  // of WASI
+        const notSupported = 52; // WASI's ENOSYS
         const all = {};
         for (const { module: group, name } of WebAssembly.Module.imports(module))
             (all[group] ??= {})[name] = known[name] ?? (() => notSupported);
@@ -79,7 +79,7 @@ export class Instance {
         return at;
     }
 
-    // Valid until the next call.
+    // The result is valid until the next call.
     bytesAt(at, size) { return new Uint8Array(this.exports.memory.buffer, at, size); }
 
     textAt(at, size) { return decoder.decode(this.bytesAt(at, size)); }

@@ -6,8 +6,8 @@ const frameMaxMs = 100;  // after a longer pause, the run does not jump
 
 export class Page {
     state = null;         // gui/page/state.hpp
-    onChange = () => {};  // of the state
-    onMove = () => {};    // of the time only
+    onChange = () => {}; // called when the state changes
+    onMove = () => {}; // called when only the time changes
     onFailure = () => {};
 
     #instance;
@@ -20,7 +20,7 @@ export class Page {
     #isFrameRequested = false;
     #hasFailed = false;
 
-    // expand: replaces the `from` line of a scenario.
+    // `expand` replaces the `from` line of a scenario.
     static async of(module, workers, expand) {
         const page = new Page();
         const instance = page.#instance = await Instance.of(module, {

@@ -16,7 +16,7 @@ class Painter {
     #at;
     #state = {};
 
-    // at: the index of the first record.
+    // `at` is the index of the first record.
     constructor(context, numbers, at, texts) {
         this.#at = at;
         this.context = context;

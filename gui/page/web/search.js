@@ -15,7 +15,7 @@ export function otherSeeds(text) {
     return Array.from({ length: seedCount }, (_, i) => withSeed(i + 1));
 }
 
-// The same faults, a little later: one run that holds can be luck.
+// Injects the same faults a little later, because one run that holds can be luck.
 export function laterMoments(text) {
     return Array.from({ length: momentCount }, (_, i) =>
         text.replace(/^(branch +at )(\d+)ms/gm, (_, before, ms) => `${before}${Number(ms) + momentDistanceMs * (i + 1)}ms`));

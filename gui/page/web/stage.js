@@ -83,7 +83,7 @@ export class Stage {
         this.page.refresh();
     }
 
-    // editorLabel: empty if the scenario cannot be edited now.
+    // `editorLabel` is empty if the scenario cannot be edited now.
     update(state, editorLabel) {
         const tabs = this.#tabsOf(state, editorLabel);
         this.#followStory(state);

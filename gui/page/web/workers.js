@@ -9,7 +9,7 @@ export class Workers {
     #url = URL.createObjectURL(new Blob([WORKER_SCRIPT], { type: "text/javascript" }));
     #idle = new Worker(this.#url);
 
-    // module: a promise, so that the first worker starts while it is compiled.
+    // `module` is a Promise, so that the first worker starts while the module is compiled.
     constructor(module) { this.#module = module; }
 
     // Returns {result, resume, cancel}. The result is {report} or {problem}, also after cancel().

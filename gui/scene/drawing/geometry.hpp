@@ -98,7 +98,7 @@ struct Line {
 
     double length() const { return std::hypot(to.x - from.x, dy()); }
 
-    // part 0: `from`; 1: `to`.
+    // Returns `from` for the part 0, and `to` for the part 1.
     Point at(double part) const { return from + (to - from) * part; }
 
     Point center() const { return at(0.5); }
@@ -107,13 +107,13 @@ struct Line {
     bool crosses(const Line& other) const;
 };
 
-// With a corner at the left and at the right.
+// The hexagon has a corner at the left and one at the right.
 Polygon hexagon(Box box);
 
 // The box with its corners cut off.
 Polygon octagon(Box box);
 
-// With its tip at `tip`, and its base 10 pixels below.
+// Returns a triangle with its tip at `tip`, and its base 10 pixels below.
 Polygon pointer(Point tip);
 
 }  // namespace glasslog::gui

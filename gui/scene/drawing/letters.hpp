@@ -11,7 +11,7 @@
 
 namespace glasslog::gui {
 
-// In pixels at scale 1.
+// These are pixels at scale 1.
 namespace sizes {
 
 inline constexpr int small = 11;  // no text is smaller
@@ -46,7 +46,7 @@ struct Letters {
     // Smaller, down to sizes::small, until the text is at most `room` wide.
     Letters fitted(std::string_view text, double room) const;
 
-    // Of one line of UTF-8, plus a small margin.
+    // Returns the width of one line of UTF-8, plus a small margin.
     double width(std::string_view text) const;
 
     double line_height() const { return pixels * 1.32; }

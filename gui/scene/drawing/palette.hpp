@@ -26,7 +26,7 @@ enum class Color : std::uint8_t {
     committed,     // records, solid
     consumed,      // records, pale with an outline
     leading,       // in the hexagon of the leader
-    epoch_0,       // of cells; dotted lines and names mark epochs too
+    epoch_0,       // for cells; dotted lines and names mark epochs too
     epoch_1,
     epoch_2,
     epoch_3,
@@ -35,10 +35,11 @@ enum class Color : std::uint8_t {
     ring,    // around what a lesson highlights
 };
 
-// projector: darker texts and lines, for a bright room. print: black, white and grey.
+// The projector's theme has darker texts and lines, for a bright room. Print is black, white and
+// grey.
 enum class Theme : std::uint8_t { light, dark, projector, print };
 
-// 0xRRGGBB.
+// Returns 0xRRGGBB.
 std::uint32_t rgb_of(Color color, Theme theme);
 
 }  // namespace glasslog::gui

@@ -9,8 +9,8 @@
 
 namespace glasslog::gui {
 
-// The lines of a hatched rectangle, one pixel wide. Not a pattern, which SVG and PDF files would
-// contain as an image.
+// Returns the lines of a hatched rectangle, one pixel wide. A pattern would end up as an image in
+// SVG and PDF files.
 std::vector<Line> hatch_of(const Drawable& rectangle);
 
 // A text that fits into its box, and the left end of its baseline.

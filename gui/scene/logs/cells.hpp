@@ -11,7 +11,8 @@
 
 namespace glasslog::gui {
 
-// open, aborted: a record of such a transaction. removed: by compaction. stored: only in the store.
+// `open` and `aborted` are records of such a transaction. Compaction has `removed` a record, and a
+// `stored` one is only in the store.
 enum class CellState : std::uint8_t {
     consumed,
     committed,

@@ -132,8 +132,8 @@ private:
     double cell_width_ = sizes::cell_width;
     Offset consumed_upto_;
     std::vector<const ClientPicture*> clients_;
-    std::vector<Cell> cells_;  // of the row
-    std::vector<Cell> lost_;   // of the row below
+    std::vector<Cell> cells_;  // the row's cells
+    std::vector<Cell> lost_;   // the cells of the row below
     bool is_by_batch_ = false;
     std::set<CellState> states_;
 };
@@ -301,7 +301,8 @@ void Lane::draw_lost() {
     const Offset last = log_.lost.back().last;
     const std::int64_t records = last - first + 1;
     std::string label = view_.tr("lost");
-    if (!is_aligned()) {  // not in the columns of the row above
+    // The lost records do not fit the columns of the row above.
+    if (!is_aligned()) {
         y_ += 6;
         label += fmt::format(" {}–{}", first.value(), last.value());
     }

@@ -23,13 +23,14 @@ Scene layout_lanes(const View& view);
 // The height that the first eight partitions need at the width of the view.
 double lanes_height(const View& view);
 
-// "open", "recovering", "closed"; since a power loss "all synced" or "tail uncertain".
+// Returns "open", "recovering" or "closed", and after a power loss "all synced" or "tail
+// uncertain".
 std::string state_words(const trace::ReplicaPicture& log, Translator tr);
 
-// "p1: acknowledged below 30", "c1: consumed below 12".
+// Returns a text such as "p1: acknowledged below 30" or "c1: consumed below 12".
 std::string position_text(const View& view, const trace::ClientPicture& client);
 
-// "?" when unknown.
+// Returns "?" if the high watermark is unknown.
 std::string watermark_text(const trace::ReplicaPicture& log);
 
 // The partitions in the order of their lanes.

@@ -18,7 +18,7 @@ constexpr double caption_x = 16;
 constexpr double text_row_height = 15;
 constexpr double value_width_max = 80;
 
-// Null if no client reports records of the partition.
+// Returns null if no client reports records of the partition.
 const trace::RecordPictures* records_of(const trace::Snapshot& snapshot,
                                         const trace::PartitionName& partition) {
     const auto found = snapshot.records->find(partition);

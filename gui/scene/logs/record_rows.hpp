@@ -11,7 +11,7 @@ namespace glasslog::gui {
 
 // The cells of a log. x_of: the left edge of the cell of an offset.
 struct Columns {
-    Offset first;  // of the first cell
+    Offset first;  // the offset of the first cell
     std::function<double(Offset)> x_of;
     bool is_by_record = true;  // false: a cell can have several records
 };
@@ -33,10 +33,10 @@ bool has_transactions(const View& view, const trace::PartitionName& partition);
 // all consumers, because their isolation levels can differ.
 Offset consumed_end(const View& view, const std::vector<const trace::ClientPicture*>& clients);
 
-// The same as has_transactions() for keys and values, if the view shows them.
+// True if the partition has records with keys or values, and the view shows them.
 bool has_values(const View& view, const trace::PartitionName& partition);
 
-// The same for segments in the store.
+// True if the partition has segments in the store.
 bool is_tiered(const View& view, const trace::PartitionName& partition);
 
 // The width that a cell needs for the keys and values below it.

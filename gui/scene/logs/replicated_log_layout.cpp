@@ -22,7 +22,7 @@ constexpr double row_height = 38;
 constexpr double cell_height = 24;
 constexpr std::int64_t context_cells = 4;  // shown before the high watermark
 
-// Of a log with lost records. `lost` has only the newest batches.
+// Returns where the lost records of a log begin. `lost` has only the newest batches.
 Offset first_lost(const ReplicaPicture& log) {
     return log.cut_at.value_or(log.lost.front().base);
 }
@@ -87,7 +87,7 @@ public:
 private:
     static constexpr double left = margin + name_width;
 
-    // Also in the middle of a cell.
+    // The offset may be in the middle of a cell.
     double x_of(Offset offset) const {
         const Offset shown = std::clamp(offset, first_, std::max(first_, end_));
         return left + cell_width_ * double(shown - first_) / double(per_cell_);
@@ -125,8 +125,8 @@ private:
     Offset committed_{0};
     Offset consumed_{0};
     std::vector<const trace::ClientPicture*> clients_;
-    Offset first_{0};  // of the first column
-    Offset end_{0};    // of all logs, including truncated records
+    Offset first_{0};  // the offset of the first column
+    Offset end_{0};    // the highest end of a log, with truncated records
     std::int64_t per_cell_ = 1;
     double cell_width_ = sizes::cell_width;
     std::set<CellState> states_;
@@ -249,7 +249,7 @@ void ReplicatedLog::draw_row(const ReplicaPicture& log) {
     y_ += row_height;
 }
 
-// Where the records from `from` to `end` change their state first.
+// Returns the first offset between `from` and `end` at which the state of the records changes.
 Offset ReplicatedLog::end_of_state(const ReplicaPicture& log, Offset from, Offset end) const {
     Offset upto = end_of_refined_state(log, from, end);
     for (const Offset limit : {consumed_, committed_in(log), log.is_unsure ? log.synced : end}) {
@@ -326,7 +326,7 @@ void ReplicatedLog::draw_epochs(const ReplicaPicture& log, double top) {
         const std::string text = view_.tr("epoch %1", batch.leader_epoch.value());
         const Letters letters = Letters::small(Color::quorum, true);
         const double width = letters.width(text);
-        const double flag = x_of(committed_);  // of the high watermark, about 70 wide
+        const double flag = x_of(committed_);  // the high watermark's flag, about 70 wide
         const bool is_covered = flag < x + width + 6 && x < flag + 70;
         const Box box(is_covered ? x - width - 4 : x + 3, top - 18, width, 12);
         if (!box.intersects(stable_flag_)) scene_.text_at({box.x, top - 12}, text, letters);

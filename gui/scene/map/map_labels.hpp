@@ -17,8 +17,8 @@ public:
     // The state of a broken link: on the link, as near to its middle as possible.
     void add_to_link(Line link, const std::string& text);
 
-    // The name of a message, beside the mark whose middle is `at`. Without a free place it is not
-    // drawn. Of equal names close together, one is enough.
+    // Draws the name of a message beside the mark whose middle is `at`, if there is a free place.
+    // Equal names that are close together are drawn once.
     void add_to_mark(Point at, const std::string& text, Color color);
 
     // Called once, when all other parts of the map are in the scene. No label covers their texts.

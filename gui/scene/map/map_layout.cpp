@@ -28,13 +28,13 @@ using trace::NodePicture;
 using trace::NodeState;
 
 constexpr double margin = 12;
-constexpr double title_height = 26;  // of a zone
+constexpr double title_height = 26;  // for the title of a zone
 constexpr double client_height = 62;
 constexpr double client_slot = 100;  // with less room clients are placed in two rows
 constexpr double controller_height = 48;
 constexpr double gap_min = 66;         // between brokers and clients
 constexpr double side = 14;            // distance of messages from their link, to the right
-constexpr double lost_side = 34;       // the same for lost messages
+constexpr double lost_side = 34;       // their distance if they are lost
 constexpr int exact_max = 40;          // beyond it, a link shows the number of messages
 constexpr std::size_t links_max = 36;  // beyond it, the map is crowded
 constexpr int labelled_max = 4;        // beyond it, messages have no names
@@ -135,7 +135,7 @@ private:
         return !log.name.topic.starts_with("__") && !is_controller(log.node);
     }
 
-    // On a crowded map, only for the selected node or link.
+    // A crowded map emphasizes only the selected node or link.
     bool is_emphasized(NodeId a, NodeId b) const {
         const auto node = node_in(view_.selected);
         return !is_crowded_ || node == a || node == b || view_.selected == link_id(a, b);
@@ -149,7 +149,7 @@ private:
         });
     }
 
-    // In the box of a broker.
+    // Returns where the replicas begin in the box of a broker.
     double replicas_top() const { return has_facts() ? 50 : 32; }
 
     bool is_controller(NodeId id) const {
@@ -191,7 +191,8 @@ private:
     Scene scene_;
     bool has_quorum_;
     bool has_zookeeper_;
-    Box controllers_;  // of controllers that are not brokers, or of ZooKeeper; may be empty
+    // The zone of ZooKeeper, or of the controllers that are not brokers. It may be empty.
+    Box controllers_;
     Box brokers_;
     Box clients_;
     std::map<NodeId, Box> boxes_;
@@ -253,7 +254,8 @@ void MapLayout::place() {
     place_row(clients, clients_.adjusted(0, 12, 0, 0), {150, client_height}, step);
 }
 
-// step: how far every second node is moved down, so that each has twice the width; 0: one row.
+// Every second node is moved down by `step`, so that each has twice the width. With 0, they form
+// one row.
 void MapLayout::place_row(const std::vector<NodeId>& ids, Box zone, Size wanted, double step) {
     const double places = std::max<double>(1, double(ids.size()) + (step > 0 ? 1 : 0));
     const double slot = zone.width / places;
@@ -351,7 +353,7 @@ void MapLayout::draw_link(Pair pair, const LinkLabel& label) {
     labels_.add_to_link(line, (is_cut ? "✂ " : "") + label.text);
 }
 
-// Empty for a running node.
+// Returns "" for a running node.
 std::string MapLayout::state_text(const NodePicture& node) const {
     const auto recovers = [&](const auto& entry) {
         return entry.first.node == node.id && entry.second->state == LogState::recovering;
@@ -520,7 +522,7 @@ void MapLayout::draw_requests() {
         draw_token(entry.first);
 }
 
-// label: added to the name of the message; without it, neither is drawn.
+// `label` is added to the name of the message. Without a label, the name is not drawn either.
 void MapLayout::draw_message(const MessagePicture& message,
                              const std::optional<std::string>& label) {
     const NodeId asking = message.is_response ? message.to : message.from;
@@ -543,7 +545,7 @@ void MapLayout::draw_message(const MessagePicture& message,
         return scene_.ellipse(dot, Look::solid(is_lost ? Color::trouble : Color::secondary));
     }
     draw_token({.way = way(message.from, message.to, is_lost ? lost_side : side),
-                .part = is_lost ? std::max(part, 0.05) : part,  // not on top of its sender
+                .part = is_lost ? std::max(part, 0.05) : part,  // clear of its sender
                 .family = family,
                 .is_hollow = message.is_response || is_lost,
                 .is_lost = is_lost,

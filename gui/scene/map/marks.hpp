@@ -31,7 +31,7 @@ void add_mark(Scene& scene, Family family, Point at, bool is_hollow, const std::
 // Places the parts of a legend one after another, and begins a new line when one is full.
 class Legend {
 public:
-    // top: the middle of the first line.
+    // `top` is the middle of the first line.
     Legend(Scene& scene, double left, double top) : scene_(scene), left_(left), at_(left, top) {}
 
     // The place of a mark of that width, followed by `text`.

@@ -128,7 +128,7 @@ private:
     Scene scene_;
     double y_ = 0;
     double row_height_ = row_height_min;
-    double name_width_ = 34;  // of the widest name of a session
+    double name_width_ = 34;  // fits the widest name of a session
     std::vector<std::string> highlights_ = view_.highlights;
 };
 
@@ -174,7 +174,7 @@ void ZookeeperLayout::draw_row(Box row, const std::string& id, Color color) {
                      id);
 }
 
-// The same label stands for a session in its row, and as the owner of znodes.
+// One label stands for a session both in its row and as the owner of znodes.
 void ZookeeperLayout::draw_name(Box box, std::int64_t id) {
     const SessionPicture* const session = picture_.session(id);
     const bool has_ended = session != nullptr && session->has_ended();

@@ -13,7 +13,7 @@ namespace glasslog::gui {
 // requests.
 class ClusterBrowser final : public QWidget {
 public:
-    // registry: the URL of a schema registry; with it, the first tab is that of the messages.
+    // `registry` is the URL of a schema registry. With it, the first tab is that of the messages.
     explicit ClusterBrowser(const browser::Bootstrap& bootstrap, const std::string& registry = {});
 
 protected:

@@ -14,11 +14,11 @@
 
 namespace glasslog::gui::browser {
 
-// automatic: JSON if it is valid, else text if it is printable UTF-8, else hex.
+// The automatic format is JSON if that is valid, else text if it is printable UTF-8, else hex.
 enum class Format : std::uint8_t { automatic, text, json, hex };
 
-// At most 300 characters in one line. Control characters, also those that change the direction of
-// text, are replaced by visible ones.
+// Returns at most 300 characters in one line. Control characters, also those that change the
+// direction of text, are replaced by visible ones.
 QString line_of(std::string_view text);
 
 // The beginning of the bytes in one line. JSON is shown as text.
@@ -31,10 +31,10 @@ QString document_of(ByteView bytes, Format format);
 // Translates the result of plural() into the language of the widgets.
 QString translated(const Phrase& counted);
 
-// "1, 2, 3"
+// Returns a list such as "1, 2, 3".
 QString list_of(const std::vector<NodeId>& nodes);
 
-// "`failure`: the cause. What to do." Empty for a call that was cancelled.
+// Returns `failure`, the cause and what to do, or nothing for a call that was cancelled.
 QString explain(const QString& failure, const client::ClientError& error);
 
 }  // namespace glasslog::gui::browser

@@ -45,7 +45,7 @@ public:
     // Replaces the outcome of the last action.
     void announce(const QString& outcome);
 
-    // failure: the beginning of a sentence, "Cannot …".
+    // `failure` is the beginning of a sentence: "Cannot …".
     struct Outcomes {
         QString success;
         QString failure;
@@ -64,7 +64,8 @@ protected:
     // A reply of a reading that has failed. What the page shows stays.
     Reply failed_reading(const client::ClientError& error);
 
-    // Called by the reply of a reading. error: why a part is missing. note: a limit that was hit.
+    // The reply of a reading calls it. `error` says why a part is missing, and `note` names a limit
+    // that was hit.
     void show_problem(const std::optional<client::ClientError>& error, const QString& note = {});
 
     QVBoxLayout& body() { return *body_; }
@@ -112,7 +113,7 @@ using PartitionCounts = std::map<QString, int>;
 // Two lists, for a topic and one of its partitions.
 class TopicChoice final : public QWidget {
 public:
-    // any_partition: the text for no particular partition.
+    // `any_partition` is the text for no particular partition.
     explicit TopicChoice(const QString& any_partition);
 
     void set_topics(PartitionCounts topics);
@@ -141,7 +142,7 @@ QLabel* make_sentence(const QString& name);
 // The name is the placeholder and the accessible name.
 QLineEdit* make_filter(const QString& name);
 
-// Tab moves the focus.
+// In this editor, Tab moves the focus.
 QPlainTextEdit* make_editor(const QString& name);
 
 // Adds a field after a label; the name is also its accessible name.

@@ -77,7 +77,7 @@ public:
     ScanResult run();
 
 private:
-    // Timestamp (0 for a single partition), offset, partition.
+    // Messages are ordered by timestamp (0 for a single partition), offset and partition.
     using Rank = std::tuple<WallTime, Offset, PartitionIndex>;
 
     // One partition. Ranges are half-open. frontier: the last in the direction of the scan of the
@@ -190,7 +190,7 @@ bool Scan::can_contribute(const Lane& lane) const {
 }
 
 Result<void> Scan::read_round(std::int64_t window_size) {
-    std::map<client::TopicPartition, Offset> positions;  // of the windows that are being read
+    std::map<client::TopicPartition, Offset> positions;  // in the windows being read
     for (auto& [partition, lane] : lanes_) {
         if (!can_contribute(lane)) continue;
         auto& [start, end] = lane.unread;

@@ -25,7 +25,8 @@ struct ScanQuery {
     std::string registry = {};  // the URL of a schema registry; empty: nothing is decoded
 };
 
-// Of a key or a value that begins with a schema id. Without a registry, it has only the id.
+// What is known about a key or a value that begins with a schema id. Without a registry, that is
+// only the id.
 struct Decoding {
     schema::SchemaId id;
     std::string type = {};   // "Avro"; empty unless it was decoded
@@ -46,14 +47,15 @@ struct Message {
 
 enum class ScanEnd : std::uint8_t { complete, enough, limit, stopped };
 
-// total_count: the offsets from the start of the scan to the other end of the logs.
+// `total_count` counts the offsets from the start of the scan to the other end of the logs.
 struct ScanProgress {
     std::int64_t read_count = 0;
     std::int64_t total_count = 0;
 };
 
-// messages: in the direction of the scan; by offset for one partition, else by timestamp. With an
-// error they are those that could be read. registry_error: the outage that has ended decoding.
+// The messages are in the direction of the scan, by offset for one partition and else by timestamp.
+// After an error, they are those that could be read. `registry_error` is the outage that has ended
+// decoding.
 struct ScanResult {
     std::vector<Message> messages;
     ScanProgress progress;

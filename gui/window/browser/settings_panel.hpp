@@ -18,7 +18,7 @@ Settings read_settings(Link& link, const client::ConfigResource& subject);
 // Settings that differ from the default come first.
 class SettingsPanel final : public QWidget {
 public:
-    // page: runs the changes.
+    // `page` runs the changes.
     explicit SettingsPanel(Page& page);
 
     void set_settings(Settings settings);

@@ -11,7 +11,8 @@ namespace glasslog::gui::browser {
 
 inline constexpr std::size_t rows_max = 5000;
 
-// key: identifies the row across refreshes. cells: QString, qlonglong, or null if unknown.
+// `key` identifies the row across refreshes. A cell is a QString, a qlonglong, or null if it is
+// unknown.
 struct Row {
     QString key;
     QVariantList cells;
@@ -27,7 +28,7 @@ QVariant number(std::integral auto value) {
 // Ctrl+C copies the selected row; Ctrl+S sorts by the current column.
 class Table final : public QTableView {
 public:
-    // name: for screen readers.
+    // Screen readers announce `name`.
     Table(const QString& name, const QStringList& columns);
 
     // Shows the first rows_max rows, or the sentence `if_empty`. Keeps the order that the user has
@@ -40,7 +41,7 @@ public:
     // False if no row has that key.
     bool select(const QString& key);
 
-    // Empty without rows.
+    // Returns "" if there are no rows.
     QString selected() const { return selected_; }
 
     // Called when selected() has changed.

@@ -54,7 +54,7 @@ public:
     // Cancels the job, and waits for the thread.
     ~Worker();
 
-    // Only if !is_busy().
+    // It must not be called while is_busy().
     void start(Job job);
 
     // The calls of the running job return Cause::closed within 20 ms. Its reply still runs.
@@ -112,7 +112,7 @@ public:
 
     bool is_cancelled() const { return worker_.is_cancelled_; }
 
-    // For another client of the cluster.
+    // Returns the settings for another client of the cluster.
     client::ClusterConfig config() const { return worker_.bootstrap_.config(); }
 
     client::Admin& admin() { return admin_; }

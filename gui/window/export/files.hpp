@@ -31,7 +31,7 @@ struct Export {
     Theme theme = Theme::light;
     Translator tr;
 
-    // Called with the number of frames so far; returns false to stop.
+    // It gets the number of frames so far, and returns false to stop.
     std::function<bool(int)> progress;
 };
 

@@ -31,7 +31,7 @@ public:
     // The title is never empty.
     Inspection describe(const std::string& id) const;
 
-    // In the coordinates of the widget.
+    // Returns a rectangle in the coordinates of the widget.
     QRect place_of(const std::string& id) const;
 
     // All are optional. on_drag: for each move with the left button down. on_stroke: at its end;

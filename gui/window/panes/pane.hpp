@@ -23,10 +23,10 @@ public:
     virtual const Simulator& simulator() const = 0;
     virtual Theme theme() const = 0;
 
-    // Of all texts and pictures; 1 in a window of 1366x768.
+    // Returns the factor for all texts and pictures. It is 1 in a window of 1366x768.
     virtual double scale() const = 0;
 
-    // By the name of a command (gui/window/commands.hpp).
+    // Returns the action of the command with this name (gui/window/commands.hpp).
     virtual QAction* action(std::string_view name) const = 0;
 
     // The address of the running Kafka cluster; empty for other runs.

@@ -25,7 +25,7 @@ namespace {
 // With more room than this, a few logs are drawn larger.
 constexpr double lanes_width = 450;
 constexpr double lane_height = 230;
-constexpr double zoom_step = 1.3;  // of the timeline
+constexpr double zoom_step = 1.3;  // for the timeline
 
 // A stroke cuts all links that it crosses.
 void cut_links(Session& session, const std::vector<std::string>& links) {

@@ -26,7 +26,7 @@ constexpr std::size_t feed_piece_bytes = 256 * 1024;
 constexpr Duration poll_interval = Duration::seconds(1);
 constexpr std::int64_t partitions_per_interval = 10'000;  // larger clusters are polled less often
 constexpr Duration beat_interval = Duration::milliseconds(100);
-constexpr Duration turn_length = Duration::milliseconds(20);  // of client requests and of feeds
+constexpr Duration turn_length = Duration::milliseconds(20);  // for client requests and for feeds
 
 // The node whose client has that id: "raft-client-2", "broker-2-to-controller",
 // "broker-2-fetcher-0".
@@ -86,7 +86,7 @@ protected:
     bool is_sampled() const override { return is_sampled_; }
 
 private:
-    // file: of its trace.
+    // `file` identifies the trace of the feed.
     struct Feed {
         NodeId node = no_node;
         os::Descriptor socket;
@@ -116,7 +116,7 @@ private:
     std::unique_ptr<trace::TraceWriter> writer_;
     ClusterObserver observer_;
     trace::TraceMerger merger_;
-    std::map<std::size_t, std::size_t> numbers_;  // of files in the merger
+    std::map<std::size_t, std::size_t> numbers_;  // the merger's number for each file
     std::vector<Feed> feeds_;
     std::size_t files_ = 1;
     std::size_t next_feed_ = 0;
@@ -137,11 +137,11 @@ private:
     std::set<NodeId> ended_;                  // and not connected again
     std::set<NodeId> refusing_;               // their feed has too many watchers, or another user
     std::set<std::int64_t> connections_;      // open, of the merged trace
-    std::set<std::int64_t> own_connections_;  // of this client: not shown
+    std::set<std::int64_t> own_connections_;  // this client's, which are not shown
 };
 
-// Metadata, then offsets and the lists of groups, then the details of groups and the quorum. A
-// request that fails leaves out its part.
+// Asks for metadata, then for offsets and the lists of groups, and then for the details of groups
+// and the quorum. A request that fails leaves out its part.
 void ClusterSource::poll() {
     is_asking_ = true;
     asked_ = clock_.now();

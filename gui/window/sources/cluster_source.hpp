@@ -12,12 +12,13 @@
 
 namespace glasslog::gui {
 
-// "host:port", or ":port" for this machine.
+// Reads "host:port", or ":port" for this machine.
 Expected<runtime::Endpoint, InputError> parse_address(const std::string& address);
 
-// address: of any broker. Brokers and partitions come from Metadata requests, once a second. Nodes
-// of Glasslog on this machine also send their trace events (core/os/trace/trace_feed.hpp). For
-// other brokers, offsets and groups are polled too. Time 0 is now.
+// `address` is that of any broker. Brokers and partitions come from Metadata requests, once a
+// second. Nodes of Glasslog on this machine also send their trace events
+// (core/os/trace/trace_feed.hpp). For other brokers, offsets and groups are polled too. Time 0 is
+// the moment of the call.
 Expected<std::unique_ptr<Source>, InputError> attach(const std::string& address);
 
 }  // namespace glasslog::gui

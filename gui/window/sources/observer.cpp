@@ -13,7 +13,7 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-// Also the fenced ones, which Metadata lists only as replicas.
+// It includes the fenced brokers, which Metadata lists only as replicas.
 std::set<NodeId> all_brokers(const client::ClusterView& view) {
     std::set<NodeId> out;
     for (const auto& [id, endpoint] : view.brokers())
@@ -48,7 +48,7 @@ std::vector<std::pair<client::TopicPartition, client::PartitionView>> pictured_p
     return out;
 }
 
-// "orders-0,orders-1"
+// Returns the names of the partitions, as an event has them.
 trace::PartitionList listed(const client::PartitionSet& partitions) {
     trace::PartitionList names;
     for (const client::TopicPartition& partition : partitions)
@@ -195,7 +195,7 @@ void ClusterObserver::see_log(const Observation& seen,
     known = ends;
 }
 
-// Deleted topics and moved replicas. A node with a feed reports them itself.
+// Reports deleted topics and moved replicas. A node with a feed reports them itself.
 void ClusterObserver::see_deletions(const Observation& seen, std::vector<trace::Event>& out) {
     const auto is_deleted = [&](const client::TopicPartition& name, NodeId node) {
         const client::TopicView* const topic = seen.view.find_topic(name.topic);
@@ -304,7 +304,8 @@ void ClusterObserver::see_quorum(const Observation& seen, std::vector<trace::Eve
     const NodeId leader = seen.quorum->leader;
     const LeaderEpoch epoch = seen.quorum->epoch;
     for (const client::QuorumReplica& voter : seen.quorum->voters) {
-        if (nodes_.insert(voter.id).second) {  // not a broker
+        // This voter is no broker, so it has not been reported yet.
+        if (nodes_.insert(voter.id).second) {
             const std::string name = fmt::format("node {}", voter.id);
             out.push_back(make(seen.time,
                                voter.id,

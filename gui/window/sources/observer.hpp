@@ -17,8 +17,8 @@
 
 namespace glasslog::gui {
 
-// time: when the requests were sent. sampled: brokers without a trace feed, whose logs and groups
-// change only by observations.
+// `time` is when the requests were sent. The `sampled` brokers have no trace feed, so their logs
+// and groups change only by observations.
 struct Observation {
     Instant time;
     const client::ClusterView& view;

@@ -9,7 +9,7 @@
 
 namespace glasslog::gui {
 
-// For one thread only.
+// Only one thread may use it.
 class PieceSink final : public trace::Sink {
 public:
     Expected<void, IoError> write(ByteView frame) override {

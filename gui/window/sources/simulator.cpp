@@ -11,7 +11,7 @@ constexpr std::size_t output_piece_bytes = 256 * 1024;
 constexpr std::size_t error_bytes_max = 2'000;
 constexpr int kill_signal = 9;
 
-// Of `glasslog sim`, for a run that has reached its verdict.
+// True if `glasslog sim` has ended because its run has reached a verdict.
 bool is_verdict(const os::ExitStatus& status) {
     return status.signal == 0 && (status.code == 0 || status.code == 1 || status.code == 4);
 }

@@ -14,7 +14,7 @@ namespace glasslog::gui {
 // scenario, a missing program or a crash is the problem of the last Batch.
 class Simulator {
 public:
-    // program: the glasslog command.
+    // `program` is the glasslog command.
     explicit Simulator(std::string program) : program_(std::move(program)) {}
 
     std::unique_ptr<Source> run_file(const std::string& path,

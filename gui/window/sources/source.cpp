@@ -98,7 +98,7 @@ private:
 
     std::vector<std::string> paths_;
     std::vector<std::unique_ptr<QFile>> files_;
-    std::set<std::int64_t> origins_;   // of files_
+    std::set<std::int64_t> origins_;   // the clock origins of files_
     std::optional<std::size_t> last_;  // the trace of `glasslog up`, which ends after the others
     trace::TraceMerger merger_;
     std::string problem_;

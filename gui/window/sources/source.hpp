@@ -37,7 +37,7 @@ protected:
     // Called by the thread in a loop; must return within 0.1 s.
     virtual Piece read() = 0;
 
-    // Called by take(), in the thread of the window.
+    // take() calls it, in the thread of the window.
     virtual bool is_sampled() const { return false; }
 
     // Converts an event of one file to the events of the merged trace, and adds them to `out`.
@@ -45,12 +45,12 @@ protected:
         out.push_back(std::move(event));
     }
 
-    // Empty before the first event of the file.
+    // The header is empty before the first event of the file.
     const std::optional<trace::TraceHeader>& header_of(std::size_t file) const {
         return readings_[file].reader.header();
     }
 
-    // Start and end the thread: called by the constructor and the destructor of a subclass.
+    // These start and end the thread. The constructor and the destructor of a subclass call them.
     void begin();
     void finish();
 

@@ -28,7 +28,7 @@ function launch() {
 const linkTo = (text) => `${pathToFileURL(file)}#${new URLSearchParams({ s: text })}`;
 
 class Student {
-    requests = [];  // that leave the page
+    requests = []; // the requests that leave the page
     errors = [];
 
     // address: a link, or null to open it later.

@@ -12,7 +12,7 @@ struct AclsReading {
     bool has_authorizer = true;
 };
 
-// names: Kafka's, for the numbers from 2 on; 0 is UNKNOWN and 1 is ANY.
+// `names` has Kafka's names for the numbers from 2 on. 0 is UNKNOWN, and 1 is ANY.
 QString acl_word(std::int8_t code, const char* names) {
     return QString::fromLatin1(names).split(u' ').value(code - 2, QString::number(code));
 }

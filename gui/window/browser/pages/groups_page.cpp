@@ -28,7 +28,7 @@ struct GroupsReading {
     std::optional<client::ClientError> error;
 };
 
-// Those with a committed offset or an owner, with the client id of the owner.
+// Returns the partitions with a committed offset or an owner, and the client id of each owner.
 std::map<client::TopicPartition, QVariant> owners_of(const client::SurveyedGroup& group) {
     std::map<client::TopicPartition, QVariant> owners;
     for (const auto& [partition, committed] : group.offsets)

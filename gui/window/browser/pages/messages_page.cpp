@@ -60,7 +60,7 @@ QString cell_of(const Part& part) {
     return mark + QObject::tr("[schema %1]").arg(part.decoding->id.value()) + u' ' + preview;
 }
 
-// "Avro schema 7, " or "schema 7, ".
+// Returns a prefix such as "Avro schema 7, " or "schema 7, ".
 QString schema_text(const std::optional<Decoding>& decoding) {
     if (!decoding) return {};
     const QString id = QString::number(decoding->id.value());

@@ -12,18 +12,18 @@
 
 namespace glasslog::gui {
 
-// listing: the znode was found by a walk of the tree, so the time of its change is unknown.
+// A `listing` has found the znode by a walk of the tree, so the time of its change is unknown.
 enum class Discovery : std::uint8_t { listing, watch };
 
 // Servers are named z1, z2, … in the order of their samples. Sessions that own a znode in
 // /brokers/ids are named after that broker.
 class EnsembleObserver {
 public:
-    // chroot: where Kafka's znodes are.
+    // `chroot` is where Kafka's znodes are.
     EnsembleObserver(const runtime::Clock& clock, std::string chroot)
         : clock_(clock), chroot_(std::move(chroot)) {}
 
-    // reply: to getData.
+    // `reply` is the reply to getData.
     void see_znode(const std::string& path, const zookeeper::Reply& reply, Discovery discovery);
 
     void see_deletion(const std::string& path);
@@ -31,10 +31,10 @@ public:
     // Reports the known children that are not in the list as deleted.
     void see_children(const std::string& path, const std::vector<std::string>& names);
 
-    // Not to be called while only one of /controller and /controller_epoch has been read again.
+    // Do not call it while only one of /controller and /controller_epoch has been read again.
     void see_controller();
 
-    // own: the session of this window, which is left out.
+    // `own` is the session of this window, which is left out.
     void see_servers(const std::vector<ServerSample>& samples, zookeeper::SessionId own);
 
     // The events since the last call, and one that marks the present.

@@ -26,8 +26,9 @@ std::int32_t timeout_after(std::string_view line, std::string_view label) {
         std::clamp<std::int64_t>(number_after(line, label).value_or(0), 0, INT32_MAX));
 }
 
-// "2 expire at Fri Dec 18 18:26:03 UTC 2026:". The date is in the server's time zone. All zones
-// differ by multiples of 15 minutes, so minutes and seconds give a distance of up to half of that.
+// Reads a line such as "2 expire at Fri Dec 18 18:26:03 UTC 2026:". The date is in the server's
+// time zone. All zones differ by multiples of 15 minutes, so minutes and seconds give a distance of
+// up to half of that.
 std::optional<Duration> time_until(std::string_view line, WallTime now) {
     constexpr std::int64_t period_ms = 15 * 60'000;
     const std::size_t colon = line.find(':');

@@ -16,7 +16,7 @@
 
 namespace glasslog::gui {
 
-// silent: it accepts connections, but does not answer.
+// A silent server accepts connections, but does not answer.
 enum class Reach : std::uint8_t { answers, silent, refuses };
 
 // What is known about a session; each word has a part of it.
@@ -35,7 +35,7 @@ struct ServerSample {
     std::set<std::pair<std::int64_t, std::string>> watches;  // session and path
     std::set<std::string> denied_words;
 
-    // now: the clock of this machine.
+    // `now` comes from the clock of this machine.
     void read(std::string_view word, std::string_view answer, WallTime now);
 };
 
