@@ -96,9 +96,8 @@ const KindFields& kind_fields() {
 
 }  // namespace
 
-// Other files see only the declaration. `used` keeps the instantiation even if it is inlined here.
 template <typename Kind>
-[[gnu::used]] const KindType& kind_type() {
+const KindType& kind_type() {
     static constexpr KindType type{
         .facts = Kind::kind,
         .fields = &kind_fields<Kind>,
@@ -113,20 +112,18 @@ template <typename Kind>
 
 namespace {
 
+using KindTypeFunction = const KindType& (*)();
+
 template <typename... Kinds>
-void add_kinds(KindList<Kinds...> /*family*/, std::vector<const KindType*>& types) {
-    types.insert(types.end(), {&kind_type<Kinds>()...});
+void add_kinds(KindList<Kinds...> /*family*/, std::vector<KindTypeFunction>& functions) {
+    functions.insert(functions.end(), {&kind_type<Kinds>...});
 }
 
 template <typename... Families>
-std::vector<const KindType*> sorted_kinds(FamilyList<Families...> /*all*/) {
-    std::vector<const KindType*> types;
-    (add_kinds(Families(), types), ...);
-    const auto number_of = [](const KindType* type) { return type->facts.number; };
-    std::ranges::sort(types, {}, number_of);
-    const auto twice = std::ranges::adjacent_find(types, {}, number_of);
-    CHECK(twice == types.end(), "two kinds of events have the number {}", number_of(*twice));
-    return types;
+std::vector<KindTypeFunction> kinds_of_families(FamilyList<Families...> /*all*/) {
+    std::vector<KindTypeFunction> functions;
+    (add_kinds(Families(), functions), ...);
+    return functions;
 }
 
 template <typename... Kinds>
@@ -170,8 +167,24 @@ Field field_at(const AnyKind& kind, std::size_t index) {
 
 }  // namespace
 
+// Other files see only the declaration of kind_type(). This function has external linkage and takes
+// the addresses, so the compiler must emit kind_type() for every kind, even if it inlines each
+// call.
+std::vector<KindTypeFunction> kind_type_functions() {
+    return kinds_of_families(AllFamilies());
+}
+
 std::span<const KindType* const> all_kinds() {
-    static const std::vector<const KindType*> all = sorted_kinds(AllFamilies());
+    static const std::vector<const KindType*> all = [] {
+        std::vector<const KindType*> types;
+        for (const KindTypeFunction function : kind_type_functions())
+            types.push_back(&function());
+        const auto number_of = [](const KindType* type) { return type->facts.number; };
+        std::ranges::sort(types, {}, number_of);
+        const auto twice = std::ranges::adjacent_find(types, {}, number_of);
+        CHECK(twice == types.end(), "two kinds of events have the number {}", number_of(*twice));
+        return types;
+    }();
     return all;
 }
 
