@@ -106,7 +106,7 @@ private:
     std::set<NodeId> leaders_;
 };
 
-// Every partition, as if it had just got a new leader epoch.
+// Lists every partition, as if it had just got a new leader epoch.
 PartitionChanges with_all_partitions(const metadata::Image& image, PartitionChanges changes) {
     image.topics_by_id.for_each([&](const Uuid& id, const metadata::TopicPtr& topic) {
         for (std::size_t at = 0; at < topic->partitions.size(); ++at)

@@ -56,7 +56,7 @@ std::optional<metadata::Broker> parse_broker(NodeId id, const Reply& znode);
 // The id of the topic, and the replicas of each partition, with those being added and removed.
 std::string topic_text(const metadata::Topic& topic);
 
-// By name; zero if the id is not known.
+// Maps the name of a topic to its id, which is zero if it is not known.
 using TopicIds = std::map<std::string, Uuid>;
 
 TopicIds topic_ids_of(const metadata::Image& image);

@@ -243,7 +243,8 @@ Response Controller::decide(const AssignReplicasToDirsRequest& request,
                 const PartitionRef which{topic.topic_id, partition.partition_index};
                 auto& one = answered.partitions.emplace_back();
                 one.partition_index = partition.partition_index;
-                // Both changes would be based on the same state.
+                // A partition that is listed twice is refused: both changes would be based on one
+                // state.
                 one.error_code = decided.insert(which).second
                                      ? assign_directory(request, which, directory.id, records)
                                      : WireError::invalid_request;

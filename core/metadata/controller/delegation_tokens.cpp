@@ -10,7 +10,7 @@ namespace {
 using protocol::DelegationTokenRecord;
 using protocol::WireError;
 
-// Every user may create tokens, without any ACL.
+// The number is limited because every user may create tokens, without any ACL.
 constexpr std::size_t token_count_max = 10'000;
 constexpr std::size_t tokens_per_requester_max = 1'000;
 constexpr std::size_t token_text_bytes_max = 2'048;

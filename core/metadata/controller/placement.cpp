@@ -105,7 +105,7 @@ private:
         shuffler_.shuffle(racks_);
     }
 
-    // From the first rack with an unfenced broker, beginning at offset_.
+    // Takes a leader from the first rack with an unfenced broker, beginning at offset_.
     NodeId take_leader() {
         CHECK(has_leader(), "a fenced broker cannot lead");
         for (std::size_t step = 0;; ++step) {

@@ -9,8 +9,8 @@
 
 namespace glasslog::metadata {
 
-// Returns an error message unless the name is valid: 1 to 249 characters of [a-zA-Z0-9._-], and
-// neither "." nor "..".
+// Returns an error message unless the name is valid: it has 1 to 249 letters, digits, dots,
+// underscores or hyphens of ASCII, and is neither "." nor "..".
 std::optional<std::string> topic_name_complaint(std::string_view name);
 
 // Names that differ only in '.' and '_' collide, because metrics replace both by '_'.

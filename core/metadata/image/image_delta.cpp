@@ -125,7 +125,7 @@ void ImageDelta::apply_one(const protocol::UnregisterControllerRecord& record) {
 // An empty name means all topics.
 void ImageDelta::apply_one(const protocol::ClearElrRecord& record) {
     if (const Topic* named = image_.find_topic(record.topic_name)) return clear_elr(named->id);
-    // All topics, or one that this batch has created.
+    // The record means all topics, or one, which this batch may have created.
     std::vector<Uuid> meant;
     for (const auto& [id, topic] : edited_) {
         if (record.topic_name.empty() || topic->name == record.topic_name) meant.push_back(id);

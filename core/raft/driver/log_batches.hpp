@@ -24,7 +24,7 @@ Bytes leader_change_batch(const LeaderChange& change, NodeId leader, const Batch
 Bytes voters_batch(const VotersChange& change, const BatchStamp& stamp);
 Bytes barrier_batch(const BatchStamp& stamp);
 
-// One batch with at least one value.
+// Builds one data batch. `values` must not be empty.
 Bytes value_batch(std::span<const Bytes> values, const BatchStamp& stamp);
 
 // Errors: wrong CRC, invalid offsets, invalid control record. digest: the CRC.

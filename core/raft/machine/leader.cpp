@@ -12,9 +12,9 @@ namespace glasslog::raft {
 
 namespace {
 
-// The directory id must match, too, unless the voter is static and has none. Otherwise a node with
-// a replaced disk would acknowledge records in the name of the lost disk. It cannot vote as that
-// voter, so a majority that lacks these records could elect the next leader.
+// The directory id must match, too, unless the voter is static and has none. Suppose that B is
+// started with another disk, and acknowledges x, which A then commits. If B came back with its own
+// disk, B and C would be a majority without x, and could elect a leader that lacks it.
 Progress* find_progress(std::vector<Progress>& all, const ReplicaKey& key) {
     const auto at = std::find_if(all.begin(), all.end(), [&](const Progress& one) {
         return one.key == key || (one.key.id == key.id && one.key.directory.is_zero());

@@ -18,7 +18,7 @@ bool Stepper::is_addressed_to_self(const ReplicaKey& voter) const {
 
 // The directory id identifies the disk (KIP-853). Suppose that A and B have committed x, and B's
 // disk is replaced by an empty one. If B answered as its former self, it would vote for C, which
-// lacks x, and C would become leader and overwrite x on A.
+// lacks x, and C would lead without x.
 bool Stepper::is_self(const ReplicaKey& voter) const {
     return voter.id == state_.self.id &&
            (voter.directory.is_zero() || voter.directory == state_.self.directory);

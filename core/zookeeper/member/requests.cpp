@@ -11,7 +11,7 @@
 namespace glasslog::zookeeper {
 namespace {
 
-// Every write of a connection carries its identities into the log.
+// These limits exist because every write of a connection carries its identities into the log.
 constexpr std::size_t identity_count_max = 32;
 constexpr std::size_t identity_bytes_max = 512;
 

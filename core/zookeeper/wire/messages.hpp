@@ -34,7 +34,7 @@ struct ConnectResponse {
     std::optional<bool> is_read_only;  // omitted if the request omits it
 };
 
-// In the order of the lists in setWatches2. The first three fire once.
+// The types are in the order of the lists in setWatches2. The first three fire once.
 enum class WatchType : std::uint8_t { data, exists, children, persistent, recursive };
 
 inline constexpr std::size_t watch_type_count = 5;

@@ -103,14 +103,14 @@ std::string name(OpCode op);
 std::string name(Error error);
 std::string name(EventType type);
 
-// As ZooKeeper prints zxids and session ids: "0x100000001".
+// Both format the number as ZooKeeper prints zxids and session ids: "0x100000001".
 std::string hex(Zxid zxid);
 std::string hex(SessionId session);
 
 // The api_key in the MessageTag, and so in the trace, is this number plus the opcode.
 inline constexpr std::int16_t api_key_base = 1000;
 
-// In a request: matches every version of a znode.
+// In a request, this matches every version of a znode.
 inline constexpr std::int32_t any_version = -1;
 
 // An authenticated client, or whom an ACL means: "world" and "anyone", "ip" and "10.0.0.0/8".

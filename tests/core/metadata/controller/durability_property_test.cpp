@@ -1,4 +1,4 @@
-// Elections never lose committed records (K3): brokers crash, lose unsynced records, shut down and
+// Elections never lose committed records: brokers crash, lose unsynced records, shut down and
 // restart, while a partition commits records. Every replica that can become leader without an
 // unclean election has all of them, because records are only committed while |ISR| >=
 // min.insync.replicas.
@@ -156,7 +156,7 @@ private:
 TEST(DurabilityPropertyTest, ElectableReplicasHaveAllCommittedRecords) {
     int led = 0;
     int committed = 0;
-    const bool holds = rc::check("K3", [&] {
+    const bool holds = rc::check("elections keep committed records", [&] {
         CommittingCluster cluster;
         for (int step = 0; step < 120; ++step) {
             cluster.step();

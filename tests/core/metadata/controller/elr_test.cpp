@@ -98,7 +98,7 @@ struct Cluster {
 };
 
 TEST(ElrTest, EligibleReplicasHaveAllCommittedRecords) {
-    const bool holds = rc::check("K3", [] {
+    const bool holds = rc::check("elections keep committed records", [] {
         Cluster cluster;
         cluster.min_isr = static_cast<std::size_t>(*rc::gen::inRange(1, 4));
         for (int step = 0; step < 30; ++step) {

@@ -1,6 +1,6 @@
 // The example of docs/tutorials/first-property.md: a property of partition leadership, checked with
 // RapidCheck. Whatever happens to the brokers, no clean election chooses a replica that lacks a
-// committed record (K3, KIP-966).
+// committed record (KIP-966).
 
 #include "core/metadata/controller/choose_leader.hpp"
 #include "core/metadata/controller/elr.hpp"

@@ -115,7 +115,7 @@ TEST(ControllerRulesTest, IdentityByNameAppliesRequestsOfADeletedTopic) {
     EXPECT_EQ(answer_to_the_dead({.topic_identity = TopicIdentity::name}), WireError::none);
 }
 
-// K10: `unclean-election`.
+// This is the exhibit `unclean-election`.
 TEST(ControllerRulesTest, ElectingAnyLiveReplicaLosesRecords) {
     const auto leader_of = [](Rules rules) {
         Story story(rules);
@@ -130,8 +130,8 @@ TEST(ControllerRulesTest, ElectingAnyLiveReplicaLosesRecords) {
     EXPECT_EQ(leader_of({.election = ElectionRule::any_live_replica}), NodeId(3));
 }
 
-// K10: `last-replica-standing`. The last in-sync replica loses its log. One of the other two, which
-// have all committed records, must become leader.
+// This is the exhibit `last-replica-standing`. The last in-sync replica loses its log. One of the
+// other two, which have all committed records, must become leader.
 TEST(ControllerRulesTest, TheLastMemberOfTheIsrCannotLeadAfterLosingItsLog) {
     const auto play = [](Rules rules) {
         Story story(rules);
