@@ -16,7 +16,7 @@
 //
 // An absent group counts as an empty classic one (classic_rebalance.cpp). Three things must never
 // happen:
-// - Two members read a partition at once, except in a share group. A partition moves only after its
+// - Two members own a partition at once, except in a share group. A partition moves only after its
 //   owner has let go or was expelled (continue_rebalance, reconcile, reconcile_tasks).
 // - An expelled member, which may only have been paused, overwrites the offsets of its successor. A
 //   commit must name a current member and a valid epoch (check_committer, check_producer).
