@@ -76,7 +76,8 @@ SessionLimits session_limits_of(const Config& config) {
 void add_count(std::map<std::string, std::int64_t>& counts,
                const std::string& host,
                std::int64_t change) {
-    if ((counts[host] += change) == 0) counts.erase(host);
+    counts[host] += change;
+    if (counts[host] == 0) counts.erase(host);
 }
 
 // How long a stop waits for pending responses.

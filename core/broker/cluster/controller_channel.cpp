@@ -99,9 +99,10 @@ void ControllerChannel::send(Forwarded request) {
     envelope.request_data = Bytes::copy_of(frame.view().subspan(protocol::length_prefix_size));
     write_requester(request.requester, envelope);
     ++sent_count_;
+    const Duration timeout = request.deadline - runtime_.clock.now();
     client->send<protocol::EnvelopeResponse>(
         std::move(envelope),
-        {.timeout = request.deadline - runtime_.clock.now()},
+        {.timeout = timeout},
         gate_.wrap(
             [this, request = std::move(request)](
                 Expected<rpc::Answered<protocol::EnvelopeResponse>, rpc::RpcError> answer) mutable {

@@ -137,7 +137,7 @@ public:
             if (auto sentence = complaint_of(reactor, resource)) {
                 answers_.emplace(
                     key_of(resource),
-                    answer_to(resource, WireError::invalid_request, std::move(*sentence)));
+                    answer_to(resource, WireError::invalid_request, std::move(sentence)));
             }
         }
     }

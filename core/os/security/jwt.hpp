@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-struct _cjose_jwk_int;
+struct _cjose_jwk_int;  // NOLINT(bugprone-reserved-identifier): cjose chose this name.
 
 namespace glasslog::os {
 

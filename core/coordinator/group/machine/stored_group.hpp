@@ -117,7 +117,8 @@ using NameCounts = std::map<std::string, std::int32_t>;
 // Adds `change` to a count.
 template <typename Key>
 void add_count(std::map<Key, std::int32_t>& counts, const Key& key, std::int32_t change) {
-    if ((counts[key] += change) == 0) counts.erase(key);
+    counts[key] += change;
+    if (counts[key] == 0) counts.erase(key);
 }
 
 // The estimate for a node of a map, with the fixed parts of its key and value.
