@@ -74,19 +74,18 @@ std::string direct_verdict(const std::optional<sim::Finding>& finding) {
                        finding->text);
 }
 
-// Returns the report in the form that run_campaign() reads.
+// Returns the report in the form that run_campaign() reads. In almost every run, some planned fault
+// has no effect, so only the campaign as a whole can be inconclusive.
 template <direct::Model M>
 std::string json_line_of(const direct::RandomRun<M>& run) {
     Json faults = Json::array();
-    ExitCode code = ExitCode::done;
     for (const direct::EffectCount& effect : run.effects) {
-        if (!effect.is_planned) continue;
-        if (effect.count == 0) code = ExitCode::false_green;
-        faults.push_back({{"fault", effect.name}, {"effects", effect.count}});
+        if (effect.is_planned)
+            faults.push_back({{"fault", effect.name}, {"effects", effect.count}});
     }
     return to_line({{"seed", run.seed},
                     {"strategy", run.strategy},
-                    {"code", static_cast<int>(run.finding ? ExitCode::failed : code)},
+                    {"code", static_cast<int>(run.finding ? ExitCode::failed : ExitCode::done)},
                     {"verdict", direct_verdict(run.finding)},
                     {"events", run.steps},
                     {"hash", fmt::format("{:016x}", run.digest)},

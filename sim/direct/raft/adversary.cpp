@@ -255,7 +255,7 @@ private:
             case Act::isolate:
                 return isolate(any_node(), between_ms(200, 4'000));
             case Act::one_way:
-                return cut_one_way(any_node());
+                return cut_one_link_to(any_node());
             case Act::cut_incoming:
                 return cut_incoming(any_node(), between_ms(200, 4'000));
             case Act::pause:
@@ -334,8 +334,8 @@ private:
         }
     }
 
-    void cut_one_way(std::uint8_t from) {
-        const std::uint8_t to = any_node();
+    void cut_one_link_to(std::uint8_t to) {
+        const std::uint8_t from = any_node();
         if (from != to) cut_link(from, to, between_ms(200, 4'000));
     }
 
