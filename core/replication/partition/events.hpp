@@ -155,7 +155,7 @@ struct ListOffset {
     IsolationLevel isolation = IsolationLevel::read_uncommitted;
 };
 
-// Asks where `epoch` ends in the leader's log (OffsetForLeaderEpoch).
+// Asks where `epoch` ends in the leader's log.
 struct EndOfEpoch {
     RequestToken token;
     LeaderEpoch current_leader_epoch = no_leader_epoch;

@@ -1,4 +1,4 @@
-// A replica answers Fetch, long polls, ListOffsets, OffsetForLeaderEpoch and DeleteRecords. A
+// A replica answers Fetch, long polls, ListOffsets, the ends of epochs and DeleteRecords. A
 // follower serves a Fetch only to consumers that accept this (KIP-392).
 
 #include "core/base/check.hpp"
