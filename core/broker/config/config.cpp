@@ -35,8 +35,11 @@ Expected<void, InputError> check_file_value(const std::string& where,
                                             const std::string& value) {
     using enum config::Type;
     const std::string key(definition.key);
-    // Files from the time of ZooKeeper often have such keys without a value.
-    if (value.empty() && definition.scope == config::Scope::file_only) return {};
+    // Files from the time of ZooKeeper often have such keys without a value. In a key of ours, an
+    // empty value is more likely a variable that a template has not set.
+    const bool may_be_empty =
+        definition.scope == config::Scope::file_only && !key.starts_with("glasslog.");
+    if (value.empty() && may_be_empty) return {};
     if (definition.type == int16 || definition.type == int32 || definition.type == int64)
         TRY(number_in(where, key, value, config::integer_bounds(definition)));
     const auto complaint = config::complaint(definition, value);

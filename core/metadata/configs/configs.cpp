@@ -317,7 +317,11 @@ std::optional<std::string> configured_for_topic(const ConfigLayers& layers,
 
 std::optional<std::string> configured_for_broker(const ConfigLayers& layers, std::string_view key) {
     // The cluster stores a key that it does not list without checking it, so only the file counts.
-    if (config::find_alterable(ConfigResourceType::broker, key) == nullptr) {
+    // An operator who changes a setting without an effect at run time is warned, and relies on
+    // that.
+    const auto* const alterable = config::find_alterable(ConfigResourceType::broker, key);
+    if (alterable == nullptr || alterable->effect == config::Effect::after_restart ||
+        alterable->effect == config::Effect::from_file) {
         const auto found = layers.file.find(std::string(key));
         return found == layers.file.end() ? std::nullopt : std::optional(found->second);
     }

@@ -2,6 +2,7 @@
 
 // GroupSettings: the settings of one group, from `kafka-configs --entity-type groups`.
 
+#include "core/base/check.hpp"
 #include "core/base/time.hpp"
 #include "core/config/values.hpp"
 #include "core/metadata/image/image.hpp"
@@ -23,20 +24,26 @@ public:
     // The following return the group's override of a broker setting, or else `usual`.
     std::string_view text(const config::Setting<config::Text>& setting,
                           std::string_view usual) const {
-        const auto found = values_.find(setting.per_group.key);
+        const auto found = values_.find(key_in_group(setting));
         return found == values_.end() ? usual : found->second;
     }
 
     std::int64_t number(const config::Setting<std::int32_t>& setting, std::int64_t usual) const {
-        return own_number(setting.per_group.key).value_or(usual);
+        return own_number(key_in_group(setting)).value_or(usual);
     }
 
     Duration time(const config::Setting<Duration>& setting, Duration usual) const {
-        const auto ms = own_number(setting.per_group.key);
+        const auto ms = own_number(key_in_group(setting));
         return ms ? Duration::milliseconds(*ms) : usual;
     }
 
 private:
+    template <typename T>
+    static std::string_view key_in_group(const config::Setting<T>& setting) {
+        CHECK(setting.per_group.key != nullptr, "no group can override {}", setting.key);
+        return setting.per_group.key;
+    }
+
     // Returns a number from 0 to INT32_MAX, or nullopt.
     std::optional<std::int64_t> own_number(std::string_view key) const {
         const auto found = values_.find(key);

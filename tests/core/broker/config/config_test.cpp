@@ -251,6 +251,12 @@ TEST(ConfigTest, ReportsTheRangeOfAnInvalidValue) {
 }
 
 // Topics use defaults from the file. An invalid one must be reported at the start.
+TEST(ConfigTest, AcceptsAnEmptyNumberOnlyInAKeyOfKafka) {
+    EXPECT_TRUE(config_of("zookeeper.session.timeout.ms=").has_value());
+    EXPECT_FALSE(config_of("glasslog.reactors=").has_value());
+    EXPECT_FALSE(config_of("glasslog.fast.fence=").has_value());
+}
+
 TEST(ConfigTest, RejectsInvalidDefaultsOfTopics) {
     for (const char* line : {"log.segment.bytes=4294967296",
                              "log.segment.bytes=abc",
