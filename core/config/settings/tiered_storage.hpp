@@ -87,10 +87,9 @@ inline constexpr Setting<std::int32_t> remote_log_manager_copier_thread_pool_siz
     .key = "remote.log.manager.copier.thread.pool.size",
     .default_value = 10,
     .scope = Scope::cluster_wide,
-    .effect = Effect::after_restart,
     .about =
-        "This many partitions copy or delete segments at a time. At most 64 threads write to the "
-        "store."};
+        "This many partitions copy or delete segments at a time. As many threads write to the "
+        "store, at most 64; their number follows only the file."};
 
 inline constexpr Setting<std::int64_t> remote_log_manager_copy_max_bytes_per_second{
     .key = "remote.log.manager.copy.max.bytes.per.second",
