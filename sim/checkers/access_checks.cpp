@@ -17,7 +17,7 @@ namespace {
 using protocol::AclOperation;
 using protocol::ResourceType;
 
-// Newer versions of requests have only the id. Empty for an unknown one.
+// Newer versions of requests name a topic only by its id. Returns `name` if the id is unknown.
 std::string topic_in(const metadata::Image& image, const std::string& name, const Uuid& id) {
     const metadata::Topic* const topic = image.find_topic(id);
     return topic == nullptr ? name : topic->name;

@@ -25,19 +25,19 @@ public:
 
     void see_event(const trace::Event& event) override;
 
-    // By the newest ACLs.
+    // True if the newest ACLs allow the load to read its topic.
     bool may_read(const LoadSpec& load);
 
 private:
     // The requests of one connection.
     struct Requests {
-        ReactorId reactor;  // of the broker
+        ReactorId reactor;  // the broker's reactor that serves the connection
         std::string listener;
         std::map<std::int32_t, Bytes> sent;  // by correlation id, until they arrive
         std::map<std::int32_t, std::pair<protocol::RequestFrame, metadata::ImagePtr>> arrived;
     };
 
-    // One client at one moment.
+    // A client, and the metadata that its broker has at that moment.
     struct Asker {
         std::string name;
         metadata::ImagePtr image;
@@ -54,7 +54,7 @@ private:
     void check_stored(const std::vector<std::uint64_t>& hashes);
     Asker asker_of(std::int64_t connection);
 
-    // "p1 (User:bob) lacks Write on Topic:orders"; empty if it has this right.
+    // Returns "p1 (User:bob) lacks Write on Topic:orders", or "" if the client has this right.
     std::string lack_of(const Asker& asker,
                         protocol::AclOperation operation,
                         protocol::ResourceType type,
@@ -65,7 +65,8 @@ private:
     Reporter report_;
     std::map<std::int64_t, Requests> connections_;
 
-    // By a hash of topic and value: why it must not be stored; empty if it may be.
+    // Maps a hash of topic and value to the reason why it must not be stored, or to "" if it may
+    // be.
     std::map<std::uint64_t, std::string> values_;
 };
 

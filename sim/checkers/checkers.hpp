@@ -31,7 +31,7 @@ public:
     // Starts the checks that look at the cluster periodically. Called once, before the first event.
     void start_timers();
 
-    // The checker of an extension. It must exist until the end of the run.
+    // Adds the checker of an extension, which must exist until the end of the run.
     void add(Checker& checker) { all_.push_back(&checker); }
 
     // Each of these calls the same function of all checkers.
@@ -40,7 +40,8 @@ public:
     void see_history();
     void conclude();
 
-    // The end of a run asks these what it has to wait for. nullptr: the scenario needs no such one.
+    // The end of a run asks these checkers what it has to wait for. Each is null unless the
+    // scenario needs it.
     AccessChecks* access = nullptr;
     ZooKeeperChecks* zookeeper = nullptr;
     QuorumChecks* quorum = nullptr;

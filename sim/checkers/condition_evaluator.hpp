@@ -26,13 +26,13 @@ struct PartitionValues {
     std::int64_t high_watermark = -1;
     std::int64_t synced = 0;
     std::int64_t held_at = -1;  // the last stable offset, while it is below the high watermark
-    std::int64_t markers = 0;   // appended
+    std::int64_t markers = 0;   // how many were appended
     std::int64_t leader = -1;
-    std::int64_t follower = -1;  // the first of them
+    std::int64_t follower = -1;  // the first follower
     std::int64_t isr = 0;        // in-sync replicas
     std::int64_t recoveries = 0;
     std::int64_t cuts = 0;         // torn tails that recoveries cut off
-    std::int64_t cut_bytes = 0;    // in all of them
+    std::int64_t cut_bytes = 0;    // the size of these tails
     std::int64_t compactions = 0;  // cleaned segments that have replaced others
     std::int64_t compacted = 0;    // records that they have removed
     std::int64_t local_start = 0;
@@ -47,7 +47,7 @@ struct ReplicatedPartition {
     NodeId last_leader = no_node;  // also while the partition is offline
     LeaderEpoch leader_epoch = no_leader_epoch;
     std::vector<NodeId> isr;
-    std::int64_t copied_end = 0;  // of the last segment that was copied to the store
+    std::int64_t copied_end = 0;  // the end of the last segment in the store
     std::int64_t remote_reads = 0;
     std::int64_t starts_from_store = 0;
 
@@ -65,7 +65,7 @@ struct QuorumMemberValues {
 struct Mismatch {
     std::string comparison;  // "log-end(orders-0) == 60"
     std::string found;       // the value of the left side, or "unknown"
-    std::string wanted;      // that of the right side; empty if it is a set
+    std::string wanted;      // the right side's value; empty if it is a set
     Phrase meaning;  // says what has gone wrong, for a reader who does not know the scenario
     bool is_damage = false;           // see FalseMeaning
     trace::kinds::Affected affected;  // what the argument on the left side names
@@ -92,7 +92,7 @@ public:
     std::optional<Mismatch> mismatch(const Condition& condition,
                                      const std::map<std::string, std::int64_t>& bound) const;
 
-    // The values of the leader's log; recoveries of all replicas.
+    // Returns the values of the leader's log. Recoveries are counted over all replicas.
     PartitionValues partition(const std::string& name) const;
 
     // The brokers that have a replica, except the leader.
@@ -158,8 +158,8 @@ private:
     std::map<std::string, std::string> state_partitions_;  // by load
 };
 
-// Decodes the event if conditions or invariants use its kind; returns monostate otherwise, because
-// most events need no decoding.
+// Decodes the event if conditions or checkers use its kind. Otherwise the result is empty: most
+// events need no decoding.
 trace::AnyKind decode_if_relevant(const trace::Event& event);
 
 }  // namespace glasslog::sim

@@ -92,7 +92,7 @@ private:
 
     const Scenario& scenario_;
     std::set<std::string> excuses_;
-    std::vector<Violation> violations_;  // the first of each name; if expected, of each load
+    std::vector<Violation> violations_;  // the first for each name and expected load
     std::vector<Problem> problems_;
     std::vector<trace::kinds::Expectation> checked_;
     UniqueFunction<void(const Violation&)> on_violation_;

@@ -1,6 +1,7 @@
 #pragma once
 
-// GroupChecks: checks the properties of sim/properties/groups during a run and at its end.
+// GroupChecks: checks the properties of consumer groups and streams groups, during a run and at its
+// end.
 
 #include "core/trace/kinds/group.hpp"
 #include "sim/checkers/checker.hpp"

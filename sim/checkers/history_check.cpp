@@ -65,7 +65,7 @@ private:
     using What = JournalEntry::What;
 
     struct Client {
-        std::optional<Process> process;  // of its polls and transactions
+        std::optional<Process> process;  // performs its polls and transactions
         std::vector<Process> idle;       // each record on its way has a process of its own
         std::map<std::int64_t, Process> sending;
         const ClientTransaction* transaction = nullptr;

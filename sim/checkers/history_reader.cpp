@@ -10,7 +10,7 @@
 namespace glasslog::sim {
 namespace {
 
-constexpr std::int64_t record_count_max = 50'000'000;  // of one producer
+constexpr std::int64_t record_count_max = 50'000'000;  // per producer
 
 std::string_view next_word(std::string_view& rest) {
     const std::size_t end = std::min(rest.find(' '), rest.size());

@@ -51,7 +51,7 @@ private:
 
     History& history_;
     std::string where_;
-    std::int64_t number_ = 0;  // of the line, from 1
+    std::int64_t number_ = 0;  // the current line, from 1
 };
 
 }  // namespace glasslog::sim

@@ -49,7 +49,7 @@ private:
     ScenarioCluster& cluster_;
     const ConditionEvaluator& conditions_;
     Reporter report_;
-    broker::Config config_;  // of the first broker; all servers have the same timeouts
+    broker::Config config_;  // the first broker's; all servers have the same timeouts
     Topology topology_;
     std::size_t fault_count_ = 0;
     std::map<Shortfall, Instant> since_;

@@ -40,7 +40,7 @@ private:
 
     std::string folder_;
     std::vector<LoggedBatch> batches_;
-    std::vector<Place> places_;  // of each
+    std::vector<Place> places_;  // where each batch is stored
 };
 
 }  // namespace glasslog::sim

@@ -19,7 +19,7 @@ namespace glasslog::sim {
 
 class QuorumChecks final : public Checker {
 public:
-    // history: of the clients that create topics.
+    // `history` has the topics that clients have created, and receives those that are lost.
     QuorumChecks(ScenarioCluster& cluster, History& history, Reporter report);
 
     void see(NodeId node, const trace::AnyKind& kind) override;
@@ -49,8 +49,8 @@ private:
     Reporter report_;
     RaftChecks raft_;
     std::map<NodeId, Member> members_;
-    std::map<NodeId, Digested> digests_;  // of the last image of each node
-    Offset committed_end_{0};             // the highest that a leader has reported
+    std::map<NodeId, Digested> digests_;  // the last image of each node
+    Offset committed_end_{0};             // the highest offset that a leader has committed
     MetadataLogMatching images_;
     BrokerEpochs broker_epochs_;
     ControllerExclusion exclusion_;

@@ -23,7 +23,7 @@ class RaftChecks {
 public:
     struct Quorum {
         std::vector<std::string> voters;
-        std::string folder;                                        // of the log, on each disk
+        std::string folder;                                        // has the log on each disk
         UniqueFunction<const raft::State*(NodeId node)> state_of;  // nullptr: not running
         UniqueFunction<void(NodeId node)> on_look;  // after the log of a running node was checked
     };
@@ -31,7 +31,7 @@ public:
     RaftChecks(World& world, Quorum quorum, Reporter report)
         : world_(world), quorum_(std::move(quorum)), report_(std::move(report)) {}
 
-    // Only for events of the nodes that have this log. Cheap; may be called from observers.
+    // Must receive only the events of the nodes that have this log.
     void see(NodeId node, const trace::AnyKind& kind);
 
     // Checks the node after the current event.

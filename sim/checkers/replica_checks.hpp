@@ -52,7 +52,7 @@ private:
     ScenarioCluster& cluster_;
     Reporter report_;
     std::map<std::string, Partition> partitions_;  // by "orders-0"
-    metadata::ImagePtr image_;                     // that was checked last
+    metadata::ImagePtr image_;                     // the image that was checked last
     bool is_planned_ = false;
 };
 

@@ -58,7 +58,8 @@ std::int64_t lowest(const Scenario& scenario, const std::string& topic, const Li
     return value;
 }
 
-// From the file `kind`-offset-checkpoint; 0 if the partition is not listed.
+// Reads the offset from the file `kind`-offset-checkpoint. Returns 0 if the partition is not
+// listed.
 Offset saved_offset(const DiskImage& disk,
                     std::string_view kind,
                     const storage::PartitionName& name) {

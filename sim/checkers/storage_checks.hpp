@@ -1,8 +1,8 @@
 #pragma once
 
-// StorageChecks: the properties about files, compaction and idempotence (sim/properties/storage).
-// The files of a replica are compared with the uncompacted log when it is opened, before each swap
-// of a compaction, and at the end. docs/explanation/trust.md.
+// StorageChecks: checks the properties of files, compaction and idempotence. The files of a replica
+// are compared with the uncompacted log when it is opened, before each swap of a compaction, and at
+// the end.
 
 #include "core/trace/kinds.hpp"
 #include "core/trace/kinds/partition.hpp"
@@ -33,7 +33,7 @@ private:
         bool is_open = false;
         Offset high_watermark{0};
         Offset synced{0};
-        Offset synced_max{0};          // also before truncations
+        Offset synced_max{0};          // no truncation lowers it
         std::optional<Offset> failed;  // the segment whose sync has failed in this process
         Offset local_start{0};         // from its last LocalStartMoved
         Offset log_start{0};
@@ -46,7 +46,7 @@ private:
         Offset log_start{0};  // the highest of all replicas
         NodeId leader = no_node;
         LeaderEpoch leader_epoch = no_leader_epoch;
-        std::map<Offset, std::int64_t> appended_bytes;  // by base; also of uncommitted batches
+        std::map<Offset, std::int64_t> appended_bytes;  // by base offset, committed or not
         std::map<NodeId, Replica> replicas;
     };
 

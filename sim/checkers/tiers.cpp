@@ -11,7 +11,7 @@ namespace {
 // The folder of a key is the partition, a dash, and a topic id of 22 characters.
 constexpr std::size_t topic_id_size = 22;
 
-// By base offset, within each topic id.
+// Returns the segments in the store. Those with the same topic id are sorted by base offset.
 std::vector<ByteView> stored_segments(World& world, const std::string& partition) {
     std::vector<ByteView> segments;
     for (const auto& [key, content] : world.store().objects()) {

@@ -29,14 +29,15 @@ struct Problem {
     std::string text;
     std::int64_t line = 0;  // in the scenario; 0: no single line
 
-    // Is the same in all runs that fail for this reason: "expected lost(p1) == 0". Empty: `text`.
+    // All runs that fail for this reason have the same name: "expected lost(p1) == 0". If it is
+    // empty, `text` is the name.
     std::string name = {};
     std::string property = {};  // empty if the problem is not a violation
     Affected affected = {};
     std::optional<Phrase> summary = {};  // for the window, which shows `text` without one
     bool is_damage = false;              // see FalseMeaning
 
-    // "line 9: expected …"
+    // Returns "line 9: expected …".
     std::string text_with_line() const;
 
     trace::kinds::Verdict verdict() const;

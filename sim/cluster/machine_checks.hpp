@@ -25,7 +25,7 @@ void check_machines(broker::BrokerRules& rules,
                     const std::string& name,
                     const std::function<void(const BrokenRule&)>& report);
 
-// Only that of the quorum node, for a ZooKeeper server.
+// Returns an observer that checks only the quorum node, for a ZooKeeper server.
 raft::StepObserver quorum_observer(const std::string& name,
                                    const std::function<void(const BrokenRule&)>& report);
 

@@ -30,7 +30,7 @@ namespace glasslog::sim {
 // The partition of __consumer_offsets whose leader coordinates the group.
 PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string& group);
 
-// The same for a transactional id in __transaction_state.
+// The partition of __transaction_state whose leader coordinates the transactional id.
 PartitionIndex transaction_partition_of(const Scenario& scenario, const std::string& id);
 
 class ScenarioCluster {
@@ -90,8 +90,10 @@ public:
     // The client for the steps of an operator. Its node starts at the first call.
     OperatorProgram& operator_client();
 
+    // Moves each replica of the broker to its next log directory.
+    void move_replicas(NodeId node);
+
     // Adds partitions to a topic. The audit also reads these.
-    void move_replicas(NodeId node);  // each to the next log directory
     void grow(const GrowStep& step);
 
     // Execute `set` steps.
@@ -190,7 +192,7 @@ private:
     Scenario scenario_;
     History& history_;
     client::ClusterConfig client_config_;
-    std::string cluster_id_;  // of a formatted cluster
+    std::string cluster_id_;  // set when the cluster is formatted
     protocol::VotersRecord voters_;
     std::vector<std::string> names_;
     std::vector<std::string> problems_;

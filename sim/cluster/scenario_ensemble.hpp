@@ -18,12 +18,12 @@
 
 namespace glasslog::sim {
 
-// Of the log, on the disk of each server.
+// The folder of the log on the disk of each server.
 inline const std::string ensemble_log_folder = "data/glasslog/__cluster_metadata-0";
 
 // Each is called while the code of the node is running. They must be set before a node starts.
 struct EnsembleObservers {
-    std::function<runtime::Transport&(runtime::Transport&)> wrap_transport;  // of each client
+    std::function<runtime::Transport&(runtime::Transport&)> wrap_transport;  // per client
     std::function<void(
         NodeId, const zookeeper::Command&, const zookeeper::Stamp&, const zookeeper::Tree&)>
         on_applied;
@@ -32,10 +32,10 @@ struct EnsembleObservers {
 
 class ScenarioEnsemble {
 public:
-    // A real process would exit then.
+    // Called when a server ends by itself. A real process would exit then.
     using Ended = UniqueFunction<void(bool has_started, const IoError& error)>;
 
-    // Does not use the world yet.
+    // The world need not exist yet.
     ScenarioEnsemble(const Scenario& scenario, World& world, EnsembleHistory& history);
 
     void observe(EnsembleObservers observers) { observers_ = std::move(observers); }
@@ -49,7 +49,7 @@ public:
                                             raft::StepObserver on_quorum_step,
                                             Ended ended);
 
-    // For a SessionLoad or a ResourceLoad.
+    // Creates the program of a SessionLoad or a ResourceLoad.
     std::unique_ptr<LoadProgram> load_program(const LoadSpec& load,
                                               const runtime::Runtime& runtime,
                                               const PlantedRules& rules);
@@ -64,7 +64,7 @@ public:
     // nullptr when the node is not a running server.
     const zookeeper::Server* server(NodeId node);
 
-    // Of the servers that serve clients as the leader, the one with the highest epoch.
+    // Returns the server with the highest epoch among those that serve clients as the leader.
     std::optional<NodeId> leader();
 
     // The first other running server, while there is a leader.

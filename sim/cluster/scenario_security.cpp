@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view cluster_subject_end = ",O=cluster";
 
-// "CN=alice", or "CN=b1,O=cluster".
+// Extracts the user from a subject such as "CN=alice" or "CN=b1,O=cluster".
 std::optional<std::string> user_in_subject(const std::string& subject) {
     return subject.ends_with(cluster_subject_end) ? cluster_user : subject.substr(3);
 }
@@ -60,7 +60,7 @@ std::string ScenarioSecurity::password_of(const std::string& user) const {
     return user == cluster_user ? "cluster-secret" : spec_.passwords.at(user);
 }
 
-// With its password. Controllers could not check SCRAM before they have a quorum.
+// Returns the login with its password. Controllers could not check SCRAM before they have a quorum.
 std::optional<LoginSpec> ScenarioSecurity::login_of(const std::string& name) const {
     if (spec_.plaintext.contains(name)) return std::nullopt;
     const auto given = spec_.logins.find(name);

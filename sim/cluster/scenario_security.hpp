@@ -31,7 +31,7 @@ struct ConnectionCounts {
 // Without a `security` line it changes nothing.
 class ScenarioSecurity {
 public:
-    // A message before TLS. reactor: that writes it.
+    // A message before TLS encrypts it, and the reactor that writes it.
     struct Message {
         std::int64_t connection = 0;
         ReactorId reactor;

@@ -77,7 +77,7 @@ public:
 
     bool is_collection() const { return is_one_of(text_[0], "([{") || text_.starts_with("#{"); }
 
-    // Of a map: keys and values in turn. Empty for nil.
+    // Returns the inner elements: for a map, keys and values in turn; for nil, nothing.
     Parsed<std::vector<Element>> items() const {
         std::vector<Element> all;
         if (text_ == "nil") return all;
@@ -101,7 +101,7 @@ public:
         return unexpected("an integer");
     }
 
-    // Offsets and times.
+    // Reads an offset or a time, which must not be negative.
     Parsed<std::int64_t> natural() const {
         const std::int64_t value = TRY(number());
         if (value < 0 || value > INT64_MAX / 2) return unexpected("an integer from 0 to 2^62");
@@ -139,7 +139,7 @@ private:
     std::string_view text_;
 };
 
-// nil if the map lacks it.
+// Returns nil if the map lacks the key.
 Element field(const std::vector<Element>& map, std::string_view key) {
     for (std::size_t at = 0; at + 1 < map.size(); at += 2) {
         if (map[at].text() == key) return map[at + 1];

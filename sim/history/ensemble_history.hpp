@@ -17,11 +17,11 @@ inline const std::string controller_path = "/controller";
 
 // Counts include all incarnations of the node.
 struct SessionClient {
-    std::int64_t session = 0;  // that it tries to keep; 0 if it has given it up
+    std::int64_t session = 0;  // the one that it tries to keep; 0 if it has given it up
     std::int64_t session_count = 0;
-    std::int64_t expired_count = 0;  // by the ensemble, whether or not the client has noticed it
+    std::int64_t expired_count = 0;  // sessions that the ensemble has expired, noticed or not
     std::int64_t event_count = 0;
-    std::int64_t rejected_count = 0;  // of its writes, by the ensemble
+    std::int64_t rejected_count = 0;  // writes that the ensemble has rejected
     NodeId server = no_node;          // while it is connected
     std::int64_t copy = -1;           // the last value that it has read
 
@@ -29,7 +29,7 @@ struct SessionClient {
     std::int64_t token = -1;
     std::int64_t turn_count = 0;
 
-    // Of commands with a token that it has received.
+    // These describe the commands with a token that it has received.
     std::int64_t newest_token = 0;
     std::int64_t accepted_count = 0;
     std::int64_t fenced_count = 0;
@@ -57,7 +57,8 @@ public:
     // no_node if no client has learned that this session is its own.
     NodeId client_of(std::int64_t session) const;
 
-    // Of the running clients that believe to have this role, the one with the highest token.
+    // Returns the client with the highest token among the running ones that believe to have this
+    // role.
     NodeId holder(const std::string& path) const;
 
     // Znodes created, changed and deleted so far.

@@ -12,7 +12,7 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-// Of several commits with this offset, only the first one is certain.
+// If several commits have this offset, only the first one is certain.
 void acknowledge_commit(GroupPartition& partition, Offset offset) {
     const std::vector<Offset>& commits = partition.commits;
     const auto found =

@@ -1,7 +1,7 @@
 #pragma once
 
 // GroupHistory: computes a GroupRecord for each group of a scenario from the trace events.
-// Conditions and invariants read it.
+// Conditions and checkers read it.
 
 #include "core/client/cluster_view.hpp"
 #include "core/trace/kinds.hpp"
@@ -16,11 +16,11 @@ namespace glasslog::sim {
 
 class GroupHistory {
 public:
-    // Declares the application on `node`, and its group. load: has a MemberLoad. offsets_partition:
-    // of the group in __consumer_offsets.
+    // Declares the application on `node`, and its group. The load must be a MemberLoad.
+    // offsets_partition: the group's partition of __consumer_offsets.
     void add_application(NodeId node, const LoadSpec& load, PartitionIndex offsets_partition);
 
-    // group.streams.num.standby.replicas, for the groups that are declared.
+    // Sets group.streams.num.standby.replicas for the groups that are declared.
     void set_standby_count(std::int64_t count);
 
     // Returns true if the event may have changed a group.
@@ -37,7 +37,7 @@ public:
     // The group at the broker `node`, in the last epoch in which that broker was its coordinator.
     const CoordinatorView& view_at(NodeId node, const std::string& group) const;
 
-    // name: of a declared application.
+    // The application must have been declared.
     const ApplicationView& application(const std::string& name) const;
 
 private:

@@ -33,7 +33,7 @@ inline std::string changelog_topic(const std::string& group) {
 // The group at one coordinator, in one leader epoch of its partition of __consumer_offsets.
 struct CoordinatorView {
     struct Member {
-        std::int32_t generation = 0;  // of its last assignment
+        std::int32_t generation = 0;  // as in its last assignment
         std::vector<std::string> partitions;
     };
 
@@ -49,7 +49,7 @@ struct CoordinatorView {
     std::map<std::string, Member> members;  // by member id
     std::map<std::string, Commit> commits;
 
-    // no_offset without a commit.
+    // Returns no_offset if nothing is committed.
     Offset committed(const std::string& partition) const {
         const auto found = commits.find(partition);
         return found == commits.end() ? no_offset : found->second.offset;
@@ -95,17 +95,17 @@ struct GroupPartition {
     Offset processed_end() const { return processed.empty() ? Offset(0) : *processed.rbegin() + 1; }
 };
 
-// One group.
+// All that a run has shown about one group.
 struct GroupRecord {
     std::string offsets_partition;  // "__consumer_offsets-1"
     std::map<LeaderEpoch, CoordinatorView> coordinators{{no_leader_epoch, {}}};
     std::map<NodeId, ApplicationView> applications;
-    std::map<std::string, GroupPartition> partitions;  // all of its topics
+    std::map<std::string, GroupPartition> partitions;  // those of all its topics
     std::int64_t repeated = 0;                         // records that were processed again
-    std::int64_t refused = 0;                          // commits
+    std::int64_t refused = 0;                          // commits that were refused
     bool is_streams = false;
     std::int64_t standby_count = 0;             // group.streams.num.standby.replicas
-    std::set<std::string> internal_partitions;  // of a streams group, as brokers have opened them
+    std::set<std::string> internal_partitions;  // a streams group's, as brokers open them
 
     // An older coordinator may still run, but nothing that it appends is committed.
     const CoordinatorView& newest() const { return coordinators.rbegin()->second; }

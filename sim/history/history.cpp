@@ -283,7 +283,7 @@ namespace {
 
 // Counts of one producer's records in the logs.
 struct Gathered {
-    std::vector<std::int64_t> copies;  // of each record
+    std::vector<std::int64_t> copies;  // by record number
     std::vector<char> in_place;        // found at the acknowledged offset
 };
 
@@ -294,7 +294,8 @@ void gather(const TopicPartition& partition,
             std::pair<Gathered&, ProducerAudit&> into) {
     auto& [gathered, audit] = into;
     const std::vector<ProducedRecord>& records = producer.records;
-    // Of each process: requests of a killed one can arrive after those of the next one.
+    // Each process has its own order: requests of a killed one can arrive after those of the next
+    // one.
     std::map<std::ptrdiff_t, std::int64_t> last_of;
     for (const AuditedRecord& record : log) {
         const auto index = static_cast<std::size_t>(record.number);

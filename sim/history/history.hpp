@@ -33,7 +33,7 @@ struct ProducedRecord {
 // The hash of the last value of each key, by the hash of the key. A tombstone removes its key.
 using KeyTable = std::map<std::uint64_t, std::uint64_t>;
 
-// Of a key or a value; 0 without one.
+// Hashes a key or a value. Returns 0 if it is null.
 std::uint64_t hash_of(const std::optional<Bytes>& bytes);
 
 // The records of one producer, by their number.
@@ -72,7 +72,7 @@ struct ConsumerHistory {
 // What a source or a job has stored for its next start.
 struct Checkpoint {
     std::int64_t position = 0;                   // the next row or offset
-    std::map<std::string, std::int64_t> counts;  // of a job, by key
+    std::map<std::string, std::int64_t> counts;  // a job's counts, by key
 };
 
 // A record that was in the log at the end.
@@ -96,7 +96,7 @@ struct CreatorHistory {
     std::int64_t lost = 0;  // acked, but unknown to a controller at the end
 };
 
-// "a1-7".
+// Returns a name such as "a1-7".
 std::string topic_name(const std::string& creator, std::int64_t number);
 
 class History {
@@ -118,7 +118,7 @@ public:
 
     void consumed(const std::string& name, const client::ConsumedRecord& record);
 
-    // Only for the journal; consumed() and processed() include it.
+    // Records a poll in the journal. consumed() and processed() already do this.
     void polled(const std::string& name, const client::ConsumedRecord& record);
     void clear_table(const std::string& name);
 
@@ -135,7 +135,8 @@ public:
     // A member of a group has received the record with read_committed.
     void received_committed(const std::string& name, const client::ConsumedRecord& record);
 
-    // The same for a member that has processed it in its open transaction.
+    // A member has received the record with read_committed, and processed it in its open
+    // transaction.
     void processed(const std::string& name, const client::ConsumedRecord& record);
 
     // --- clients that create topics; a number counts from 0
@@ -187,7 +188,8 @@ public:
     // --- the end
     void audited(const client::ConsumedRecord& record);
 
-    // The same with read_committed; only if there are transactions.
+    // The audit has also received the record with read_committed. It reads in this way only if
+    // there are transactions.
     void audited_visible(const client::ConsumedRecord& record);
 
     // The audit has read the partition up to its log end offset `end`.

@@ -23,9 +23,9 @@ struct JournalEntry {
 
     What what = What::started;
     std::string client;
-    std::string producer;  // of the record
+    std::string producer;  // the load that has sent the record
     std::int64_t number = 0;
-    client::TopicPartition partition;  // of `sent`, only the topic
+    client::TopicPartition partition;  // `sent` has only the topic
     Offset offset;
     Instant time;
 };

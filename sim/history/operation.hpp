@@ -17,7 +17,7 @@ namespace glasslog::sim::jepsen {
 using Key = std::int64_t;
 using Value = std::int64_t;
 
-// Has one operation at a time. A client that crashes continues with another number.
+// A process has one operation at a time. A client that crashes continues with another number.
 using Process = std::int64_t;
 
 // fail: the operation has not happened. info: it may have happened, or may still happen.
@@ -51,10 +51,10 @@ struct Operation {
     Process process = 0;
     Type type = Type::invoke;
     Function function = Function::send;
-    std::vector<MicroOperation> parts;  // of send, poll and txn
-    std::vector<Key> keys;              // of assign and subscribe
+    std::vector<MicroOperation> parts;  // for send, poll and txn
+    std::vector<Key> keys;              // for assign and subscribe
     std::vector<Key> rebalanced_keys;   // were assigned or revoked during the operation
-    std::string error;                  // of fail and info; may be empty
+    std::string error;                  // for fail and info; may be empty
 
     friend bool operator==(const Operation&, const Operation&) = default;
 };

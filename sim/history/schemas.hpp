@@ -15,7 +15,7 @@
 
 namespace glasslog::sim {
 
-// "id,price", and back.
+// These convert a schema to a text such as "id,price", and back.
 std::string schema_text(const Schema& schema);
 Schema schema_from(std::string_view text);
 

@@ -63,7 +63,7 @@ private:
     template <typename Value>
     using Ranges = coordinator::share::OffsetRanges<Value>;
 
-    // Of the last state that a broker has loaded.
+    // What has happened at a broker since it last loaded the state.
     struct Leader {
         LeaderEpoch epoch;
         Ranges<std::string> locks;  // with their members
@@ -78,7 +78,7 @@ private:
         Ranges<bool> finished;          // true: acknowledged; false: archived
         Ranges<LeaderEpoch> confirmed;  // with the highest epoch at that time
         std::set<Offset> processed;
-        std::set<Offset> accepted;  // and confirmed
+        std::set<Offset> accepted;  // those whose acceptance was confirmed
         Ranges<bool> given_up;      // archived after archiving
     };
 

@@ -31,7 +31,7 @@ struct ClientTransaction {
     std::int64_t first = 0;  // it has the client's records [first, end)
     std::int64_t end = 0;
     TransactionOutcome outcome = TransactionOutcome::open;
-    std::uint64_t initialized_at = 0;  // of its producer
+    std::uint64_t initialized_at = 0;  // when its producer was initialized
     std::uint64_t commit_requested_at = 0;
     std::vector<TransactionInput> inputs;
     std::map<std::string, std::int64_t> received;  // the number of records, by consumer
@@ -47,7 +47,7 @@ struct Initialization {
 // A load with a transactional id. It has a new producer after each restart.
 struct TransactionalClient {
     std::string transactional_id;
-    std::string group;  // that its inputs are consumed in; empty without inputs
+    std::string group;  // consumes its inputs; empty without inputs
     std::vector<Initialization> initializations;
     std::vector<ClientTransaction> transactions;  // in the order of their records
     std::int64_t commits = 0;
@@ -63,7 +63,7 @@ struct Receipt {
     std::int64_t number = 0;
 };
 
-// "the transaction with the records 4 to 7 of p1".
+// Returns "the transaction with the records 4 to 7 of p1".
 std::string transaction_text(const std::string& client, const ClientTransaction& transaction);
 
 class TransactionHistory {

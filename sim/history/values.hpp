@@ -20,7 +20,7 @@ void trace_written(runtime::Trace& sink,
                    std::optional<trace::kinds::ValueWritten> written,
                    const client::RecordPlace& place);
 
-// For a ConsumeLoad.
+// Emits the value of a record that a ConsumeLoad has received.
 void trace_read(runtime::Trace& sink, const LoadSpec& load, const client::ConsumedRecord& record);
 
 }  // namespace glasslog::sim

@@ -36,7 +36,7 @@ private:
 
 class BrokerEpochs {
 public:
-    // A broker in the metadata image at `offset`.
+    // Sees a broker in the metadata image at `offset`.
     std::optional<std::string> see(Offset offset,
                                    NodeId broker,
                                    BrokerEpoch epoch,
@@ -78,8 +78,8 @@ public:
 private:
     struct Epoch {
         NodeId leader = no_node;
-        Offset start = no_offset;  // of its first record
-        Offset end{0};             // of what its leader has written
+        Offset start = no_offset;  // the offset of its first record
+        Offset end{0};             // the end of what its leader has written
         bool is_open = false;
     };
 

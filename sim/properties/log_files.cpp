@@ -11,7 +11,7 @@
 namespace glasslog::sim {
 namespace {
 
-constexpr std::size_t record_bytes_max = 128U << 20;  // of one batch, decompressed
+constexpr std::size_t record_bytes_max = 128U << 20;  // per batch, decompressed
 constexpr std::size_t name_bytes_max = 100;
 
 std::uint64_t hash_of_view(const std::optional<ByteView>& bytes) {

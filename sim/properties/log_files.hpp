@@ -16,7 +16,7 @@ namespace glasslog::sim {
 struct FileRecord {
     Offset offset;
     std::uint64_t key_hash = 0;    // as hash_of()
-    std::uint64_t value_hash = 0;  // the same; 0: a tombstone
+    std::uint64_t value_hash = 0;  // as hash_of(); 0 for a tombstone
     std::uint64_t headers_hash = 0;
     std::int64_t timestamp_ms = 0;
 

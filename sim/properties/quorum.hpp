@@ -171,7 +171,7 @@ private:
 
 // --- leader-completeness
 
-// log: of the new leader of `epoch`, before it writes the first batch; begins at `log_start`.
+// Called before the new leader of `epoch` writes its first batch. Its log begins at `log_start`.
 std::optional<std::string> leader_completeness(LeaderEpoch epoch,
                                                std::span<const LoggedBatch> log,
                                                Offset log_start,
@@ -187,7 +187,7 @@ std::optional<std::string> state_machine_safety(NodeId node,
 
 std::optional<std::string> commit_monotonic(NodeId node, Offset before, Offset after);
 
-// For a leader of `epoch` that has committed a record of this epoch.
+// Called when the leader of `epoch` has committed a record of this epoch.
 std::optional<std::string> commit_kept(LeaderEpoch epoch,
                                        Offset high_watermark,
                                        const CommittedPrefix& committed);
@@ -257,7 +257,7 @@ std::optional<std::string> snapshot_prefix(NodeId node,
                                            const SnapshotFacts& snapshot,
                                            const CommittedPrefix& committed);
 
-// log: of the node, before it installs the snapshot.
+// Called before the node installs a snapshot that ends at `end`.
 std::optional<std::string> keeps_matching_suffix(NodeId node,
                                                  Offset end,
                                                  std::span<const LoggedBatch> log,
@@ -282,7 +282,7 @@ struct VoterMask {
 struct ConfigHolder {
     NodeId node;
     LeaderEpoch epoch;       // current epoch of the node
-    LeaderEpoch last_epoch;  // of the last record in its log
+    LeaderEpoch last_epoch;  // the epoch of the last record in its log
     Offset log_end;
     VoterMask voters;
 };

@@ -34,7 +34,7 @@ struct ReplicaLog {
         end = batch.last + 1;
     }
 
-    // After a crash or a truncation.
+    // Called after a crash or a truncation.
     void cut_to(Offset to) {
         while (!batches.empty() && batches.back().last >= to)
             batches.pop_back();

@@ -90,8 +90,8 @@ private:
 
 // --- leader-candidate-complete
 
-// log: of a running broker in the ISR or among the eligible leader replicas. from: the records
-// below were checked before.
+// Called for a running broker in the ISR or among the eligible leader replicas. The records below
+// `from` were checked before.
 std::optional<std::string> leader_candidate_complete(const std::string& broker,
                                                      const ReplicaLog& log,
                                                      const CommittedRecords& committed,

@@ -78,8 +78,7 @@ std::optional<std::string> table_matches_log(KeyTable table, const UncompactedLo
 
 // --- no-duplicate-in-log, sequence-contiguous, producer-id-unique
 
-// log: of the leader, which is about to append `batch`. A batch has the same CRC when it is sent
-// again.
+// Called before the leader appends `batch`. A batch has the same CRC when it is sent again.
 std::optional<std::string> no_duplicate_in_log(const ReplicaLog& log, const StoredBatch& batch);
 
 // expected: the sequence number after the producer's last batch in the log.

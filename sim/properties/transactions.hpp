@@ -35,9 +35,10 @@ void check_transactions(const History& history,
 struct ProducerLedger {
     std::string transactional_id;
     coordinator::transaction::Transaction stored;
-    std::int64_t number = 0;                                           // of the last transaction
-    std::map<std::int64_t, log::EndMarker::Kind> decisions;            // by number
-    std::set<std::pair<ProducerEpoch, log::EndMarker::Kind>> markers;  // that a decision asks for
+    std::int64_t number = 0;                                 // the last transaction
+    std::map<std::int64_t, log::EndMarker::Kind> decisions;  // by number
+    std::set<std::pair<ProducerEpoch, log::EndMarker::Kind>>
+        markers;  // those that decisions ask for
 
     // Applies the next committed record.
     void advance(const coordinator::transaction::Transaction& next);
@@ -52,7 +53,7 @@ struct OpenTransaction {
 // The committed transactional batches of one partition.
 struct PartitionLedger {
     std::map<ProducerId, OpenTransaction> open;
-    std::map<ProducerId, std::int32_t> coordinator_epochs;  // of the last marker
+    std::map<ProducerId, std::int32_t> coordinator_epochs;  // as in the last marker
 };
 
 using ProducerLedgers = std::map<ProducerId, ProducerLedger>;

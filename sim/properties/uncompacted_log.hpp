@@ -14,7 +14,7 @@ namespace glasslog::sim {
 
 struct CommittedBatch : FileBatch {
     Instant committed_at;
-    Offset marker = no_offset;  // that has ended its transaction
+    Offset marker = no_offset;  // the marker that has ended its transaction
     bool is_aborted = false;
 
     // True for the records that a read_committed consumer can receive.

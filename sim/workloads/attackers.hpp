@@ -16,7 +16,7 @@ std::vector<ByteView> record_values_in(ByteView bytes);
 std::vector<trace::kinds::Overheard> overhear(const Bytes& message);
 
 // Turns the first digit of each value into 9, or a 9 into 1, and computes the new CRC of its batch.
-// Of a TLS record it changes one bit.
+// In a TLS record, it changes one bit.
 std::vector<trace::kinds::Meddled> meddle(Bytes& message);
 
 }  // namespace glasslog::sim

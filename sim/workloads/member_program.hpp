@@ -15,13 +15,13 @@ namespace glasslog::sim {
 
 client::GroupConfig member_config(const std::string& name, const MemberLoad& load);
 
-// As in the trace events of a member.
+// Returns the error code of a commit as the trace events of a member have it.
 std::int16_t commit_error(const Expected<void, client::ClientError>& result);
 trace::PartitionList partition_names(const client::PartitionSet& partitions);
 
 class MemberProgram final : public LoadProgram {
 public:
-    // load: has a MemberLoad.
+    // The load must be a MemberLoad.
     MemberProgram(const runtime::Runtime& runtime,
                   const client::ClusterConfig& cluster,
                   const LoadSpec& load,
@@ -48,7 +48,7 @@ private:
     std::string topic_;
     MemberLoad load_;
     client::GroupConsumer consumer_;
-    client::PartitionSet unread_;  // since they were assigned
+    client::PartitionSet unread_;  // unread since they were assigned
     std::deque<client::ConsumedRecord> unprocessed_;
     client::GroupOffsets uncommitted_;
     UniqueFunction<void()> stopped_;

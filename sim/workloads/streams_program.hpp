@@ -24,7 +24,7 @@ namespace glasslog::sim {
 
 class StreamsProgram final : public LoadProgram {
 public:
-    // load: has a MemberLoad. The internal topics get as many replicas as `source`.
+    // The load must be a MemberLoad. The internal topics get as many replicas as `source`.
     StreamsProgram(const runtime::Runtime& runtime,
                    const client::ClusterConfig& cluster,
                    const LoadSpec& load,
@@ -71,7 +71,7 @@ private:
     runtime::Timer heartbeat_timer_;
 
     client::PartitionSet unpositioned_;  // active tasks that wait for their committed offset
-    client::PartitionSet unread_;        // since they were assigned
+    client::PartitionSet unread_;        // unread since they were assigned
     std::deque<client::ConsumedRecord> unprocessed_;
     std::int64_t unwritten_count_ = 0;
     client::CommittedOffsets uncommitted_;

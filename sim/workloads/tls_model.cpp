@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::uint8_t tls_hello = 22;
 constexpr std::uint8_t tls_data = 23;
-constexpr std::size_t tls_word_bytes = 8;  // of a nonce, a time and a tag
+constexpr std::size_t tls_word_bytes = 8;  // the size of a nonce, a time or a tag
 
 Bytes tls_record(std::uint8_t type, ByteView body) {
     std::vector<std::uint8_t> record;
@@ -24,7 +24,7 @@ Bytes tls_record(std::uint8_t type, ByteView body) {
     return Bytes::from(std::move(record));
 }
 
-// Its own inverse.
+// The cipher is its own inverse.
 std::vector<std::uint8_t> tls_cipher(StableHash stream, ByteView bytes) {
     std::vector<std::uint8_t> out(bytes.begin(), bytes.end());
     std::uint64_t word = 0;
@@ -79,7 +79,7 @@ private:
         WriteDone done;
     };
 
-    // Of one record: a record that is repeated, moved or sent back has a wrong tag.
+    // Each record has its own stream, so one that is repeated, moved or sent back has a wrong tag.
     StableHash stream(bool is_from_client, std::uint64_t number) const {
         return StableHash().add(*key_).add(2 * number + (is_from_client ? 1 : 0));
     }

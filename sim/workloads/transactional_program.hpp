@@ -16,7 +16,7 @@ namespace glasslog::sim {
 // transaction.
 class TransactionalProgram : public LoadProgram {
 public:
-    // load: has transactions.
+    // The load must have transactions.
     TransactionalProgram(const runtime::Runtime& runtime,
                          const client::ClusterConfig& cluster,
                          const LoadSpec& load,
@@ -55,7 +55,7 @@ protected:
     LoadSpec load_;
     TransactionOptions options_;
     History& history_;
-    std::int32_t partitions_ = 1;  // of the load's topic
+    std::int32_t partitions_ = 1;  // how many the load's topic has
 
 private:
     bool has_rival_ = false;
@@ -79,7 +79,7 @@ private:
     bool is_done() const;
 
     std::optional<client::Producer> producer_;
-    std::int64_t record_count_ = 0;  // of the transaction that has not ended yet
+    std::int64_t record_count_ = 0;  // records in the open transaction
     bool is_finished_ = false;
 };
 

@@ -15,7 +15,7 @@ void watch_workers(const Scenario& scenario, ShareHistory& shares, Reporter repo
 
 class WorkerProgram final : public LoadProgram {
 public:
-    // load: has a WorkerLoad.
+    // The load must be a WorkerLoad.
     WorkerProgram(const runtime::Runtime& runtime,
                   const client::ClusterConfig& cluster,
                   const LoadSpec& load);

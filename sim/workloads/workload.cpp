@@ -168,7 +168,7 @@ void VotersProgram::change(const client::QuorumView& view) {
     for (const Member& member : members_) {
         if (view.find_voter(member.node) != nullptr) continue;
         const client::QuorumReplica* const replica = view.find_observer(member.node);
-        if (replica == nullptr) return end(false);  // not fetching: down, or cut off
+        if (replica == nullptr) return end(false);  // it is down, or cut off
         return quorum_.add_voter({member.node, replica->directory_id, {member.listener}},
                                  gate_.wrap(done));
     }
@@ -220,7 +220,7 @@ ProducerProgram::~ProducerProgram() {
     clear_in_order(producers_);
 }
 
-// The properties for all records of a load are those of its weakest settings.
+// The records of a load have only the guarantees of its weakest settings.
 void ProducerProgram::open_producer() {
     const client::ProducerConfig config = producer_config(work_);
     producers_.push_back(std::make_unique<client::Producer>(runtime_, cluster_, config));

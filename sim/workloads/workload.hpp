@@ -125,7 +125,7 @@ public:
         protocol::VoterEndpoint listener;
     };
 
-    // cluster: its bootstrap servers are controllers.
+    // The bootstrap servers of `cluster` must be controllers.
     VotersProgram(const runtime::Runtime& runtime,
                   const client::ClusterConfig& cluster,
                   std::vector<Member> members,

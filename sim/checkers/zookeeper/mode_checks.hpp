@@ -23,10 +23,10 @@ public:
 
     void see(NodeId node, const trace::AnyKind& kind);
 
-    // The model has just applied it.
+    // Called after the model has applied the transaction.
     void see_transaction(const zk::Transaction& transaction);
 
-    // The epoch with which a running broker has accepted a command.
+    // Called when a running broker has accepted a command with this epoch.
     void see_broker_epoch(NodeId broker, BrokerEpoch epoch);
 
 private:
@@ -44,7 +44,7 @@ private:
     Reporter report_;
     std::map<NodeId, Broker> brokers_;
     std::map<std::int64_t, NodeId> winners_;  // by controller epoch
-    NodeId controller_ = no_node;             // has last changed /controller_epoch
+    NodeId controller_ = no_node;             // the last broker to change /controller_epoch
 };
 
 }  // namespace glasslog::sim

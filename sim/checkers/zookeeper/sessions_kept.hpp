@@ -31,8 +31,8 @@ private:
     const EnsembleHistory& history_;
     std::set<NodeId> servers_;
     std::set<NodeId> restricted_;                // clients that cannot use every server
-    std::map<FaultId, Instant> last_active_;     // of faults that have to be healed
-    std::map<std::int64_t, Duration> timeouts_;  // of open sessions
+    std::map<FaultId, Instant> last_active_;     // for faults that have to be healed
+    std::map<std::int64_t, Duration> timeouts_;  // by session
 };
 
 }  // namespace glasslog::sim

@@ -58,10 +58,9 @@ private:
     zk::EnsembleChecks frames_;
     ModeChecks mode_;
     SessionsKept sessions_kept_;
-    std::deque<ObservedTransport> transports_;  // of all incarnations
-    std::map<zk::Zxid, std::pair<NodeId, std::uint64_t>>
-        digests_;                                // of the first tree with the zxid
-    std::map<std::string, Lock> locks_;          // by path
+    std::deque<ObservedTransport> transports_;  // one for each start of a client
+    std::map<zk::Zxid, std::pair<NodeId, std::uint64_t>> digests_;  // the first tree with each zxid
+    std::map<std::string, Lock> locks_;                             // by path
     std::map<std::string, std::int64_t> woken_;  // the session, by the deleted znode of a lock
 };
 

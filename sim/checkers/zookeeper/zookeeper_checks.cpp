@@ -15,7 +15,8 @@ bool counts_for_quorum(const Scenario& scenario, const Property& property) {
     return scenario.is_zookeeper_mode && property.part_of == &property::ensemble_sound;
 }
 
-// A violation that the scenario does not name must not hide a later one that it names.
+// A violation that the scenario does not name must not hide a later one that it names. The set
+// begins with a property that no check reports, because an empty set would watch all.
 PropertySet watched_in(const Scenario& scenario, const Expectations& expectations) {
     PropertySet watched{&property::ensemble_sound};
     for (const Property* const one : zookeeper_subject.properties) {

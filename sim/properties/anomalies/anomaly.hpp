@@ -19,7 +19,7 @@ enum class AnomalyKind : std::uint8_t {
     duplicate,
     inconsistent_offsets,
     unseen,
-    never_sent,  // not one of Jepsen's, whose checker fails then
+    never_sent,  // Jepsen has no name for this: its checker fails
     int_poll_skip,
     int_nonmonotonic_poll,
     int_send_skip,
@@ -51,9 +51,9 @@ struct Anomaly {
     Value value = 0;
     Value other = 0;  // the previous value of the process, or the second one at the offset
     std::int64_t offset = -1;
-    std::int64_t other_offset = -1;  // of `other`, or the second one of a duplicate
-    Process process = -1;            // that has polled; else that has sent the value; -1: unknown
-    std::vector<std::int64_t> operations;  // the indexes of its completions; of a cycle, in order
+    std::int64_t other_offset = -1;  // where `other` is, or the second copy of a duplicate
+    Process process = -1;  // the one that has polled, or else sent, the value; -1: unknown
+    std::vector<std::int64_t> operations;  // indexes of completions; a cycle has them in order
 };
 
 // How keys and values are printed.

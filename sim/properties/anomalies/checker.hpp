@@ -25,7 +25,7 @@ struct CheckerOptions {
 // Figures that never make a history invalid.
 struct Statistics {
     std::int64_t operation_count = 0;    // completed ones
-    std::int64_t known_value_count = 0;  // that an ok operation has sent or polled
+    std::int64_t known_value_count = 0;  // values that an ok operation has sent or polled
 
     // For how long, at least, a newer record had existed when a poll began.
     Duration worst_realtime_lag;

@@ -19,8 +19,8 @@ struct Completion {
     Process process = 0;
     Type type = Type::ok;
     bool has_subscription = false;
-    Id previous = no_id;     // of its process
-    Id completed_count = 0;  // of all processes, at its invocation
+    Id previous = no_id;     // the previous completion of its process
+    Id completed_count = 0;  // operations that had completed at its invocation
 };
 
 // One value of one key.

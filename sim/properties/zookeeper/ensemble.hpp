@@ -41,12 +41,12 @@ std::optional<std::string> served_while_open(const TreeModel& model,
 
 // --- session-monotonic
 
-// For one session.
+// Watches one session.
 class SessionMonotonic {
 public:
     std::optional<std::string> see_reply(const Reply& reply);
 
-    // xid: of a write that is committed. Clients number their requests in increasing order.
+    // The write with this xid is committed. Clients number their requests in increasing order.
     std::optional<std::string> see_committed(std::int32_t xid);
 
 private:

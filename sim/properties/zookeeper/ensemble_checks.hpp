@@ -14,7 +14,8 @@
 
 namespace glasslog::sim::zk {
 
-// Identifies a connection between a client and a server. Not 0, and never used twice in a run.
+// Identifies a connection between a client and a server. It is never 0, and never used twice in a
+// run.
 using Link = Strong<struct LinkTag, std::uint64_t>;
 
 class EnsembleChecks {
@@ -45,7 +46,7 @@ public:
 private:
     struct Sent {
         Request request;
-        Zxid newest;  // of the history at that time
+        Zxid newest;  // the last committed zxid when it was sent
     };
 
     struct Connection {
@@ -58,7 +59,7 @@ private:
         Link link;
         SessionMonotonic order;
         WatchBeforeValue watches;
-        std::map<std::int32_t, Reply> results;  // of committed writes, by xid
+        std::map<std::int32_t, Reply> results;  // what committed writes return, by xid
     };
 
     std::optional<std::string> compare(SessionId id, const Sent& sent, const Reply& reply);

@@ -12,7 +12,7 @@ namespace glasslog::sim::zk {
 
 // A client can be paused while it holds the lock, so the resource needs a fencing token: the czxid
 // of the holder's znode.
-// For one lock.
+// Each lock needs its own object.
 class LockExclusion {
 public:
     // The reply with zxid `at` has shown a client that it holds the lock with the znode `path`.
@@ -39,7 +39,7 @@ private:
 
 // --- controller-fencing, controller-exclusion
 
-// For one broker.
+// Watches one broker.
 class ControllerFencing {
 public:
     std::optional<std::string> see_accepted(std::int32_t epoch);
@@ -48,6 +48,7 @@ private:
     std::int32_t accepted_ = 0;
 };
 
+// Checks that each controller epoch has one winner.
 class SoleController {
 public:
     std::optional<std::string> see_elected(SessionId session, std::int32_t epoch);

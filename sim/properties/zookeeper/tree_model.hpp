@@ -44,7 +44,7 @@ public:
     struct Znode {
         zookeeper::Buffer data;
         zookeeper::Stat stat;
-        std::int32_t created_count = 0;  // of children: the next sequence number
+        std::int32_t created_count = 0;  // children ever created: the next sequence number
         bool is_container = false;
         std::int64_t ttl_ms = 0;
     };
@@ -72,7 +72,7 @@ public:
 private:
     struct History {
         std::vector<std::pair<Zxid, std::optional<Znode>>> versions;  // empty: deleted
-        std::set<std::string> child_names;                            // of all times
+        std::set<std::string> child_names;                            // all that have ever existed
     };
 
     struct Lifetime {
@@ -92,7 +92,7 @@ private:
     std::int32_t descendant_count(const std::string& path, Zxid at) const;
 
     std::map<std::string, History> znodes_;
-    std::set<std::string> ephemeral_paths_;  // of all times
+    std::set<std::string> ephemeral_paths_;  // all that have ever existed
     std::map<SessionId, Lifetime> sessions_;
     std::vector<WatchEvent> changes_;
     std::vector<std::string> stored_;  // by the current transaction, to undo a multi

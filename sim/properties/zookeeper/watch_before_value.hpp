@@ -8,7 +8,7 @@
 
 namespace glasslog::sim::zk {
 
-// For one session. It derives the watches from the requests, and the events from the model.
+// Watches one session. It derives the watches from the requests, and the events from the model.
 class WatchBeforeValue {
 public:
     std::optional<std::string> see_event(const TreeModel& model, const WatchEvent& event);
@@ -28,7 +28,7 @@ private:
     std::optional<std::string> restore(const TreeModel& model, const Request& request, Zxid at);
 
     std::set<Watch> watches_;          // at the server
-    std::set<Watch> carried_;          // of earlier connections, and not set again yet
+    std::set<Watch> carried_;          // from earlier connections, and not set again yet
     std::size_t next_change_ = 0;      // in TreeModel::changes()
     std::vector<WatchEvent> due_;      // have fired at the server, but have not arrived
     std::vector<WatchEvent> at_once_;  // have arrived for a setWatches that has no reply yet

@@ -8,14 +8,14 @@
 
 namespace glasslog::sim {
 
-// For a JobLoad. Its checkpoints are in the History, which stands for a file store beside Kafka.
+// Runs a JobLoad. Its checkpoints are in the History, which stands for a file store beside Kafka.
 class JobProgram final : public ModelProgram {
 public:
     using ModelProgram::ModelProgram;
 
     void start() override;
 
-    // Otherwise it could still write while the logs are audited.
+    // The job stops, so that it does not write while the logs are audited.
     void finish() override { is_finished_ = true; }
 
 private:

@@ -13,7 +13,7 @@
 
 namespace glasslog::sim {
 
-// For a RegistryLoad. A record has the topic of a schema as key, and "#1 id,price" as value.
+// Runs a RegistryLoad. A record has the topic of a schema as key, and "#1 id,price" as value.
 class RegistryProgram final : public ModelProgram {
 public:
     using ModelProgram::ModelProgram;

@@ -8,7 +8,7 @@
 
 namespace glasslog::sim {
 
-// For a SourceLoad. The key of a record is the number of its row, counted from 1.
+// Runs a SourceLoad. The key of a record is the number of its row, counted from 1.
 class SourceProgram final : public ModelProgram {
 public:
     using ModelProgram::ModelProgram;
