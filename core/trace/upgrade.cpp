@@ -76,6 +76,18 @@ kinds::Affected affected_in_old_text(std::string_view text) {
     return affected;
 }
 
+// A text may begin with its group, "billing: …", or with its client, "c1 received …".
+void read_old_first_word(std::string_view word, kinds::Affected& affected) {
+    const bool is_label = word.ends_with(':');
+    if (is_label) word.remove_suffix(1);
+    if (word.empty() || word == affected.partition || parse_number<std::int64_t>(word)) return;
+    if (word.back() >= '0' && word.back() <= '9') {
+        affected.client = word;
+    } else if (is_label) {
+        affected.group = word;
+    }
+}
+
 // A loss reads "2 of 9 acked records of p1 are lost; the first: record 3, acked at orders-0 offset
 // 3".
 void upgrade(kinds::InvariantViolated& violation) {
@@ -84,6 +96,8 @@ void upgrade(kinds::InvariantViolated& violation) {
     violation.summary = Phrase{"%1: %2", {violation.name, violation.text}}.packed();
     violation.affected = affected_in_old_text(violation.text);
     const std::vector<std::string_view> words = split_list(violation.text, ' ');
+    if (words.empty()) return;
+    if (!violation.name.ends_with("-sound")) read_old_first_word(words[0], violation.affected);
     if (violation.name != "acked-records-kept" || words.size() != 18 || words[8] != "lost;") return;
     const std::int64_t count = parse_number<std::int64_t>(words[0]).value_or(0);
     violation.affected.client = words[6];

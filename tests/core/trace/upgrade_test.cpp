@@ -39,6 +39,16 @@ TEST(UpgradeTest, AnOldLossGetsItsRecordAndASummary) {
     EXPECT_EQ(Phrase::unpack(loss.summary).text(), "2 acknowledged records were lost");
 }
 
+TEST(UpgradeTest, AnOldViolationGetsItsGroupOrItsClient) {
+    const auto twice = read_back(
+        kinds::InvariantViolated{"at-most-once", "billing: orders-0 offset 4 is processed twice"});
+    const auto early =
+        read_back(kinds::InvariantViolated{"no-precommitted-read", "c1 received record 0 of p1"});
+
+    EXPECT_EQ(twice.affected, (kinds::Affected{"orders-0", Offset(4), "billing"}));
+    EXPECT_EQ(early.affected, kinds::Affected{.client = "c1"});
+}
+
 TEST(UpgradeTest, ACurrentViolationKeepsItsFactsWhateverItsText) {
     for (const Offset offset : {no_offset, Offset(0)}) {
         const kinds::Affected facts{"orders-1", offset};
