@@ -45,7 +45,7 @@ std::vector<NodeId> ids_of(const std::vector<AlterPartitionRequest::BrokerState>
 // asks to add B, and the request is delayed. Meanwhile B loses its disk and registers again.
 // Without the epoch, an empty B would join the ISR, and could be elected. A broker that is fenced
 // or stopping is refused, too (KIP-841): the leader would undo its removal, and commits would wait
-// for it.
+// for it. A request before version 3 has the epoch -1, and lacks the first protection, as in Kafka.
 bool is_eligible(const Image& image, const AlterPartitionRequest::BrokerState& state) {
     const Broker* broker = image.find_broker(state.broker_id);
     if (broker == nullptr || !is_active(image, state.broker_id)) return false;
@@ -67,7 +67,8 @@ WireError view_refusal(const PartitionState& partition,
     if (request.broker_id != partition.leader) return WireError::invalid_request;
     // The change is a compare-and-set on the partition epoch (KIP-497). Suppose that A adds C,
     // removes it again, and commits records without it. If a late duplicate of the first request
-    // were accepted, C would be in the ISR without these records.
+    // were accepted, C would be in the ISR without these records. Any rule but `must_match` is that
+    // planted mistake.
     const bool is_old = wanted.partition_epoch < partition.partition_epoch;
     if (is_old && rule == PartitionEpochRule::must_match) return WireError::invalid_update_version;
     return WireError::none;
@@ -80,9 +81,13 @@ WireError isr_refusal(const Image& image,
                       IsrRule rule) {
     const auto states = wanted_isr(wanted);
     const std::vector<NodeId> isr = ids_of(states);
+    // A repeated id, or a broker without a replica, would count towards min.insync.replicas without
+    // being a copy. The ELR would then be cleared too early.
     if (has_repeats(isr) || !contains_all(partition.replicas, isr)) {
         return WireError::invalid_request;
     }
+    // The leader's log defines what is in sync. Outside the ISR, it would be deposed by its own
+    // request.
     if (!contains(isr, partition.leader)) return WireError::invalid_request;
     const bool recovers = wanted.leader_recovery_state == leader_recovering;
     if (!recovers && wanted.leader_recovery_state != leader_recovered) {
@@ -91,14 +96,17 @@ WireError isr_refusal(const Image& image,
     // After an unclean election, the leader's log is not settled until it has recovered, so no
     // replica can be in sync with it (KIP-704).
     if (recovers && isr.size() > 1) return WireError::invalid_request;
+    // Only an unclean election starts a recovery, so this request is from before the end of the
+    // last one.
     if (recovers && partition.leader_recovery_state == leader_recovered) {
         return WireError::invalid_request;
     }
-    if (rule == IsrRule::any_replica) return WireError::none;
+    if (rule == IsrRule::any_replica) return WireError::none;  // planted mistake
     for (const auto& state : states) {
         if (!is_eligible(image, state)) return WireError::ineligible_replica;
         const bool joins = !contains(partition.isr, state.broker_id);
-        // The leader may not know yet that the replica's disk has failed.
+        // The leader may not know yet that the replica's disk has failed. It would bring a replica
+        // without a log back into the ISR.
         if (joins && is_replica_offline(image, partition, state.broker_id))
             return WireError::ineligible_replica;
     }

@@ -13,6 +13,9 @@ namespace {
 ElectedFrom validity(const Ballot& ballot, NodeId node) {
     if (node == no_node || !contains(ballot.acceptable, node)) return ElectedFrom::nobody;
     if (contains(ballot.isr, node)) return ElectedFrom::isr;
+    // An eligible replica has all committed records, because nothing was committed since it left
+    // the ISR (next_elr). It is only the second choice: its election makes it the whole ISR, which
+    // would drop replicas that are in sync.
     const bool counts = ballot.isr.empty() && contains(ballot.eligible, node);
     return counts ? ElectedFrom::eligible : ElectedFrom::nobody;
 }
@@ -28,9 +31,11 @@ Election first_valid(const Ballot& ballot, const std::vector<NodeId>& nodes) {
 
 // This is the last resort when every candidate has restarted uncleanly: the last leader had the
 // longest log. While an eligible replica exists, even one that is down, the partition waits for it,
-// because it has all committed records and the last leader may have lost some.
+// because it has all committed records and the last leader may have lost some. This election counts
+// as unclean.
 Election last_known_leader(const Ballot& ballot) {
     if (!ballot.isr.empty() || !ballot.eligible.empty()) return {};
+    // This controller stores only the last leader here. A longer list would not say who that was.
     if (ballot.last_known.size() != 1) return {};
     const NodeId node = ballot.last_known.front();
     if (!contains(ballot.acceptable, node) || !contains(ballot.replicas, node)) return {};

@@ -83,7 +83,8 @@ Response Controller::decide(const protocol::AllocateProducerIdsRequest& request,
         response.error_code = WireError::unknown_server_error;
     } else {
         // The reply waits for this record. Otherwise the next controller would hand out the block
-        // again, and leaders would drop the records of one producer as duplicates of another's.
+        // again, and leaders would drop the records of one producer as duplicates of another's. Any
+        // rule but `logged` is that planted mistake.
         if (options_.rules.producer_ids == ProducerIdRule::logged) {
             records.emplace_back(protocol::ProducerIdsRecord{request.broker_id,
                                                              request.broker_epoch,

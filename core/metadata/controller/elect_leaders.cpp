@@ -90,6 +90,8 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     const bool is_preferred = kind == ElectionKind::preferred;
     const bool is_done =
         is_preferred ? before->leader == before->replicas.front() : before->leader != no_node;
+    // An unclean election is only for a partition without a leader, so a repeated request cannot
+    // discard records again.
     if (is_done) return {WireError::election_not_needed, "leader election not needed"};
     auto change = change_partition({topic.id, index}, *before, {}, scope_of(topic, kind));
     if (!change) {
@@ -168,6 +170,8 @@ Response Controller::decide(const ElectLeadersRequest& request,
             // The message omits the name, because a request can have one long name and a million
             // partitions.
             Outcome outcome{WireError::unknown_topic_or_partition, "unknown topic"};
+            // The image does not have the first election yet, so a second one would be based on an
+            // outdated state.
             if (elected.contains({asked.topic, index})) {
                 outcome = {WireError::election_not_needed, "the partition is listed twice"};
             } else if (topic != nullptr) {
@@ -204,6 +208,8 @@ void Controller::elect_uncleanly(Records& records) const {
             if (records.size() >= options_.elections_per_pass_max) return false;
             if (state.leader != no_node) return true;
             if (!is_allowed) is_allowed = allows_unclean_election(*topic);
+            // An unclean election can lose committed records, so without the topic's consent the
+            // partition stays offline.
             if (!*is_allowed) return false;
             ignore(elect_leader(*topic, index, ElectionKind::unclean, records),
                    "the next pass retries");

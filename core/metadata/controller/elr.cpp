@@ -8,6 +8,9 @@ std::vector<NodeId> next_elr(const ElrStep& step) {
     // An ISR of this size commits records that the eligible replicas do not get. If one of them
     // stayed eligible and were elected later, these records would be lost.
     if (static_cast<std::int64_t>(step.isr_after.size()) >= step.min_isr) return {};
+    // A smaller ISR commits nothing, so each replica that leaves it now, or was eligible before,
+    // keeps all committed records. The exception is one that has restarted uncleanly, and may have
+    // lost its unsynced ones.
     std::vector<NodeId> eligible = step.elr;
     eligible.insert(eligible.end(), step.isr_before.begin(), step.isr_before.end());
     std::sort(eligible.begin(), eligible.end());

@@ -65,7 +65,8 @@ public:
         set(record.leader, before_.leader, after_.leader);
         // A removed replica deletes its log, so the leader must not count it for the high watermark
         // any longer. Naming the leader raises the leader epoch: the leader starts afresh with the
-        // new replicas, and rejects fetches from before the removal.
+        // new replicas, and rejects fetches from before the removal. Any rule but `removal_bumps`
+        // is a planted mistake.
         const bool loses_replica = !contains_all(after_.replicas, before_.replicas);
         const bool bumps = scope_.rules.reassignment_epoch == ReassignmentEpochRule::removal_bumps;
         if (loses_replica && bumps) record.leader = after_.leader;
@@ -110,6 +111,7 @@ private:
         }
         std::vector<NodeId> unclean;
         // A broker that has restarted uncleanly may lack records that it had when it left the ISR.
+        // Any other rule is the planted mistake of trusting it.
         if (scope_.rules.unclean_restart == UncleanRestartRule::loses_eligibility) {
             unclean.push_back(scope_.presence.unclean);
         }
@@ -118,9 +120,14 @@ private:
                         .isr_after = after_.isr,
                         .unclean = unclean,
                         .min_isr = min_isr()});
+        // A removed replica deletes its log. If it stayed eligible and were added again, it could
+        // be elected with an empty one.
         std::erase_if(elr, [&](NodeId node) { return !contains(after_.replicas, node); });
     }
 
+    // True if the replica can serve: a leader that is fenced, stopping or without its disk would
+    // leave the partition unavailable. The image does not have this decision yet, so `presence`
+    // says which broker it removes or brings back.
     bool is_acceptable(std::size_t at) const {
         const NodeId node = after_.replicas[at];
         const Presence& presence = scope_.presence;
@@ -145,6 +152,7 @@ private:
         for (std::size_t at = 0; at < after_.replicas.size(); ++at) {
             if (is_acceptable(at)) ballot.acceptable.push_back(after_.replicas[at]);
         }
+        // This planted mistake allows an unclean election for every topic.
         const bool takes_anyone = scope_.rules.election == ElectionRule::any_live_replica;
         const Election election =
             choose_leader(ballot, takes_anyone ? ElectionKind::unclean : scope_.election);
@@ -172,6 +180,7 @@ private:
     // elected without them. The ELR closes that gap.
     void keep_last_member() {
         if (!after_.isr.empty()) return;
+        // This planted mistake keeps the last member although there is an ELR.
         const bool stays = scope_.rules.last_member == LastMemberRule::stays_in_sync;
         if (scope_.has_elr && !stays) return;
         after_.isr = before_.isr;

@@ -309,6 +309,9 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
                    fmt::format("the request exceeds the limit of {} partitions",
                                options_.partitions_per_request_max));
         } else {
+            // A topic that is created again gets a new id. Otherwise a broker that has missed the
+            // deletion would serve the old records as those of the new topic (KIP-516). Any other
+            // rule is that planted mistake.
             const bool by_id = options_.rules.topic_identity == TopicIdentity::id;
             TopicCreation creation(all,
                                    topics[at],

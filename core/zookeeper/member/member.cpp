@@ -103,6 +103,7 @@ void Member::reply(const Client& client, const Reply& answer, Duration latency) 
     connection.traffic.count_reply(latency);
     state_.traffic.count_reply(latency);
     send(client, connection.last_request, encode(answer));
+    // Only a planted mistake leaves events until after a reply.
     for (const WatchEvent& event : std::exchange(connection.late_events, {}))
         send(client, {notification_xid, OpCode::notification}, encode(notification(event)));
 }
@@ -115,7 +116,8 @@ bool Member::is_ready_for(ConnectionId id, ByteView frame) const {
     const ClientConnection& connection = found->second;
     const bool has_room = state_.unanswered_count < options_.unanswered_count_max &&
                           state_.unanswered_bytes < options_.unanswered_bytes_max;
-    // A request needs the offset at which the log has attached its connection.
+    // A request needs the offset at which the log has attached its connection. Without it,
+    // the tree would reject the request as one of a former connection.
     if (connection.stage == Stage::attaching) return false;
     if (connection.stage == Stage::greeting) return true;
     const auto header = peek_request(frame);
@@ -206,6 +208,7 @@ void Member::apply_command(Instant now, const Command& command, const Stamp& sta
     // /ready, and another one deletes it and rewrites the settings that it guards. If the event
     // were late, the first could read half-written settings and still believe that they are ready.
     fire_watches(outcome.changes);
+    // This planted mistake sets watches only after the change that they should have seen.
     if (options_.rules.watch == WatchRule::after_next_write) {
         for (auto& [id, connection] : state_.connections) {
             for (const WatchEntry& watch : std::exchange(connection.late_watches, {}))
@@ -224,12 +227,16 @@ void Member::apply_command(Instant now, const Command& command, const Stamp& sta
 }
 
 void Member::answer_write(Instant now, const Command& command, const Outcome& outcome) {
+    // Every server applies the write, but only the one with its connection replies. The reply
+    // belongs to the oldest unanswered request, because the tree executes the requests of a
+    // connection in order, and skips duplicates (Tree::execute).
     const auto client = command.server == options_.id ? find(command.connection) : std::nullopt;
     if (!client || client->connection.unanswered.empty()) return;
     Reply answer = outcome.reply;
     if (outcome.verdict == Verdict::rejected) {
         // The session has ended, or has moved to another connection. All later writes on this one
-        // would be rejected, too, so the client must connect again (ZOOKEEPER-710).
+        // would be rejected, too, so the client must connect again (ZOOKEEPER-710). The rest of
+        // this branch is the planted mistake of keeping it open.
         if (options_.rules.moved == MovedRule::closes_connection) return close(client->id);
         const RequestHeader header = peek_request(command.payload.view()).value_or(RequestHeader{});
         constexpr Error session_moved{-118};

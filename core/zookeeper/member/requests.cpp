@@ -73,6 +73,8 @@ void Member::execute_locally(const Client& client, const RequestHeader& header, 
 Reply Member::answer(const Client& client, const Request& request) {
     const OpCode op = request.op;
     if (op == OpCode::ping || op == OpCode::close_session) return {};
+    // A write arrives here only in the read-only mode. Applied without the log, it would make this
+    // tree differ from the others.
     if (is_logged(op)) return {.error = Error::not_read_only};
     if (op == OpCode::sasl) return continue_sasl(client, request);
     if (op == OpCode::who_am_i) return {.identities = users_of(client.connection.identities)};
@@ -103,6 +105,7 @@ Reply Member::read(const Client& client, const Request& request) {
         // The watch is set in the step of the read. Suppose that a client sees that a lock exists,
         // and the lock is deleted before the watch is set: the client would wait forever.
         if (options_.rules.watch == WatchRule::with_the_read) return set_watch(client, entry);
+        // This is that planted mistake.
         client.connection.late_watches.push_back(entry);
     };
     watch(request, result.error);

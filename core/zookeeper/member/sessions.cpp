@@ -37,12 +37,15 @@ MemberEffects Member::greet(Instant now,
         close(id, "the first frame is not a ConnectRequest");
         return finish();
     }
+    // Without a leader, this server cannot learn whether the session has expired, so the client
+    // must try another.
     if (state_.role == Role::looking) {
         close(id);
         return finish();
     }
     // Suppose that a client has written x on server 1, and reconnects to server 2, which has not
-    // applied that write yet. It would read the value from before its own write.
+    // applied that write yet. It would read the value from before its own write. `checks_zxid` is
+    // false only with that planted mistake.
     if (checks_zxid && request->last_zxid_seen > tree_.state().zxid) {
         close(id,
               fmt::format("the client has seen zxid {}, and this server only {}; it must try "
@@ -73,6 +76,7 @@ MemberEffects Member::greet(Instant now,
         {.kind = is_new ? CommandKind::open_session : CommandKind::resume_session,
          .timeout_ms = static_cast<std::int32_t>(connection.timeout.milliseconds()),
          .payload = Bytes::copy_of(as_bytes(is_new ? password : *connection.greeting.password))});
+    // With either planted mistake, the server answers from its own tree at once.
     const bool waits_for_log = checks_zxid && options_.rules.resume == ResumeRule::the_log;
     if (!waits_for_log && tree_.state().sessions.contains(request->session)) {
         attach(*client, request->session);
@@ -93,6 +97,8 @@ void Member::begin_local_session(const Client& client, const std::string& passwo
     answer_greeting(client, password);
 }
 
+// A session has one connection on this server. The log rejects the writes of a former one, but that
+// one could still read and receive events.
 void Member::attach(const Client& client, SessionId session) {
     close_connections_of(session, client.id);
     client.connection.session = session;
@@ -114,6 +120,8 @@ void Member::answer_greeting(const Client& client, const std::string& password) 
 
 void Member::answer_attachment(const Command& command, const Outcome& outcome, Offset offset) {
     const auto client = command.server == options_.id ? find(command.connection) : std::nullopt;
+    // A command that was submitted twice is answered once. A second open_session must not move the
+    // connection to another session than the one that its client knows.
     if (!client || client->connection.attached_at != no_offset) return;
     ClientConnection& connection = client->connection;
     if (connection.unanswered.empty()) return;
@@ -126,6 +134,7 @@ void Member::answer_attachment(const Command& command, const Outcome& outcome, O
     }
     if (command.kind == CommandKind::open_session)
         return close(client->id, "the ensemble has too many sessions");
+    // Only a planted mistake opens a connection before the log has decided.
     if (connection.stage == Stage::open) {
         if (options_.rules.resume == ResumeRule::the_log) close(client->id);
         return;
@@ -158,7 +167,8 @@ MemberEffects Member::enter(Instant now, Role role) {
     if (role != before && (role <= Role::read_only || before == Role::read_only)) close_all();
     if (role != Role::leader) return finish();
     // Signs of life went to the last leader, and during the election clients may have reached no
-    // server at all. With its old deadlines, a new leader would expire sessions that are alive.
+    // server at all. With its old deadlines, a new leader would expire sessions that are alive. Any
+    // other rule is that planted mistake.
     if (options_.rules.new_leader == NewLeaderRule::restarts_timeouts) {
         for (const auto& [id, session] : tree_.state().sessions)
             restart_timeout(now, id);
@@ -177,7 +187,8 @@ void Member::restart_timeout(Instant now, SessionId session) {
 
 MemberEffects Member::renew(Instant now, std::span<const SessionId> sessions) {
     for (const SessionId session : sessions) {
-        // A session without a deadline is being closed.
+        // A session without a deadline has ended, or its expiry is on its way through the log. A
+        // late sign of life cannot take that back.
         if (state_.expiry.deadlines().contains(session)) restart_timeout(now, session);
     }
     return finish();
@@ -236,6 +247,7 @@ void Member::expire_sessions(Instant now) {
             // decision must be lost with its leadership.
             effects_.propose.push_back(command);
         } else {
+            // This is the planted mistake of a follower that decides alone.
             apply_command(now, command, {});
         }
     }

@@ -107,6 +107,7 @@ void Member::notify(const Client& client, const WatchEvent& event, Bytes frame) 
                                                               event.path,
                                                               name(event.type)});
     }
+    // This planted mistake lets a reply overtake the event; apply_command() shows the harm.
     if (options_.rules.event == EventRule::after_next_reply)
         return client.connection.late_events.push_back(event);
     send(client, {notification_xid, OpCode::notification}, std::move(frame));

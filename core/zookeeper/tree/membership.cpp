@@ -37,6 +37,8 @@ bool parse_client_address(std::string_view text, ServerAddress& address) {
     return address.client_port != 0 && is_host(address.client_host);
 }
 
+// An ensemble without a participant could never commit again, not even the change that repairs it.
+// Two servers with one address would count as two voters.
 bool is_possible(const Servers& servers) {
     std::set<std::pair<std::string, std::uint16_t>> addresses;
     bool has_participant = false;
@@ -113,6 +115,8 @@ Zxid config_version(std::string_view text) {
 
 Expected<Servers, Error> reconfigured(std::string_view config, const Request& request) {
     const Unexpected invalid{Error::bad_arguments};
+    // This is a compare-and-set. Otherwise an operator who has read an old configuration would undo
+    // a change that was made since.
     if (request.zxid != Zxid(-1) && request.zxid != config_version(config))
         return Unexpected{Error::bad_version};
     const std::string joining = request.texts.at(0).value_or("");

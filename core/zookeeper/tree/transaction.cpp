@@ -134,6 +134,8 @@ Transaction::Result Transaction::create(const Request& request) {
     if (is_sequential(static_cast<CreateMode>(request.mode)))
         path += fmt::format("{:010}", parent->created_count);
     TRY(check_path(path));
+    // If two clients create the same path, only the first succeeds. Locks and elections rely on
+    // that.
     if (znodes_.find(path) != nullptr) return Unexpected{Error::node_exists};
     // An ephemeral znode is deleted with its session in any case, which would orphan its children.
     if (parent->kind == ZnodeKind::ephemeral) return Unexpected{Error::no_children_for_ephemerals};
@@ -163,6 +165,7 @@ Transaction::Result Transaction::remove(const Request& request) {
     const Znode* const znode = znodes_.find(request.path);
     if (znode == nullptr) return Unexpected{Error::no_node};
     TRY(check_version(request, znode->version));
+    // The children would be left without a parent, and a snapshot of that tree could not be loaded.
     if (znode->child_count > 0) return Unexpected{Error::not_empty};
     erase(request.path);
     return Reply{};
@@ -255,6 +258,7 @@ void Transaction::roll_back() {
     for (auto& [path, before] : std::exchange(saved_, {})) {
         if (znodes_.find(path) != nullptr) {
             const Znode after = znodes_.take(path);
+            // `keeps_counter` is that planted mistake.
             if (before && context_.rules.rollback == RollbackRule::keeps_counter)
                 before->created_count = after.created_count;
         }

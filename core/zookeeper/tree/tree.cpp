@@ -12,6 +12,8 @@ namespace {
 
 bool is_unused(const Znode& znode, std::int64_t time) {
     if (znode.child_count > 0) return false;
+    // A container that has never had a child stays, or it could vanish between its creation and
+    // that of its first child.
     if (znode.kind == ZnodeKind::container) return znode.created_count != 0;
     return znode.kind == ZnodeKind::ttl && time > znode.mtime &&
            std::uint64_t(time) - std::uint64_t(znode.mtime) > std::uint64_t(znode.ttl_ms);
@@ -93,12 +95,18 @@ Outcome Tree::open_session(const Command& command, const Stamp& stamp) {
 
 Outcome Tree::resume_session(const Command& command, const Stamp& stamp) {
     const auto found = state_.sessions.find(command.session);
+    // An ended session never returns: its ephemeral znodes are gone, and its client would believe
+    // that it still holds their locks.
     if (found == state_.sessions.end()) return {Verdict::rejected, command.session};
     Session& session = found->second;
+    // Session ids are public, as the owners of ephemeral znodes. Without the password, anyone could
+    // take over a session and its locks.
     if (!is_same_password(session.password, as_text(command.payload.view())))
         return {Verdict::rejected, command.session};
     // This is a duplicate. Attaching the connection again would reject its requests under way.
     if (session.connection == command.connection) return {};
+    // The new offset fences the writes of the former connection (execute), and the sequence starts
+    // again at 0.
     session = {session.password, command.timeout_ms, command.connection, stamp.offset};
     return {Verdict::attached, command.session};
 }

@@ -3,12 +3,10 @@
 // Tree: the state that the ensemble replicates: znodes, sessions and the last zxid. It is a machine
 // without I/O, to which every server applies the committed commands in order. A session lives so:
 //
-//               open_session                      closeSession, or expire_session
-//   (absent) ────────────────> attached to one ───────────────────────────────────> ended, and its
-//                              connection ──┐                                       ephemeral
-//                              znodes
-//                                  ^        │ resume_session: another connection    are deleted
-//                                  └────────┘
+//              open_session                  closeSession or expire_session
+//   (absent) ───────────────> attached ───────────────────────────────────────> ended
+//                              ^    │
+//                              └────┘ resume_session, from another connection
 //
 // Safety: all servers must compute the same tree, in which each write has taken effect at most
 // once, in the order of its client, and completely or not at all.

@@ -58,7 +58,9 @@ void begin_join_phase(Step& step) {
     enter(step, ClassicState::preparing_rebalance);
 }
 
-// Static members stay until their sessions expire, because they may be restarting.
+// Static members stay until their sessions expire, because they may be restarting. Any other member
+// that has missed the barrier is expelled, or it could block the group forever. An absent member
+// may still be reading, but cannot commit with its old generation (check_committer).
 void remove_absent_members(Step& step) {
     const ClassicGroup& group = step.group.classic;
     std::vector<std::string> absent;
@@ -80,6 +82,8 @@ void complete_join_phase(Step& step) {
                               std::max(group.rebalance_timeout(), Duration::seconds(1)));
     }
     step.group.timers.cancel({TimerKind::join});
+    // The new generation fences all that was sent under the old assignment, such as a delayed
+    // commit for a partition that moves now.
     group.generation = next_epoch(group.generation);
     group.protocol_name = group.elect_protocol();
     if (group.members.empty()) {
@@ -136,7 +140,7 @@ void rebalance(Step& step, std::string reason) {
 
 // The phase ends early only if everybody has joined. Suppose that B joins while A is processing
 // partition 0. If B got that partition before A has committed and joined, both would process the
-// same records.
+// same records. A pending id owns nothing; waiting for it only saves a second rebalance.
 void continue_rebalance(Step& step) {
     const ClassicGroup& group = step.group.classic;
     if (group.state != ClassicState::preparing_rebalance || group.initial_delay) return;

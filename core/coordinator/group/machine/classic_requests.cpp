@@ -31,6 +31,7 @@ Status check_join_request(const Step& step, const JoinGroupRequest& request) {
     const ClassicOptions& limits = step.options.classic;
     if (session < limits.session_timeout_min || session > limits.session_timeout_max)
         return fail(WireError::invalid_session_timeout);
+    // This id is from a group that has ended. The error makes the client drop its partitions.
     if (step.is_new && !request.member_id.empty()) return fail(WireError::unknown_member_id);
     if (request.protocol_type.empty() || request.protocols.empty())
         return fail(WireError::inconsistent_group_protocol);
@@ -281,6 +282,8 @@ Status handle(Step& step, const protocol::SyncGroupRequest& request) {
     TRY(check_growth(step, {.after = bytes / group.members.size()}));
     group.unsynced.erase(id);
     renew_classic_session(step, id);
+    // A generation has one assignment. If a repeated SyncGroup of the leader could replace it,
+    // members that have the first would overlap with those that get the second.
     if (group.state == ClassicState::stable) {
         step.reply(sync_response(group, id));
         return {};

@@ -117,7 +117,7 @@ Partitions subscribed_target(const Step& step, const std::string& id) {
 
 // Asserts that a member gains only partitions that no other member owns.
 void check_handover(const Step& step, const std::string& id, const CurrentAssignment& next) {
-    if (step.options.rules.handover == Handover::at_once) return;
+    if (step.options.rules.handover == Handover::at_once) return;  // planted mistake
     const StoredGroup& stored = step.group.stored;
     const CurrentAssignment& current = stored.assignment_of(id);
     for (const auto& [partition, epoch] : next.assigned) {
@@ -191,6 +191,7 @@ void advance_member(Step& step, const std::string& id, const std::optional<Parti
     if (is_target_due(step)) compute_target(step);
     const bool is_postponed = stored.assignment_epoch() != stored.epoch->epoch;
     const Partitions subscribed = is_postponed ? subscribed_target(step, id) : Partitions();
+    // The planted mistake `at_once` hides the owners, so that every partition seems free.
     const OwnerCounts nobody;
     auto next =
         reconcile(stored.assignment_of(id),
@@ -205,6 +206,8 @@ void advance_member(Step& step, const std::string& id, const std::optional<Parti
     report_consumer_assignment(step, id);
 }
 
+// The partitions pass to the new id in one batch, so they are never free, and never have two
+// owners. The old id leaves the group, which fences its process (check_identity).
 void replace_consumer_member(Step& step, const Identity& old, const std::string& id) {
     const StoredGroup& stored = step.group.stored;
     ConsumerMember member = stored.members.at(old.member_id);

@@ -112,6 +112,8 @@ Status check_member_epoch(const CurrentAssignment& current,
     const auto is_assigned = [&](const auto& partition) {
         return current.assigned.contains(partition);
     };
+    // Without a list of partitions, the member cannot show that. The first comparison excludes a
+    // static member that has left with the epoch -2: its delayed heartbeat must not bring it back.
     const bool is_retry = epoch < current.epoch && epoch == current.previous_epoch && reported &&
                           std::ranges::all_of(*reported, is_assigned);
     if (is_retry) return {};
@@ -133,6 +135,8 @@ Status admit(Step& step, const Identity& who) {
     const bool is_released = stored.assignment_of(*old_id).epoch == restarts ||
                              stored.members.at(*old_id).classic_member_metadata;
     if (old_id == who.member_id && !is_released) return {};
+    // The new id must not be that of another member either. Its assignment would be overwritten,
+    // and its partitions would be free while it reads them.
     if (!is_released || (old_id != who.member_id && stored.members.contains(who.member_id))) {
         return fail(WireError::unreleased_instance_id,
                     fmt::format("The member {} still uses this group.instance.id.", *old_id));

@@ -166,6 +166,8 @@ Status check_identity(const Group& group, const Identity& who) {
     const bool is_member = group.stored.members.contains(who.member_id) ||
                            group.classic.members.contains(who.member_id) ||
                            group.stored.streams.members.contains(who.member_id);
+    // An expelled member is in no table, and this is what fences it. An instance id that the group
+    // does not know belongs to no member either.
     if (is_member && (current || !who.instance_id)) return {};
     return fail(WireError::unknown_member_id, "The member is not in the group.");
 }
@@ -177,6 +179,8 @@ Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Conte
     step.group.stored = std::move(stored);
     resume(step);
     const ClassicGroup& classic = step.group.classic;
+    // Only the leader notices new partitions and assigns them, so a group must not stay without
+    // one.
     if (!classic.members.empty() && !classic.members.contains(classic.leader))
         rebalance(step, "the group has no leader");
     if (std::ssize(classic.members) > options_.classic.member_count_max)

@@ -7,7 +7,20 @@
 // which are sent when the log is committed up to its end. The records are already applied; if the
 // log refuses them, roll_back() undoes them.
 //
-// A group has one of four types. The file of each type shows its states, and has its own argument:
+// Whatever the protocol, a partition changes hands in these steps (a share group has no owners):
+//
+//            assigned            the target or the            the owner lets go,
+//            in an epoch         generation is to change      leaves or is expelled
+//   free ─────────────> owned ──────────────────────> revoking ───────────────────> free
+//                         └────────── the owner leaves or is expelled ───────────────^
+//
+// Its offset has these states, beside which an open transaction can have a pending one:
+//
+//            OffsetCommit, or the commit marker of a pending offset
+//   none ───────────────────────────────────────────────────────────> committed
+//     ^────────── it expires, or it or its topic is deleted ──────────────┘
+//
+// A group has one of four types. The file of each type has its own states and argument:
 //
 //                       ┌<──> consumer   consumer_group.cpp, migration.cpp
 //   (absent) ──> classic┤

@@ -86,10 +86,13 @@ bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& o
                 }));
     }
     const CurrentAssignment& current = step.group.stored.assignment_of(request.member_id);
+    // The coordinator has never given this member a higher epoch, so one proves no ownership.
     if (epoch >= current.epoch) return epoch == current.epoch;
     return std::ranges::all_of(offsets, [&](const auto& entry) {
         const TopicIdPartition partition{step.context.image.find_topic(entry.first.topic)->id,
                                          entry.first.index};
+        // A partition that is being revoked still counts: the member commits its last offset before
+        // it lets go. Each partition has the epoch in which the member got it.
         const auto& owned =
             current.assigned.contains(partition) ? current.assigned : current.revoking;
         return owned.contains(partition) && owned.at(partition) <= epoch;
@@ -103,7 +106,7 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
     const std::int32_t generation = request.generation_id_or_member_epoch;
     const bool knows_epochs = step.client.version >= first_with_member_epoch;
     if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
-    if (step.options.rules.commit_fencing == CommitFencing::none) return {};
+    if (step.options.rules.commit_fencing == CommitFencing::none) return {};  // planted mistake
     // Without a generation, the sender is a tool or a consumer that assigns its own partitions. It
     // may commit only to an empty group: members would not notice its offsets, and overwrite them.
     if (generation < 0 && !group.has_members()) return {};
@@ -111,6 +114,8 @@ Status check_committer(const Step& step, const Commit& request, const NewOffsets
         return fail(knows_epochs ? WireError::group_id_not_found : WireError::illegal_generation);
     TRY(check_identity(group, {request.member_id, request.group_instance_id}));
     if (group.type() == GroupType::classic) {
+        // A member that has missed a rebalance can still be in the group, if it is static. Its
+        // partitions may have moved, and only its old generation shows that.
         if (generation != group.classic.generation) return fail(WireError::illegal_generation);
         // In the join phase, members commit what they are about to give up. In the sync phase they
         // have the new generation but no assignment, so their partitions may already be another's.
@@ -135,7 +140,9 @@ Status check_producer(const Step& step, const Commit& request, const NewOffsets&
     const std::int32_t generation = request.generation_id_or_member_epoch;
     const bool is_anonymous = request.member_id.empty() && !request.group_instance_id;
     if (group.type() == GroupType::share) return check_type(step, GroupType::consumer);
-    if (step.options.rules.commit_fencing == CommitFencing::none) return {};
+    if (step.options.rules.commit_fencing == CommitFencing::none) return {};  // planted mistake
+    // Such a producer is accepted even while the group has members, as in Kafka. It is safe only if
+    // each input partition has its own transactional id.
     if (generation < 0 && (is_anonymous || !group.has_members())) return {};
     const bool knows_epochs = step.client.version >= first_with_member_epoch;
     if (step.is_new)
@@ -237,6 +244,9 @@ Status store_offsets(Step& step, const Commit& request, const NewOffsets& offset
 
 // ------------------------------------------------------------------------------------------- fetch
 
+// A member with another epoch may ask for a partition that is no longer its own, and would begin to
+// read it; the error makes it wait for its next heartbeat. Tools name no member, and can always
+// fetch.
 Status check_fetcher(const Group& group, const protocol::OffsetFetchRequest::Group& request) {
     const std::string id = request.member_id.value_or("");
     const bool is_streams = group.type() == GroupType::streams;
@@ -394,6 +404,8 @@ Status handle(Step& step, const protocol::OffsetDeleteRequest& request) {
 
 Status handle(Step& step, const DeleteGroup&) {
     if (step.is_new) return group_not_found(step);
+    // Members would lose their offsets, and keep reading partitions that a new group with this name
+    // gives to others.
     if (step.group.has_members()) return fail(WireError::non_empty_group);
     if (step.group.type() == GroupType::share) TRY(check_idle_share_group(step));
     // The states at the share coordinators go first, because only this group records that they
@@ -407,21 +419,28 @@ Status handle(Step& step, const DeleteGroup&) {
     return {};
 }
 
-// Offsets of subscribed topics never expire, or a group would lose its place in a quiet topic.
-// Nothing expires during a rebalance, when the subscriber of a topic may be missing for a moment,
-// and no offset expires while a transaction is about to replace it.
+// Deletes the offsets of deleted topics. The retention timer also deletes expired offsets, and then
+// the group if nothing is left of it.
 void on_offsets_timer(Step& step, const TimerKey& timer) {
     constexpr std::size_t tombstones_per_step_max = 900;  // fit in a batch, also with long names
     const Group& group = step.group;
     if (group.type() == GroupType::share) return;  // it stays until it is deleted
     const bool is_retention = timer.kind == TimerKind::retention;
     const ClassicState state = group.classic.state;
+    // Nothing expires while the subscriptions are incomplete. During a rebalance, or before an
+    // expression is resolved, a topic can seem to have no subscriber, and its reader would then
+    // start from auto.offset.reset.
     const bool is_settled = (state == ClassicState::empty || state == ClassicState::stable) &&
                             !has_unresolved_regex(group.stored);
     const auto subscribed =
         is_retention && is_settled ? subscribed_topics(group, step.context.image) : std::nullopt;
     std::vector<TopicPartition> obsolete;
     for (const auto& [partition, offset] : group.stored.offsets) {
+        // The offset of a subscribed topic stays, or the group would lose its place in a quiet
+        // topic. So does one with a pending commit, because a tombstone also erases the pending
+        // offsets (Step::write). Suppose that a transaction has sent offset 50, and the old offset
+        // 10 expires. The transaction would commit its results but no offset, and its input would
+        // be processed again.
         const bool may_expire = subscribed && !subscribed->contains(partition.topic) &&
                                 !group.stored.pending.contains(partition);
         const bool has_topic = belongs_to(offset, step.context.image.find_topic(partition.topic));
@@ -432,6 +451,9 @@ void on_offsets_timer(Step& step, const TimerKey& timer) {
     }
     for (const TopicPartition& partition : obsolete)
         delete_offset(step, partition);
+    // A group whose first offsets are still pending is in use: deleting it would erase them, and
+    // their transaction would commit without them. A pending member is about to join with an id
+    // that only this group knows.
     const bool is_unused = group.stored.offsets.empty() && group.stored.pending.empty() &&
                            !group.has_members() && group.classic.pending.empty();
     if (is_retention && is_unused) delete_group(step, "it has no members and no offsets");

@@ -124,6 +124,8 @@ ShareWork take_share_work(Step& step) {
     const std::optional<ShareTopics>& stored = step.group.stored.share.topics;
     const bool has_work =
         stored && !(stored->initializing_topics.empty() && stored->deleting_topics.empty());
+    // Work is handed out again only when its last handler has finished or given up. Otherwise that
+    // one's late deletion could remove a state that was created since.
     if (!has_work || step.context.now < step.group.share.work_at) return {};
     const TopicStates states(step.group);
     ShareWork work = removal_of(step, states.deleting);
@@ -171,6 +173,7 @@ Status handle(Step& step, const AlterShareOffsets& request) {
     TRY(check_memory(step));
     TopicStates states(step.group);
     for (const auto& [partition, start] : request.starts) {
+        // The unfinished deletion would be repeated later, and remove the offsets that are set now.
         if (states.deleting.contains(partition.topic))
             return fail(WireError::coordinator_load_in_progress,
                         "The offsets are being deleted; delete them again, then set them.");

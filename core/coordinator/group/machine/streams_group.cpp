@@ -114,6 +114,7 @@ TakenTasks taken_tasks(const Step& step, const std::string& id) {
         taken.in_process.merge(owned.active);
         taken.in_process.merge(owned.standby);
     }
+    // This planted mistake makes every active task seem free.
     if (step.options.rules.streams == StreamsMistake::task_unrevoked) taken.active.clear();
     return taken;
 }
@@ -273,7 +274,7 @@ void resume_streams_group(Step& step) {
     resolve_topology(step);
     step.group.topics_version.reset();  // the next heartbeat compares the topics with the record
     // A member that died during the fail-over sends no heartbeat. Without a timer from the start,
-    // it would keep its tasks forever.
+    // it would keep its tasks forever. `sessions_not_resumed` is that planted mistake.
     if (step.options.rules.streams == StreamsMistake::sessions_not_resumed) return;
     for (const auto& [id, member] : step.group.stored.streams.members)
         start_streams_timers(step, id);

@@ -109,6 +109,7 @@ StreamsMember updated_member(const Step& step, const StreamsBeat& beat) {
     // A member cannot move to another process with its tasks, because that may have copies of them.
     if (!members.contains(beat.member_id))
         member.process_id = beat.process_id.value_or(beat.member_id);
+    // With this planted mistake, two members of one process can get copies of the same task.
     if (step.options.rules.streams == StreamsMistake::process_ignored)
         member.process_id = beat.member_id;
     return member;

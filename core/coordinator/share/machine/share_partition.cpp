@@ -124,11 +124,14 @@ WireError SharePartition::acknowledge(SessionId session,
     // Suppose that A's lock on a record expires, and B acquires it. If A's late release counted, C
     // could acquire the record while B is still working on it. Everything is checked before
     // anything changes, because the response has only one error for the whole partition.
+    // `foreign_ack` is the planted mistake of not comparing the owner.
     const auto is_own = [&](const Change& piece) {
         return is_acquired(piece.value) &&
                (piece.value.owner == session || limits_.mistake == ShareMistake::foreign_ack);
     };
     for (const auto& [range, type] : acknowledgements) {
+        // Records from the end on have no state, so the next test would not see them, and the
+        // member would get a confirmation for records that were never delivered.
         if (range.last >= state_.end) return WireError::invalid_request;
         if (!std::ranges::all_of(state_.records.within(range), is_own))
             return WireError::invalid_record_state;
@@ -158,6 +161,9 @@ void SharePartition::end_session(SessionId session) {
     }
 }
 
+// Without a timeout, a member that hangs would keep its records, and hold the start back, forever.
+// It may still be working on them, so delivery is at least once; acknowledge() refuses its late
+// answer.
 void SharePartition::expire_locks(Instant now) {
     for (const Change& piece : state_.records.within(all_offsets)) {
         if (is_acquired(piece.value) && piece.value.lock_end <= now) release(piece);
@@ -179,6 +185,7 @@ void SharePartition::archive_available(const OffsetRange& range) {
 // would never pass it.
 void SharePartition::release(const Change& locked) {
     const std::int16_t count = locked.value.delivery.count;
+    // `no_delivery_limit` is that planted mistake.
     const bool is_spent =
         count >= limits_.delivery_count_max && limits_.mistake != ShareMistake::no_delivery_limit;
     is_spent ? give_up(locked, false) : change(locked.range, {{RecordState::available, count}});
@@ -187,6 +194,8 @@ void SharePartition::release(const Change& locked) {
 void SharePartition::give_up(const Change& locked, bool is_rejected) {
     const std::int16_t count = locked.value.delivery.count;
     if (!limits_.has_dead_letters) return change(locked.range, {{RecordState::archived, count}});
+    // The letter waits for the next write, which stores `archiving`; due_letters() says why.
+    // `letter_early` is the planted mistake of not waiting.
     const bool is_early = limits_.mistake == ShareMistake::letter_early;
     letters_.set(locked.range, {count, is_rejected, is_early ? 0 : write_count_ + 1});
     change(locked.range, {{RecordState::archiving, count}});
@@ -204,6 +213,8 @@ std::vector<DeadLetters> SharePartition::due_letters() const {
     return due;
 }
 
+// A record is archived only when its letter is written. In the other order, a crash in between
+// would drop it without a letter; in this one, the next leader at worst writes the letter twice.
 void SharePartition::finish_letters(const OffsetRange& range) {
     for (const auto& [part, letter] : letters_.within(range))
         change(part, {{RecordState::archived, letter.delivery_count}});
@@ -218,6 +229,7 @@ void SharePartition::change(const OffsetRange& range, const InFlight& to) {
     changes_.push_back({range, to});
     if (is_acquired(to)) return;  // locks are not stored
     unwritten_.merge(range, to.delivery);
+    // This planted mistake finishes all earlier records, too; advance_start() shows the loss.
     if (limits_.mistake == ShareMistake::start_over_locks && to.delivery.is_finished())
         state_.records.set({state_.start, range.last}, to);
     advance_start();

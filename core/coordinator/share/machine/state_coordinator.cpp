@@ -100,12 +100,18 @@ StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& reque
                                                        const Context& context) const {
     Stored next{.created_ms = context.wall.milliseconds()};
     if (const auto found = state_.states.find(request.key); found != state_.states.end()) {
+        // Without a start, the request only asks that a state exists.
         if (request.progress.start == no_offset) return {};
+        // Each reset has its own state epoch. A lower one is a delayed request, which would undo a
+        // later reset; an equal one is a repetition.
         if (const auto error = fencing_error(request, found->second);
             error != protocol::WireError::none)
             return {{error}};
         if (request.state_epoch == found->second.state_epoch) return {};
         next.snapshot_epoch = found->second.snapshot_epoch;
+        // A reset keeps the leader epoch. The new state epoch fences only a leader that has the old
+        // state. A deposed leader could read the new one, and would then deliver records and
+        // confirm them as if it still led.
         next.leader_epoch = found->second.leader_epoch;
     } else if (state_.memory_bytes >= limits_.memory_bytes_max) {
         return {{protocol::WireError::coordinator_not_available}};
@@ -120,10 +126,15 @@ StateCoordinator::Outcome StateCoordinator::update(const StateRequest& request,
                                                    WallTime wall) const {
     const std::size_t added = request.progress.deliveries.pieces().size();
     const std::size_t kept = stored.progress.deliveries.pieces().size();
+    // Each added range can split a stored one. A state that outgrew a batch could never get another
+    // snapshot. A write that only raises the start is accepted at both limits, because it frees
+    // memory.
     if (added > 0 && kept + 2 * added > range_count_max)
         return {{protocol::WireError::invalid_request}};
     if (added > 0 && state_.memory_bytes / 2 >= limits_.memory_bytes_max)
         return {{protocol::WireError::coordinator_not_available}};
+    // The stored epoch never decreases, or a write without an epoch would let a deposed leader in
+    // again.
     const LeaderEpoch leader_epoch = std::max(request.leader_epoch, stored.leader_epoch);
     // An update record has no field for the state epoch, so a higher one needs a snapshot.
     if (stored.update_count < limits_.updates_per_snapshot &&
@@ -148,6 +159,8 @@ StateCoordinator::Outcome StateCoordinator::prune(const Context& context) const 
     const Offset cold_below =
         context.log_end - (2 * std::ssize(state_.states) + limits_.updates_per_snapshot);
     Outcome outcome;
+    // A key that is written here needs nothing below the end of the log. Every other key keeps its
+    // snapshot, or the next coordinator would load no progress for it.
     Offset& needed_from = outcome.result.progress.start = context.log_end;
     for (const auto& [key, stored] : state_.states) {
         const bool is_deleted = context.image.find_topic(key.topic) == nullptr;

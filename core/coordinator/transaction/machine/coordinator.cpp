@@ -102,6 +102,8 @@ void Coordinator::replay(const Record& record, Offset position, const Context& c
     state_.entries.emplace(record.id, Entry{stored, record.replaced});
     state_.memory_bytes += bytes_of(record.id, stored);
     if (is_prepared(stored.phase)) {
+        // The timer of a prepared transaction completes it. If the timeout still ran, it would do
+        // so before the markers are written.
         state_.timers.cancel(record.id);
         // on_committed() relies on this order.
         CHECK(state_.uncommitted.empty() || state_.uncommitted.back().first <= position);
@@ -120,6 +122,7 @@ void Coordinator::replay(const Record& record, Offset position, const Context& c
 // marker, the coordinator crashes, and the record is lost. The next coordinator finds the
 // transaction ongoing, aborts it at its timeout, and partition B gets an abort marker.
 std::vector<Markers> Coordinator::on_committed(Offset end, Instant now) {
+    // `after_append` is that planted mistake.
     if (options_.rules.marker_start == MarkerStart::after_append) end = Offset(INT64_MAX);
     std::vector<Markers> due;
     while (!state_.uncommitted.empty() && state_.uncommitted.front().first < end) {
@@ -143,6 +146,7 @@ std::vector<Markers> Coordinator::on_committed(Offset end, Instant now) {
 // marker and the coordinator then crashed, its successor would never send the other markers.
 void Coordinator::on_marked(const std::string& id, const Partitions& partitions, Instant now) {
     const auto entry = state_.entries.find(id);
+    // `first_marker` is that planted mistake.
     const bool is_hasty = options_.rules.completion == Completion::first_marker;
     if (entry == state_.entries.end() || !entry->second.unmarked) {
         CHECK(is_hasty, "a transaction is complete only after all its markers");

@@ -24,6 +24,8 @@ Transaction successor(const Step& step, Phase phase) {
 }
 
 Producer with_next_epoch(Producer producer, EpochRule rule) {
+    // `kept` is a planted mistake. The epoch stops at epoch_max + 1, because the next one would be
+    // negative and fence nobody.
     if (rule == EpochRule::bumped && producer.epoch <= epoch_max) ++producer.epoch;
     return producer;
 }
@@ -114,10 +116,14 @@ WireError check_producer(const Step& step, Producer producer) {
     // A partition that was added now would miss the markers, which are already on their way. This
     // test comes first, because the producer may already use the id that it gets at the completion.
     if (is_prepared(stored.phase)) return WireError::concurrent_transactions;
+    // The id changes when its epochs run out, or after the transactional id has expired. The new id
+    // starts at epoch 0, so the epoch alone would let a producer with the former id pass.
     if (producer.id != stored.producer.id) return WireError::invalid_producer_id_mapping;
     // Suppose that A pauses, and its replacement B begins a transaction with the next epoch.
-    // Without this comparison, A's late EndTxn would commit the half of that transaction that B has
-    // written.
+    // Without the first comparison, A's late EndTxn would commit the half of that transaction that
+    // B has written. The second one matters after an abort at epoch_max, which stores the last
+    // possible epoch. A client that claimed it could begin a transaction that no abort can fence:
+    // it would go on writing after its timeout, and commit the rest alone.
     const bool is_current = producer == stored.producer && producer.epoch <= epoch_max;
     return is_current ? WireError::none : WireError::producer_fenced;
 }
@@ -141,7 +147,10 @@ Outcome add(const Step& step, const AddPartitions& request) {
 
 // True if the last transaction had this producer, and its end has raised the epoch or changed the
 // id. The request is then a retry. A still older epoch belongs to an earlier transaction, whose
-// outcome is no longer known.
+// outcome is no longer known. An epoch above epoch_max is never returned, because its holder could
+// not be fenced. As in Kafka, the test does not prove that the end has raised the epoch: it also
+// holds if a replacement got the next epoch, and has ended a transaction with an EndTxn before
+// version 5 (docs/reference/limitations.md, "Applications").
 bool is_predecessor(const Transaction& stored, Producer producer) {
     const bool is_complete =
         stored.phase == Phase::complete_commit || stored.phase == Phase::complete_abort;
@@ -180,6 +189,9 @@ Outcome prepare(const Step& step, const EndTransaction& request) {
         record.replaced = request.producer;
     }
     Producer continues_as = next.producer;
+    // The markers need the old id, which the records have. The producer cannot keep it, because
+    // nothing could fence the last epoch. Its next id is logged with the decision, so that a retry
+    // gets the same one from any coordinator.
     if (next.producer.epoch > epoch_max) {
         if (!step.unused_id) return {NeedsProducerId{}};
         next.next_id = *step.unused_id;
@@ -222,12 +234,15 @@ Outcome decide(const Step& step, const InitProducer& request) {
     // missed the response, or its transaction has timed out (KIP-360).
     const bool is_stale = request.current && *request.current != stored.producer;
     if (is_stale && request.current != step.entry->replaced) return {WireError::producer_fenced};
+    // An open transaction is aborted first, or its records would become a part of the new
+    // producer's.
     if (stored.phase == Phase::ongoing) return abort_for_init(step, request);
     // Each start of a producer raises the epoch. With the same one, the previous process and the
     // new one could both write, and the coordinator could not distinguish them (KAFKA-5231).
     const Producer producer =
         is_stale ? stored.producer
                  : with_next_epoch(stored.producer, step.options.rules.epoch_at_init);
+    // A producer with the last epoch could not be fenced, so it gets a new id instead.
     if (producer.epoch > epoch_max) return with_new_id(step, request);
     return initialized(step, request, producer);
 }
@@ -246,13 +261,17 @@ Outcome decide(const Step& step, const AddPartitions& request) {
     // would open a transaction there that no marker ever ends.
     if (request.addition == Addition::verify_only && missing) return {std::move(*missing)};
     if (request.addition == Addition::verify_only) return {WireError::none};
+    // A retry needs no record. Its response still waits for the commit of the first attempt's.
     if (stored.phase == Phase::ongoing && !missing) return {WireError::none};
     return add(step, request);
 }
 
 Outcome decide(const Step& step, const EndTransaction& request) {
-    // A retry returns the current epoch. A producer whose transaction was aborted for its
-    // replacement must not obtain that epoch, and begin another transaction with it.
+    // A retry returns the current epoch. If A's transaction was aborted for its replacement B, A
+    // should not obtain that epoch: it could begin one transaction after another, and keep B
+    // waiting. This guard is lost in a fail-over, because `replaced` is not logged, and nullopt
+    // must pass for the sake of true retries. Kafka has no such guard. Atomicity does not depend on
+    // it: A learns of the abort, B has no epoch yet, and B's next attempt fences A again.
     const bool may_continue = request.bumps_epoch && step.entry && step.entry->replaced != nobody;
     if (may_continue && is_predecessor(step.entry->stored, request.producer))
         return repeat_end(step.entry->stored, request);
@@ -262,10 +281,13 @@ Outcome decide(const Step& step, const EndTransaction& request) {
     if (const WireError error = check_producer(step, request.producer); error != WireError::none)
         return {error};
     if (step.entry->stored.phase == Phase::ongoing) return prepare(step, request);
+    // No transaction is open. Before version 5, the current epoch is also that of the last
+    // transaction, so this is a retry.
     if (!request.bumps_epoch) return repeat_end(step.entry->stored, request);
     // No partition was added, but a batch may still be on its way. The abort raises the epoch, so
     // that this batch cannot open a transaction later.
     if (!request.commits) return prepare(step, request);
+    // A commit is refused, because it would confirm records that no partition has accepted.
     return {WireError::invalid_txn_state};
 }
 
