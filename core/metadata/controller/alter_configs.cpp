@@ -189,6 +189,9 @@ std::optional<Refusal> broker_key_refusal(const Resource& resource, const Change
                         change.name));
     }
     const bool removes = change.config_operation == ConfigOperation::remove;
+    // The controller and all leaders must use one value. A leader with a lower one would commit
+    // records while the controller keeps replicas eligible that lack them. After a removal, each
+    // node would fall back on its own file.
     if (change.name == settings::min_insync_replicas.key && is_for_all == removes) {
         return refuse(
             "min.insync.replicas can only be set for the whole cluster, and cannot be removed");
@@ -302,6 +305,8 @@ private:
             if (auto sentence = config::complaint(*definition, *value))
                 return Refusal{WireError::invalid_request, std::move(*sentence)};
         }
+        // Omitting a setting removes it here. Each node would then use the value in its own file,
+        // and a leader with a lower one would commit records that eligible replicas lack.
         const bool drops_min_isr = before_.contains(settings::min_insync_replicas.key) &&
                                    !after_.contains(settings::min_insync_replicas.key);
         if (drops_min_isr && resource_.resource_name.empty()) {

@@ -96,8 +96,7 @@ WireError isr_refusal(const Image& image,
     // After an unclean election, the leader's log is not settled until it has recovered, so no
     // replica can be in sync with it (KIP-704).
     if (recovers && isr.size() > 1) return WireError::invalid_request;
-    // Only an unclean election starts a recovery, so this request is from before the end of the
-    // last one.
+    // Only an unclean election starts a recovery; a leader can only end one.
     if (recovers && partition.leader_recovery_state == leader_recovered) {
         return WireError::invalid_request;
     }

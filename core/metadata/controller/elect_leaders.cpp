@@ -90,8 +90,8 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     const bool is_preferred = kind == ElectionKind::preferred;
     const bool is_done =
         is_preferred ? before->leader == before->replicas.front() : before->leader != no_node;
-    // An unclean election is only for a partition without a leader, so a repeated request cannot
-    // discard records again.
+    // An unclean election is only for a partition without a leader. A present leader has all
+    // committed records, and another replica might not.
     if (is_done) return {WireError::election_not_needed, "leader election not needed"};
     auto change = change_partition({topic.id, index}, *before, {}, scope_of(topic, kind));
     if (!change) {

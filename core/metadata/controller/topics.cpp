@@ -61,6 +61,8 @@ protocol::PartitionRecord partition_record(const Image& image,
     record.partition_id = index;
     record.replicas = replicas;
     for (const NodeId replica : replicas) {
+        // A new partition is empty, so every replica is in sync. An inactive one is left out,
+        // because commits would wait for it.
         if (is_active(image, replica)) record.isr.push_back(replica);
         record.directories.push_back(default_directory(image, replica));
     }
@@ -294,7 +296,8 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
     for (std::size_t at = 0; at < topics.size(); ++at) {
         const std::string& name = topics[at].name;
         if (twice.contains(name)) {
-            // All entries with this name share one error.
+            // The image would not have the first entry yet, so both would be created, as two topics
+            // with one name. All entries with this name share one error.
             if (repeated.erase(name) == 0) continue;
             refuse(name, WireError::invalid_request, "duplicate topic");
         } else if (name == metadata_topic) {
@@ -309,9 +312,7 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
                    fmt::format("the request exceeds the limit of {} partitions",
                                options_.partitions_per_request_max));
         } else {
-            // A topic that is created again gets a new id. Otherwise a broker that has missed the
-            // deletion would serve the old records as those of the new topic (KIP-516). Any other
-            // rule is that planted mistake.
+            // Any rule but `id` is a planted mistake; id_of_name() shows the harm.
             const bool by_id = options_.rules.topic_identity == TopicIdentity::id;
             TopicCreation creation(all,
                                    topics[at],
@@ -513,6 +514,8 @@ std::optional<Refusal> growth_refusal(const Topic* topic, std::int32_t count) {
     if (topic->name == remote_log_metadata_topic)
         return Refusal{WireError::invalid_partitions, "brokers would not find the remote segments"};
     const std::size_t present = topic->partitions.size();
+    // The count is the new total, so a repeated request adds nothing. A lower one would drop
+    // records.
     if (count > static_cast<std::int64_t>(present)) return std::nullopt;
     return Refusal{
         WireError::invalid_partitions,

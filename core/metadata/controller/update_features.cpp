@@ -99,6 +99,8 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
     }
     if (is_upgrade)
         return "this is a downgrade; use the upgrade type SAFE_DOWNGRADE or UNSAFE_DOWNGRADE";
+    // The log already has records of the present level. After a downgrade, an older node could
+    // register, and would not understand them.
     if (update.feature == kraft_version) return "kraft.version cannot be downgraded";
     if (update.feature == metadata_version) {
         return fmt::format("a downgrade from {} to {} might delete metadata, and is not supported",

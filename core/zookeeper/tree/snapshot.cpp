@@ -67,6 +67,8 @@ Expected<bool, DecodeError> load_session(const Bytes& record, TreeState& state) 
 std::vector<Bytes> Tree::snapshot() const {
     const auto session_count = static_cast<std::uint32_t>(state_.sessions.size());
     std::vector<Bytes> records{snapshot_record(snapshot_format, state_.zxid, session_count)};
+    // A session is stored with its connection and sequence number. Without them, a server that
+    // loads the snapshot would decide differently from the others which requests are duplicates.
     for (const auto& [id, session] : state_.sessions)
         records.push_back(snapshot_record(id, session));
     const auto add = [&](std::string_view path, const Znode& znode) {
@@ -88,6 +90,8 @@ Expected<Tree, DecodeError> Tree::of_snapshot(std::span<const Bytes> records, co
     for (std::size_t i = 1; i < records.size() && !in.has_failed(); ++i)
         TRY(i <= session_count ? load_session(records[i], state) : load_znode(records[i], state));
     if (state.znodes.find(config_path) == nullptr) in.fail("/zookeeper/config is missing");
+    // With this planted mistake, ephemeral znodes outlive their sessions, and their locks are held
+    // forever (ZOOKEEPER-1367).
     if (rules.snapshot == SnapshotRule::drops_owners) state.znodes.drop_owners();
     Tree tree(rules);
     tree.state_ = std::move(state);

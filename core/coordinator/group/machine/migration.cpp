@@ -163,6 +163,8 @@ Status upgrade_group(Step& step) {
 bool downgrade_group(Step& step) {
     const StoredGroup& stored = step.group.stored;
     const auto count = std::ssize(stored.members);
+    // A member of the consumer protocol has no place in a classic group, and would lose its
+    // partitions without being asked to revoke them.
     if (count == 0 || count != stored.classic_member_count) return false;
     if (!step.options.consumer.may_downgrade || count > step.options.classic.member_count_max)
         return false;
@@ -216,6 +218,8 @@ Status join_consumer_group(Step& step, const protocol::JoinGroupRequest& request
     const bool has_id = !request.member_id.empty();
     const std::string id = has_id ? request.member_id : new_member_id(step, request);
     const std::optional<std::string> old_id = find_static(step.group, request.group_instance_id);
+    // The former process of a static member must not join with its old id, or both would get the
+    // same partitions.
     if (has_id && request.group_instance_id)
         TRY(check_identity(step.group, {id, request.group_instance_id}));
     if (!old_id && !stored.members.contains(id)) {
@@ -248,6 +252,8 @@ Status sync_consumer_group(Step& step, const protocol::SyncGroupRequest& request
         (request.protocol_name && !stored.classic_protocols.contains(*request.protocol_name)))
         return fail(WireError::inconsistent_group_protocol);
     const CurrentAssignment& current = stored.assignment_of(id);
+    // The target has changed since the member joined, so it must join again. One that has to revoke
+    // stays in its old epoch on purpose, and learns only from this response what it must give up.
     if (current.epoch < stored.assignment_epoch() && current.revoking.empty())
         return fail(WireError::rebalance_in_progress);
     step.group.timers.cancel({TimerKind::rebalance, id});

@@ -296,6 +296,8 @@ void report_streams_members(Step& step) {
     }
 }
 
+// True if the member has had the task of this partition since `epoch` or earlier. Otherwise another
+// member may have committed in between; is_valid_epoch() in offsets.cpp shows the harm.
 bool has_task_since(const Group& group,
                     const std::string& id,
                     const TopicPartition& partition,

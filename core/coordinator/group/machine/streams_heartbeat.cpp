@@ -121,6 +121,8 @@ Status succeed_static_member(Step& step, const StreamsBeat& beat, const std::str
     const StreamsTables& tables = step.group.stored.streams;
     const bool is_released = row_or_empty(tables.assignments, old).member_epoch == restarts;
     if (old == beat.member_id && !is_released) return {};
+    // The old process must have announced its restart, or both would run these tasks. The new id
+    // must not be another member's, whose tasks would be free while it runs them.
     if (!is_released || (old != beat.member_id && tables.members.contains(beat.member_id))) {
         return fail(WireError::unreleased_instance_id,
                     fmt::format("The member {:.200} still uses this group.instance.id.", old));
@@ -140,7 +142,9 @@ Status succeed_static_member(Step& step, const StreamsBeat& beat, const std::str
     return {};
 }
 
-// Its tasks wait for it until its session ends. Those that it should revoke are free.
+// Its tasks wait for it until its session ends. Those that it should revoke are free. The previous
+// epoch is overwritten, too, so that a delayed heartbeat does not pass as a retry and bring the
+// member back.
 void suspend_static_member(Step& step, const std::string& id) {
     StreamsAssignment current = row_or_empty(step.group.stored.streams.assignments, id);
     current.member_epoch = current.previous_member_epoch = restarts;
@@ -159,6 +163,8 @@ Status admit_to_streams_group(Step& step, const StreamsBeat& beat) {
                      {tables.topics ? encoded_bytes(*tables.topics) : 0, encoded_bytes(topology)}));
     if (auto complaint = topology_complaint(topology))
         return fail(WireError::streams_invalid_topology, std::move(complaint));
+    // Members of another protocol own partitions that no task accounts for, so both would read
+    // them.
     if (step.group.type() != GroupType::classic || step.group.has_members())
         TRY(check_type(step, GroupType::streams));
     // Tasks are named by subtopology and partition. In another topology, the same name could mean

@@ -126,6 +126,7 @@ Tasks without(const Tasks& some, const Tasks& others) {
     return rest;
 }
 
+// A heartbeat without lists means that nothing has changed, so it confirms no revocation.
 bool may_still_run(const std::optional<RoleTasks>& reported, const RoleTasks& tasks) {
     if (!reported) return tasks != RoleTasks();
     return without(tasks.active, reported->active) != tasks.active ||
