@@ -212,8 +212,8 @@ std::optional<CurrentAssignment> reconcile(const CurrentAssignment& current,
     // partition, and a new owner would start from an offset that it has yet to commit.
     if (may_still_read(reported, current.revoking)) return std::nullopt;
 
-    // A member that must revoke something stays in its epoch, and gains nothing until it has. So
-    // the target's epoch tells the member that it has nothing left to give up.
+    // A member that must revoke something stays in its epoch, and gains nothing until it has. It
+    // remains the owner of what it revokes, so no other member gets that meanwhile.
     CurrentAssignment next{.epoch = current.epoch, .previous_epoch = current.epoch};
     for (const auto& entry : current.assigned)
         (target.partitions.contains(entry.first) ? next.assigned : next.revoking).insert(entry);

@@ -147,10 +147,10 @@ Outcome add(const Step& step, const AddPartitions& request) {
 
 // True if the last transaction had this producer, and its end has raised the epoch or changed the
 // id. The request is then a retry. A still older epoch belongs to an earlier transaction, whose
-// outcome is no longer known. An epoch above epoch_max is never returned, because its holder could
-// not be fenced. As in Kafka, the test does not prove that the end has raised the epoch: it also
-// holds if a replacement got the next epoch, and has ended a transaction with an EndTxn before
-// version 5 (docs/reference/limitations.md, "Applications").
+// outcome is no longer known. An epoch above epoch_max is never returned: nothing could fence its
+// holder. The test has a gap, as in Kafka. It also holds if a replacement got the next epoch, and
+// has ended a transaction with an EndTxn before version 5, which raises no epoch. Both producers
+// then share one (docs/reference/limitations.md, "Applications").
 bool is_predecessor(const Transaction& stored, Producer producer) {
     const bool is_complete =
         stored.phase == Phase::complete_commit || stored.phase == Phase::complete_abort;
