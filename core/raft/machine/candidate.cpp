@@ -56,6 +56,7 @@ void Stepper::on(const Refused& event) {
 void Stepper::become_prospective() {
     CHECK(state_.is_voter(), "only a voter starts a pre-vote");
     CHECK(!is_leader(), "a leader starts no election");
+    // This planted mistake skips the pre-vote.
     if (options_.rules.pre_vote == PreVoteRule::none) return become_candidate();
     leave_role(WireError::not_leader_or_follower);
     state_.role = Role::prospective;

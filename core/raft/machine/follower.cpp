@@ -20,6 +20,8 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
         if (response.error != WireError::none) back_off(sent.to);
         return;
     }
+    // With an error, or from another epoch, the response shows neither that the logs were compared
+    // nor that the leader still leads, so it does not postpone the election either.
     if (response.error != WireError::none || response.view.epoch != state_.epoch) {
         return back_off(sent.to);
     }
@@ -27,17 +29,26 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     state_.is_leader_gone = false;
     state_.election.retries = 0;
     state_.role_deadline = now_ + options_.timing.fetch_timeout;
-    // The log is about to be replaced. (An observer may have sent this fetch to find the leader.)
+    // The log is about to be replaced, so records that were appended here would be discarded. An
+    // observer may have sent this fetch only to find the leader.
     if (state_.snapshot_fetch && state_.snapshot_fetch->is_installing) return;
     // The high watermark of this response must be ignored. Suppose that this node has x at offset
     // 9, and the leader has committed y there. With a high watermark of 10, it would apply x.
     if (response.diverging) {
+        // This planted mistake adopts it all the same.
         if (options_.rules.follower_commit == FollowerCommitRule::any_answer) {
             update_follower_high_watermark(response.high_watermark);
         }
         return truncate(truncation_point(state_.epochs, state_.log_end, *response.diverging));
     }
     if (response.snapshot) {
+        // Installing a snapshot discards the whole log. That loses nothing committed, because a
+        // leader names one only if this log ends at or before the snapshot's end (needs_snapshot).
+        // The conditions here only reject nonsense. A snapshot that ends neither above the high
+        // watermark nor above the log start has nothing new, and could move the log start back. One
+        // from a later epoch than the leader's would make this log look newer in elections than it
+        // is. A snapshot that ends between the log start and the high watermark passes; only the
+        // leader's rule excludes it.
         const bool is_newer = response.snapshot->end > state_.high_watermark ||
                               response.snapshot->end > state_.log_start;
         if (is_newer && response.snapshot->epoch <= state_.epoch)
@@ -67,8 +78,9 @@ void Stepper::handle_late_fetch(RequestId id, const FetchResponse& response) {
 void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
     for (std::size_t i = 0; i < response.batches.size(); ++i) {
         const Batch& batch = response.batches[i];
-        // The log must have no gap and its epochs must not decrease, or its last epoch and its end
-        // would not identify its content.
+        // The log must have no gap or empty batch, and its epochs must not decrease, or its last
+        // epoch and its end would not identify its content. A batch from a later epoch than the
+        // leader's would let this node win votes against logs that have more committed records.
         const bool follows = batch.base == state_.log_end && batch.end > batch.base &&
                              batch.epoch >= state_.last_epoch() && batch.epoch <= state_.epoch;
         if (!follows) break;
@@ -88,7 +100,9 @@ void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
     }
     CHECK(state_.role == Role::follower, "only a follower copies records");
     if (effects_.append.empty()) return;
-    // The next fetch acknowledges these records, and waits for this sync: see send_fetch().
+    // The next fetch acknowledges these records, and waits for this sync: see send_fetch(). A
+    // broker's fetch commits nothing, so it needs no sync. The planted mistake of FlushRule omits
+    // the sync on voters, too.
     const bool must_flush =
         options_.can_vote && options_.rules.flush == FlushRule::before_acknowledging;
     if (must_flush) effects_.sync = true;
@@ -99,6 +113,7 @@ void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
 // node then stops, which preserves what may be the last copy.
 void Stepper::truncate(Offset end) {
     CHECK(!is_leader(), "a leader never truncates its log");
+    // The records below the log start are in a snapshot, so they are committed and cannot diverge.
     end = std::max(end, state_.log_start);
     if (end < state_.high_watermark) {
         effects_.fatal = Fatal::cut_below_high_watermark;

@@ -52,6 +52,7 @@ void Stepper::on(const Read& event) {
         effects_.reply.push_back({event.token, ReadReply{WireError::not_leader_or_follower}});
         return;
     }
+    // This planted mistake answers without the barrier that is explained below.
     if (options_.rules.read == ReadRule::from_memory) {
         effects_.reply.push_back({event.token, ReadReply{WireError::none, state_.high_watermark}});
         return;
@@ -102,6 +103,7 @@ WireError Stepper::fetch_error(const FetchRequest& request) const {
 bool Stepper::needs_snapshot(const FetchRequest& request) const {
     if (!state_.snapshot) return false;
     if (request.offset < state_.log_start) return true;
+    // An empty log starts from the snapshot, as in Kafka.
     if (request.offset == Offset(0)) return true;
     // The epochs below the snapshot are gone, so divergence() cannot compare them. A follower whose
     // log ends at the snapshot, but in another epoch, has records that were never committed; it
@@ -117,6 +119,7 @@ bool Stepper::needs_snapshot(const FetchRequest& request) const {
 // 10 with records 8 and 9 of epoch 3, and this leader has written other records there in epoch 4.
 // It would count the follower for records that the follower does not have, and commit them.
 std::optional<log::EpochEnd> Stepper::divergence(const FetchRequest& request) const {
+    // This planted mistake compares only the offsets.
     if (options_.rules.prefix == PrefixRule::offset_only) {
         if (request.offset <= state_.log_end) return std::nullopt;
         return log::EpochEnd{state_.last_epoch(), state_.log_end};
@@ -126,6 +129,8 @@ std::optional<log::EpochEnd> Stepper::divergence(const FetchRequest& request) co
     // The follower has a higher epoch than any in this log, which needs a disk that has lost
     // records.
     if (end.end == no_offset) return log::EpochEnd{state_.last_epoch(), state_.log_end};
+    // The follower's last record is in this log only if its epoch is, and reaches that far. One
+    // leader wrote that epoch, so the logs are then equal up to that record.
     if (end.epoch != epoch || end.end < request.offset) return end;
     return std::nullopt;
 }
@@ -267,6 +272,7 @@ void Stepper::append(Append batch) {
     if (options_.rules.flush == FlushRule::before_acknowledging) {
         effects_.sync = true;
     } else {
+        // This planted mistake counts the leader's copy without a sync.
         state_.synced_end = state_.log_end;
         advance_high_watermark();
     }
@@ -312,10 +318,10 @@ void Stepper::advance_high_watermark() {
         case CommitRule::own_epoch:
             may_commit = end > start;
             break;
-        case CommitRule::reaches_epoch_start:
+        case CommitRule::reaches_epoch_start:  // a planted mistake: one record too early
             may_commit = end >= start;
             break;
-        case CommitRule::any_epoch:
+        case CommitRule::any_epoch:  // a planted mistake: any majority commits
             may_commit = end > Offset(0);
             break;
     }
@@ -332,6 +338,7 @@ void Stepper::advance_high_watermark() {
 
 void Stepper::set_high_watermark(Offset to) {
     CHECK(to <= state_.log_end, "the high watermark never passes the log end");
+    // A new leader can announce a lower value, but what was committed stays committed.
     if (to <= state_.high_watermark) return;
     state_.high_watermark = to;
     effects_.apply_upto = to;

@@ -24,6 +24,7 @@ void Stepper::reply_to_change(RequestToken token, WireError error) {
 // Returns why no voter change can start now; `none` if one can.
 WireError Stepper::voter_change_error(bool needs_dynamic_voters) const {
     if (!is_leader()) return WireError::not_leader_or_follower;
+    // The planted mistake ReconfigureRule::at_once skips the three waits below.
     const bool must_wait = options_.rules.reconfigure == ReconfigureRule::after_commit_in_own_epoch;
     // Two changes at once break the overlap. If {A, B, C} grew to {A, B, C, D, E} before B and C
     // had either record, then B and C would be a majority of the old voters, and A, D and E one of
@@ -38,7 +39,8 @@ WireError Stepper::voter_change_error(bool needs_dynamic_voters) const {
     if (needs_dynamic_voters && state_.kraft_version() < dynamic_voters) {
         return WireError::unsupported_version;
     }
-    // The log has the last word: its newest change must be committed, whichever leader began it.
+    // The newest change in the log must be committed, whichever leader began it. Until then some
+    // voters may still use the set before it, which is two changes away from the next one.
     if (must_wait && state_.voter_history.back().offset >= state_.high_watermark) {
         return WireError::request_timed_out;
     }
@@ -54,8 +56,10 @@ void Stepper::handle_request(RequestToken token, const AddVoterRequest& request)
     }
     const WireError refusal = voter_change_error(true);
     if (refusal != WireError::none) return reply_to_change(token, refusal);
+    // Votes are counted by node id, so two disks of one node must never both be voters.
     if (state_.voters().find(id) != nullptr)
         return reply_to_change(token, WireError::duplicate_voter);
+    // Only the planted mistake at_once gets here while a change is in progress.
     if (state_.leading.change) fail_change(WireError::request_timed_out);
     VoterChange change;
     change.token = token;
@@ -72,6 +76,8 @@ void Stepper::handle_request(RequestToken token, const ProbeRequest&) {
 }
 
 void Stepper::handle_response(const Outstanding& sent, const ProbeResponse& response) {
+    // The response must belong to the change that is waiting. That change has blocked all others
+    // since voter_change_error() admitted it in this epoch, so those checks still hold.
     const bool is_expected = is_leader() && state_.epoch == sent.epoch && state_.leading.change &&
                              state_.leading.change->step == ChangeStep::probing &&
                              state_.leading.change->added.voter_id == sent.to;
@@ -111,6 +117,7 @@ void Stepper::handle_request(RequestToken token, const RemoveVoterRequest& reque
     const WireError refusal = voter_change_error(true);
     if (refusal != WireError::none) return reply_to_change(token, refusal);
     const Voter* voter = state_.voters().find(request.voter.id);
+    // The directory must match, or a late request to remove a lost disk would remove its successor.
     if (voter == nullptr || key_of(*voter) != request.voter) {
         return reply_to_change(token, WireError::voter_not_found);
     }

@@ -111,7 +111,8 @@ void Stepper::send_request_to_leader() {
 // from its page cache, leader A committed x, and B lost power. B and C would be a majority without
 // x, and could elect a leader that overwrites it. So a controller fetches only when its log is
 // synced, or after the sync of this step. This includes a controller that is not a voter, because
-// its fetches count as soon as it becomes one. A broker never counts, and does not wait.
+// its fetches count as soon as it becomes one. A broker never counts, and does not wait. With the
+// planted mistake of FlushRule, no node waits.
 void Stepper::send_fetch(NodeId to, Duration max_wait) {
     CHECK(!is_leader(), "a leader fetches from no other node");
     const bool must_flush =

@@ -105,7 +105,10 @@ Effects Stepper::run(const Event& event) {
 
 void Stepper::on(const Start&) {
     const bool is_alone = state_.is_voter() && state_.voters().size() == 1;
+    // The only voter is a majority by itself, so it need not wait for a timeout.
     if (is_alone) return become_candidate();
+    // This planted mistake resumes the old epoch. A leader that has lost unsynced records would
+    // then write others with the same offsets and epoch, and no follower could tell them apart.
     if (state_.role == Role::resigned && options_.rules.restart == RestartRule::leader_again) {
         return become_leader();
     }
@@ -130,6 +133,7 @@ void Stepper::on(const Tick&) {
         if (options_.rules.check_quorum == CheckQuorumRule::resigns_when_alone) {
             return become_resigned();
         }
+        // Only the planted mistake of CheckQuorumRule gets here, and stays leader.
         leading.quorum_deadline = Instant::never();
     }
     serve_parked_fetches();
@@ -213,6 +217,7 @@ void Stepper::finish() {
     // and loses power before the write reaches the disk. After the restart it would grant C its
     // vote in epoch 5, and both A and C would lead. This also holds for a candidate's vote for
     // itself, and for a repeated vote, because the save of the earlier step may not be durable yet.
+    // The planted mistake of VoteRule does not wait.
     if (needs_durable_quorum_state_ && options_.rules.vote == VoteRule::persist_before_reply) {
         effects_.sync = true;
         std::move(effects_.send.begin(),

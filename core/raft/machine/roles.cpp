@@ -98,6 +98,7 @@ void Stepper::become_follower(const View& view) {
     CHECK(view.leader != state_.self.id, "a node does not follow itself");
     leave_role(WireError::not_leader_or_follower);
     state_.role = Role::follower;
+    // As in become_unattached(), the vote lasts as long as the epoch.
     if (view.epoch > state_.epoch) state_.voted = {};
     const bool is_same = view.epoch == state_.epoch && view.leader == state_.leader;
     state_.epoch = view.epoch;
@@ -132,7 +133,9 @@ void Stepper::become_resigned() {
     state_.role_deadline = now_ + election_timeout();
 }
 
-// True when the view has a valid epoch and a leader other than this node.
+// True when the view has a valid epoch and a leader other than this node. A node never leads
+// because others say that it does: after a restart it may have lost unsynced records of that epoch,
+// and would write different ones at their offsets.
 bool Stepper::names_another_leader(const View& view) const {
     return view.leader >= NodeId(0) && view.leader != state_.self.id && view.epoch <= epoch_max;
 }

@@ -11,6 +11,7 @@ namespace glasslog::raft {
 
 void Stepper::on(const SnapshotTaken& event) {
     CHECK(event.id.end <= state_.high_watermark, "a snapshot contains only committed records");
+    // A fetched snapshot may have overtaken this one, and the log start must not move back.
     if (state_.snapshot && event.id <= *state_.snapshot) return;
     CHECK(event.id.end >= state_.log_start, "the log start never decreases");
     state_.snapshot = event.id;
@@ -51,6 +52,8 @@ void Stepper::handle_request(RequestToken token, const FetchSnapshotRequest& req
 
 void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotResponse& response) {
     maybe_transition(response.view);
+    // Pieces count only from the leader that named the snapshot, and only until the last one: a
+    // later piece would overwrite a file that is being installed.
     const bool is_expected = state_.role == Role::follower && state_.epoch == sent.epoch &&
                              state_.snapshot_fetch && !state_.snapshot_fetch->is_installing;
     if (!is_expected) return;

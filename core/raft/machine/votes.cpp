@@ -28,6 +28,9 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
     detect_forgery(request.candidate.id, request.epoch);
     const WireError error = vote_error(request);
     if (error != WireError::none) return reply(token, VoteResponse{error, view(), false});
+    // A pre-vote changes no epoch and binds nobody. A real vote request from a higher epoch ends
+    // this node's epoch even if it is refused, so after a forgery the candidate is asked first
+    // (forged_requests.cpp).
     if (!request.is_pre_vote && request.epoch > state_.epoch && distrusts_requests()) {
         const WireError unverified = verify_with(request.candidate.id);
         return reply(token, VoteResponse{unverified, view(), false});
@@ -85,6 +88,7 @@ WireError Stepper::vote_error(const VoteRequest& request) const {
 // The last epoch counts before the length, because a deposed leader can have a long tail of records
 // that were never committed, in place of those that were.
 bool Stepper::is_up_to_date(const VoteRequest& request) const {
+    // This planted mistake votes for any log.
     if (options_.rules.vote_log == VoteLogRule::any_log) return true;
     return LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};
 }
@@ -117,13 +121,14 @@ bool Stepper::grants_vote(const VoteRequest& request) const {
         case Role::unattached:
         case Role::prospective:
             if (state_.voted.id != no_node) return is_repeat;
+            // If the epoch has a leader, its election is over and no other candidate can win it.
             return state_.leader == no_node && is_up_to_date(request);
         case Role::follower:
             return is_repeat;
         case Role::candidate:
         case Role::leader:
         case Role::resigned:
-            return false;
+            return false;  // it has voted for itself in this epoch
     }
     return false;
 }

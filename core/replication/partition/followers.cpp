@@ -69,6 +69,7 @@ void Stepper::on(const BrokerChanged& event) {
     if (follower == nullptr) return;
     follower->is_offline = event.is_offline;
     if (follower->log_end == no_offset) return;
+    // What an earlier incarnation has confirmed may be lost, so it cannot make the new one join.
     follower->is_eligible = event.is_active && may_be_same(follower->broker_epoch, event.epoch);
     let_join(*follower);
     advance_high_watermark();
@@ -124,20 +125,30 @@ void Stepper::propose(std::vector<NodeId> isr) {
     state_.proposed = ProposedIsr{std::move(isr)};
 }
 
-// A proposal ends only when its outcome is certain. Suppose that the controller adds C, its answer
-// is lost, and it refuses the repeated request as outdated. If the leader dropped the proposal, it
+// A proposal stays until its outcome is known. Suppose that the controller adds C, its answer is
+// lost, and it refuses the repeated request as outdated. If the leader dropped the proposal, it
 // would commit records without C, which the controller may elect. So after most errors the proposal
-// stays until newer metadata arrives, and an answer to an earlier request is ignored. Only the two
-// errors below prove that the ISR has not changed.
+// stays until newer metadata arrives.
 void Stepper::on(const IsrAltered& event) {
     if (state_.role != Role::leader || !state_.proposed) return;
+    // An answer to a request from another leader epoch or partition epoch says nothing about the
+    // open proposal, and must not end it.
     if (event.leader_epoch != state_.leader_epoch) return;
     if (event.based_on != state_.partition_epoch) return;
+    // The controller checks eligibility after the partition epoch, so INELIGIBLE_REPLICA shows that
+    // no copy of the request has been accepted so far. OPERATION_NOT_ATTEMPTED says that the
+    // request was not processed. As in Kafka, both end the proposal.
+    // Neither rules out a copy that is still on its way, because a refusal leaves the partition
+    // epoch unchanged. If a first request times out, its retry is refused because C is fenced, and
+    // the first arrives after C is unfenced, then C joins without the records that were committed
+    // in between (docs/reference/limitations.md).
     if (event.error == WireError::ineligible_replica ||
         event.error == WireError::operation_not_attempted) {
         withdraw_proposal();
         return isr_changed();
     }
+    // Only a higher partition epoch makes the controller refuse the remaining copies of the
+    // request.
     const bool is_newer = event.partition_epoch > state_.partition_epoch;
     if (event.error != WireError::none || !is_newer) return;
     CHECK(is_isr_valid(event.isr, state_.replicas), "the ISR is a subset of the replicas");
@@ -191,7 +202,7 @@ void Stepper::advance_high_watermark() {
         // Nothing is committed while the ISR is smaller than min.insync.replicas (KIP-966). Suppose
         // that B drops out and leaves A alone. The controller keeps B as an eligible leader
         // replica. If A committed further records and then lost its disk, B would be elected
-        // without them.
+        // without them. The planted mistake MinIsrRule::ignored does so.
         const bool may_commit =
             has_enough_replicas(state_) || rules_.min_isr == MinIsrRule::ignored;
         if (may_commit) {

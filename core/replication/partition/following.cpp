@@ -54,7 +54,8 @@ void Stepper::on(const Follow& event) {
 
 // True if the response answers the request that this replica would send at present. Suppose that
 // A's response with offset 5 is delayed until B leads, with another record at 5. It must not be
-// appended, and a late order to truncate must not remove records that B has committed since.
+// appended, and a late order to truncate must not remove records that B has committed since. During
+// a truncation, the log end is about to change, so no response fits it.
 bool Stepper::is_current(const Requested& requested) const {
     return state_.role == Role::follower && !state_.is_failed && !state_.is_truncating &&
            requested == next_request(state_);
@@ -78,6 +79,9 @@ LeaderEpoch last_fetched_epoch(const State& state) {
     return state.epochs.epoch_at(state.log_end - 1).value_or(no_leader_epoch);
 }
 
+// Batches must not overlap the log, and their epochs must neither decrease nor exceed the leader's.
+// Otherwise an offset and an epoch would not identify a record, and comparing the last record would
+// not compare the logs. Gaps are allowed, because compaction leaves them.
 std::optional<std::string> complaint(const State& state, const Replicated& response) {
     Offset end = state.log_end;
     LeaderEpoch epoch = last_fetched_epoch(state);
@@ -108,6 +112,8 @@ void Stepper::on(const Replicated& event) {
     const bool begins_earlier =
         !event.batches.empty() && event.batches.front().base_offset < state_.log_end;
     if (begins_earlier) return resume_inside(event.batches.front().base_offset);
+    // The leader has deleted all of these records, so dropping them loses nothing. The planted
+    // mistake UncomparedRule::kept keeps them, and with them the open transaction.
     if (rules_.uncompared == UncomparedRule::restarts_log &&
         may_have_missed_a_marker(state_, event))
         return restart_at(state_.log_end);
@@ -152,23 +158,29 @@ void Stepper::on(const Diverged& event) {
     // must go. If this replica has no records of the leader's epoch, it falls back to the end of
     // its next lower one and asks again, because that epoch may differ, too (KIP-279).
     const log::EpochEnd own = state_.epochs.end_offset_for(event.end.epoch, state_.log_end);
+    // If this replica knows no end for that epoch, only the leader's end is left to go by.
     if (own.epoch == no_leader_epoch) return truncate_to(event.end.end);
     truncate_to(own.epoch == event.end.epoch ? std::min(own.end, event.end.end) : own.end);
 }
 
-// The leader has fewer records than this replica, or has deleted all that this replica needs.
+// The leader has fewer records than this replica, or has deleted all that this replica needs. The
+// current leader has every committed record, so those beyond its end can go; those below its start
+// are deleted for all replicas.
 void Stepper::on(const LeaderRange& event) {
     if (!is_current(event.requested)) return;
     if (event.end < state_.log_end) return truncate_to(event.end);
     if (event.start > state_.log_end) restart_at(event.start);
 }
 
+// The log restarts only beyond its own end, so that every record that it drops is below an offset
+// up to which the store has the leader's records.
 void Stepper::on(const MovedToStore& event) {
     if (is_current(event.requested) && event.end > state_.log_end) restart_at(event.end);
 }
 
 void Stepper::truncate_to(Offset end) {
     CHECK(state_.role == Role::follower, "a leader never truncates its log");
+    // The planted mistake truncates at each change of the leader, often with nothing to remove.
     if (end >= state_.log_end && rules_.truncation == TruncationRule::own_high_watermark) return;
     state_.is_truncating = true;
     effects_.truncate = Truncate{.end = std::max(std::min(end, state_.log_end), Offset(0))};

@@ -14,11 +14,14 @@ bool is_isr_valid(const std::vector<NodeId>& isr, const std::vector<NodeId>& rep
     });
 }
 
+// As in Kafka, the setting is capped, or a partition with fewer replicas could never commit.
 std::int64_t effective_min_isr(const State& state) {
     return std::min(state.config.min_insync_replicas,
                     static_cast<std::int64_t>(state.replicas.size()));
 }
 
+// A proposed member does not count. Until the controller has accepted it, the controller may still
+// elect an eligible leader replica, which does not receive new records.
 bool has_enough_replicas(const State& state) {
     return static_cast<std::int64_t>(state.isr.size()) >= effective_min_isr(state);
 }
@@ -41,7 +44,8 @@ bool has_committed_records(const Follower& follower, const State& state, JoinRul
     // commits offsets 0 to 9 and crashes. B takes over with all ten records, but a high watermark
     // of 7. If C joined the ISR with seven records and were elected next, 7 to 9 would be lost. All
     // that earlier leaders committed lies below the start of this epoch, so C must reach that
-    // offset (KAFKA-7128).
+    // offset (KAFKA-7128). The planted mistake JoinRule::high_watermark omits this. The high
+    // watermark covers what this leader has committed itself.
     const bool checks_epoch = rule == JoinRule::high_watermark_and_epoch_start;
     return follower.log_end >= state.high_watermark &&
            (!checks_epoch || follower.log_end >= state.epoch_start);
@@ -54,10 +58,12 @@ Offset replicated_end(const State& state, const Rules& rules, Instant now) {
         // Until the controller answers, either ISR may be the valid one, so both count. Suppose
         // that A proposes to add C, and the controller accepts, but its answer is delayed. If A
         // committed offset 10 without C and crashed, the controller could elect C, which lacks it.
+        // The planted mistake CommitRule::isr_before does not wait for C.
         const bool is_proposed =
             counts_proposed && state.proposed && is_member(state.proposed->isr, follower.node);
         // A follower that is about to join counts, too. Otherwise, under load, the high watermark
-        // could always stay ahead of it.
+        // could always stay ahead of it. A follower whose disk has failed will not join, so only
+        // the planted mistake OfflineRule::waited_for waits for it.
         const bool is_candidate =
             follower.is_offline ? rules.offline == OfflineRule::waited_for : follower.is_eligible;
         const bool is_joining =

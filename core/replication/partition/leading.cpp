@@ -117,6 +117,7 @@ void Stepper::append(const Produce& event, const log::BatchFacts& facts) {
           .append_time = {},
           .acks = event.acks,
           .timeout = event.timeout});
+    // This planted mistake counts the batch before it is written.
     if (rules_.high_watermark == HighWatermarkRule::ahead_of_log_end) advance_local_end();
 }
 
@@ -177,6 +178,8 @@ void Stepper::answer_produce(const ParkedProduce& produce) {
     CHECK(produce.end <= (produce.acks == -1 ? state_.high_watermark : state_.local_end),
           "acknowledges {} too early",
           produce.end);
+    // The batch is committed, but the ISR has shrunk below min.insync.replicas. As in Kafka, the
+    // producer gets an error, because success would claim that many copies.
     const bool is_short = produce.acks == -1 && !has_enough_replicas(state_);
     reply_produce(
         produce.token,

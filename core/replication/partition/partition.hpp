@@ -4,7 +4,8 @@
 // checks the sequences of producers, advances the high watermark, and decides which records a
 // reader may see. It knows the facts of each batch, but never its bytes. The driver (replica.hpp)
 // executes its effects on the log, and reports their completion as events.
-//  The controller assigns the roles. The leader and the followers that keep up with it form the ISR
+//
+// The controller assigns the roles. The leader and the followers that keep up with it form the ISR
 // (in-sync replicas), and a record is committed when all of them have it.
 //
 //   none ---- Lead ----> leader
@@ -41,8 +42,9 @@
 // 6. Reads and acknowledgements stop at the high watermark (readable_end, answer_produces).
 //
 // The argument does not cover an unclean election, or the loss of unsynced records on all electable
-// replicas at once. invariants.cpp and CHECKs assert what one replica can see; the simulator checks
-// the rest, with the properties leader-candidate-complete and committed-records-same.
+// replicas at once. Rule 3 has one known gap, which on(IsrAltered) describes. invariants.cpp and
+// CHECKs assert what one replica can see; the simulator checks the rest, with the properties
+// leader-candidate-complete and committed-records-same.
 //
 // Sources: KIP-98, KIP-101, KIP-279, KIP-320, KIP-497, KIP-903, KIP-966;
 // docs/explanation/replication.md. stepper.hpp says which file has which part.

@@ -13,7 +13,8 @@ namespace glasslog::replication {
 // ------------------------------------------------------------------------------------------ errors
 
 // Whichever side has the older epoch has missed an election. A deposed leader could otherwise serve
-// an outdated log to a client that has already read from its successor (KIP-320).
+// an outdated log to a client that has already read from its successor (KIP-320). A request without
+// an epoch, as from an old client, cannot be checked.
 WireError Stepper::epoch_error(LeaderEpoch current) const {
     if (current.value() < 0) return WireError::none;
     if (current < state_.leader_epoch) return WireError::fenced_leader_epoch;
@@ -38,7 +39,8 @@ WireError Stepper::fetch_error(const Fetch& event) const {
 
 // A follower's Fetch commits records, so it must come from a replica of the partition, and from
 // this leader epoch. Suppose that B's Fetch at 10 is delayed, while B truncates to 7 under another
-// leader. When A leads again, that Fetch would confirm three records that B has removed.
+// leader. When A leads again, that Fetch would confirm three records that B has removed. The
+// planted mistake FetchEpochRule::ignored accepts it.
 WireError Stepper::follower_error(const Fetch& event) const {
     const bool checks_epoch = rules_.fetch_epoch == FetchEpochRule::must_match;
     const WireError error = read_error(checks_epoch ? event.current_leader_epoch : no_leader_epoch);
@@ -63,6 +65,7 @@ WireError Stepper::follower_error(const Fetch& event) const {
 Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) const {
     if (reader.is_follower() || reader.is_tool()) return state_.local_end;
     if (isolation != IsolationLevel::read_committed) return state_.high_watermark;
+    // This planted mistake also shows the first record of the open transaction.
     if (rules_.stable_read == StableReadRule::inclusive)
         return std::min(state_.last_stable_offset() + 1, state_.high_watermark);
     return state_.last_stable_offset();
@@ -74,6 +77,7 @@ Offset Stepper::readable_end(const Reader& reader, IsolationLevel isolation) con
 log::EpochEnd Stepper::end_of(LeaderEpoch epoch) const {
     log::EpochEnd end = state_.epochs.end_offset_for(epoch, state_.local_end);
     const bool is_known = end.epoch != no_leader_epoch;
+    // This planted mistake names the requested epoch instead.
     if (is_known && rules_.epoch_end == EpochEndRule::next_start) end.epoch = epoch;
     return end;
 }
@@ -112,6 +116,8 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
     if (event.last_fetched_epoch.value() >= 0) {
         const log::EpochEnd end = end_of(event.last_fetched_epoch);
         if (end.epoch == no_leader_epoch) return {.error = WireError::offset_out_of_range};
+        // Either this log lacks the reader's last epoch, or that epoch ends earlier here. In both
+        // cases the reader's last record is not in this log.
         if (end.epoch < event.last_fetched_epoch || end.end < event.offset) {
             reply.diverging = end;
             reply.upto = reply.offset;

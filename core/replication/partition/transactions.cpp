@@ -52,6 +52,9 @@ WireError guard_error(const State& state, const log::BatchFacts& facts, Guard gu
     if (is_open(state.producers.find(facts.producer_id), facts.producer_epoch))
         return WireError::none;
     const auto found = state.verifications.find(facts.producer_id);
+    // The guard must be the one that was issued before the coordinator was asked: after a marker, a
+    // later verification creates another, which says nothing about this batch. The coordinator has
+    // also confirmed only this producer epoch.
     const bool is_valid = found != state.verifications.end() && found->second.guard == guard &&
                           found->second.epoch == facts.producer_epoch;
     return is_valid ? WireError::none : WireError::invalid_txn_state;
@@ -80,6 +83,8 @@ void Stepper::on(const Verify& event) {
 
 log::Verdict Stepper::judge(const Produce& event, const log::BatchFacts& facts) const {
     const log::Verdict verdict = state_.producers.check(facts, event.writer);
+    // Only a client's new batch can open a transaction that its coordinator does not know. A
+    // duplicate appends nothing, and must get its original answer even after the marker.
     const bool is_guarded = event.writer == log::Writer::client && facts.is_transactional;
     if (!is_guarded || !std::holds_alternative<log::AppendIt>(verdict)) return verdict;
     if (const WireError error = guard_error(state_, facts, event.guard); error != WireError::none)

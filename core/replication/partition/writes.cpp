@@ -53,6 +53,7 @@ void Stepper::advance_local_end() {
         const Unwritten& batch = state_.unwritten.front();
         const bool is_safe = !batch.must_sync || batch.end <= state_.synced_end;
         const bool counts = batch.end <= state_.written_end && is_safe;
+        // The planted mistake ahead_of_log_end waits for neither the write nor the sync.
         if (!counts && rules_.high_watermark != HighWatermarkRule::ahead_of_log_end) break;
         state_.local_end = batch.end;
         state_.unwritten_bytes -= batch.size_bytes;

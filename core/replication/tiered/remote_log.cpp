@@ -44,6 +44,8 @@ std::vector<RemoteSpan> cover(
 // records, and serve A's instead.
 Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
     const Offset end = std::min(segment.end(), lineage.log_end);
+    // Only offsets for which the replica knows an epoch can be compared. The others are trusted,
+    // because a replica that has just restarted its log knows no epochs for the store's records.
     if (lineage.epochs.entries().empty()) return end;
     const Offset known_from = std::max(lineage.epochs.entries().front().start, segment.base);
     for (std::size_t i = 0; i < segment.epochs.size(); ++i) {
@@ -52,6 +54,8 @@ Offset matching_end(const RemoteSegment& segment, const Lineage& lineage) {
         const Offset upto =
             i + 1 < segment.epochs.size() ? std::min(segment.epochs[i + 1].start, end) : end;
         if (from >= upto) continue;
+        // The match ends where the epochs differ, or where the replica's copy of an epoch ends
+        // first.
         if (lineage.epochs.epoch_at(from) != epoch) return from;
         const Offset own_end = lineage.epochs.end_offset_for(epoch, lineage.log_end).end;
         if (own_end < upto) return own_end;
@@ -129,10 +133,14 @@ ChainPtr RemoteLog::chain(const Lineage& lineage, TieringRule rule) {
     Chain chain;
     std::multimap<Offset, std::pair<Offset, const RemoteSegment*>> matches;
     for (const auto& [id, segment] : segments_) {
+        // Only `copied` guarantees that all objects exist. If an unfinished copy counted, as with
+        // the planted mistake counts_started, the local segment could be deleted and the upload
+        // then fail.
         const bool counts =
             segment.state == RemoteState::copied ||
             (segment.state == RemoteState::copying && rule == TieringRule::counts_started);
         if (!counts) continue;
+        // The planted mistake ignores_epochs accepts a segment from any history.
         const Offset end =
             matching_end(segment, rule == TieringRule::ignores_epochs ? any : lineage);
         if (end > segment.base) matches.insert({segment.base, {end, &segment}});

@@ -339,7 +339,8 @@ void RemoteReads::read_producers(const RemoteSegment& segment,
         auto producers = log::decode_snapshot(bytes->view());
         if (!producers) return done(store_error(producers.error().text()));
         // Without the producers, this replica would as leader store a retry twice, and would not
-        // know the transactions that are open at the end of the segment.
+        // know the transactions that are open at the end of the segment. The planted mistake
+        // skips_producers omits them.
         if (rule_ != TieringRule::skips_producers) history.producers = std::move(*producers);
         done(std::move(history));
     };

@@ -100,6 +100,7 @@ void RemoteScan::find_aborted() {
     for (; aborted_span_ < spans.size(); ++aborted_span_) {
         const RemoteSpan& later = spans[aborted_span_];
         if (later.from >= query_.local_start) break;
+        // This planted mistake misses an abort whose marker is in a later segment.
         if (rule_ == TieringRule::one_txn_index && aborted_span_ > span_) return begin_span();
         if (!later.segment.has_no_txn_index)
             return get(later, SegmentFile::txn_index, whole_object, &RemoteScan::add_aborted);

@@ -138,6 +138,8 @@ void RemoteTasks::step(const PartitionId& id) {
     } else if (leads && !task.disabled_at) {
         task.disabled_at = runtime_.clock.wall();
     }
+    // Only the leader's log start decides what is deleted; a deleted topic has no leader. After a
+    // failure, deleting pauses for this round, so that it cannot keep the copies from their turn.
     const bool may_delete = (leads || task.is_topic_deleted) && !task.has_failed_deleting;
     if (const RemoteSegment* const segment = may_delete ? next_to_delete(id, task) : nullptr) {
         CHECK(segment->state != RemoteState::copied || task.is_topic_deleted || task.disabled_at ||
@@ -214,6 +216,7 @@ void RemoteTasks::apply_retention(Replica& replica, const Chain& chain) {
     for (storage::SegmentSummary& segment : all) {
         const bool is_on_both =
             segment.base >= local.front().base && segment.end <= chain.whole_end;
+        // This planted mistake counts a copied segment on both tiers, and so deletes too early.
         if (is_on_both && rule_ == TieringRule::counts_twice) segment.size_bytes *= 2;
     }
     const std::size_t count =
@@ -221,6 +224,8 @@ void RemoteTasks::apply_retention(Replica& replica, const Chain& chain) {
                                  all,
                                  {retention_time_, state.log_start, state.high_watermark})
             .count();
+    // Retention only moves the log start. The objects go in later steps, so that this leader never
+    // offers an offset whose segment it has deleted.
     if (count > 0) replica.advance_log_start(all[count - 1].end);
 }
 
@@ -228,6 +233,7 @@ void RemoteTasks::apply_retention(Replica& replica, const Chain& chain) {
 // start would offer the records before it, and consumers would get stuck at the hole.
 const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Task& task) {
     const auto is_due = [&](const RemoteSegment& segment) {
+        // A topic that is created again has another id, so nothing can need these segments.
         if (task.is_topic_deleted) return true;
         const State& state = *replicas_.find(id)->state();
         // A later epoch shows that this broker is deposed. Its log start may belong to a history
@@ -235,6 +241,14 @@ const RemoteSegment* RemoteTasks::next_to_delete(const PartitionId& id, const Ta
         // successor.
         if (!segment.epochs.empty() && segment.epochs.back().epoch > state.leader_epoch)
             return false;
+        // Three kinds of segment are due:
+        // - It is `copying` or `deleting`, so no replica relies on it. A partition takes one step
+        //   at a time, so this task is not uploading it. If another broker still is, the order of
+        //   their records decides (delete_segment).
+        // - It lies wholly below the log start, where no read can begin.
+        // - Tiering was turned off, and the copy began before this leader saw that. A later copy
+        //   shows that tiering is on again, and replicas may have deleted their local segments for
+        //   it. This compares the wall clocks of two brokers, so it is only as exact as they are.
         return segment.state != RemoteState::copied || segment.end() <= state.log_start ||
                (task.disabled_at && segment.event_timestamp <= task.disabled_at->milliseconds());
     };

@@ -89,6 +89,7 @@ bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
                     done = then_continue(id, "copy a segment to the store")](
                        Expected<void, IoError> written) mutable {
         if (!written) return done(std::move(written));
+        // This planted mistake lets the local segment go before its objects exist.
         if (rule_ == TieringRule::counts_started) report_copies(segment.id.partition_id());
         upload(segment, std::move(objects), epoch, std::move(done));
     };
@@ -160,6 +161,7 @@ void RemoteTasks::upload(const RemoteSegment& segment,
         auto finished = [=, this, done = std::move(done)](Expected<void, IoError> written) mutable {
             // After an error, `copied` may be committed all the same, so the objects must stay.
             if (!written) return done(std::move(written));
+            // If another leader's `deleting` came first, this record has had no effect.
             if (state_of(segment.id) != RemoteState::copied)
                 return give_up(replaced, std::move(done));
             trace_segment<trace::kinds::SegmentCopied>(runtime_.trace, segment);

@@ -12,8 +12,6 @@ namespace glasslog::storage {
 using protocol::BatchView;
 using protocol::RecordView;
 
-namespace {}  // namespace
-
 BatchFilter::BatchFilter(const CompactionPlan& plan)
     : plan_(plan), map_(plan.request.limits, plan.secret), end_(plan.dirty.end) {}
 
@@ -23,6 +21,7 @@ void BatchFilter::set_survey(TransactionSurvey survey) {
 }
 
 bool BatchFilter::is_aborted(const log::BatchFacts& facts) const {
+    // This planted mistake treats aborted records as committed.
     if (plan_.rule == CompactionRule::aborted_records_count) return false;
     return survey_ && survey_->is_aborted(facts);
 }
@@ -77,11 +76,13 @@ std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts
     // A tombstone stays until its horizon. A consumer that has read a=1 must still find the
     // tombstone when it gets there, or it keeps the key for ever. The time counts from the first
     // pass, which has removed the older values, and not from the timestamp of the tombstone
-    // (KIP-534).
+    // (KIP-534). The planted mistake tombstone_dropped_early does not wait.
     const bool drops_tombstones = (horizon && *horizon <= plan_.request.now) ||
                                   plan_.rule == CompactionRule::tombstone_dropped_early;
     std::erase_if(records_, [&](const RecordView& record) {
         const Offset offset = facts.base_offset + record.offset_delta;
+        // From end_ on, keys are not mapped and transactions may be undecided. Below it, a record
+        // goes if it was aborted, has no key, is an expired tombstone, or has a successor.
         if (offset >= end_) return false;
         const bool is_removed = drops_all || !record.key || (drops_tombstones && !record.value) ||
                                 map_.find(*record.key) > offset;
@@ -89,6 +90,8 @@ std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts
         return is_removed;
     });
     const auto is_tombstone = [](const RecordView& record) { return !record.value; };
+    // A batch that reaches end_ gets no horizon yet. The older values of a tombstone in its
+    // unmapped part are still in the log, and would count again if it expired first.
     if (facts.last_offset >= end_ || std::ranges::none_of(records_, is_tombstone)) return horizon;
     if (!horizon && facts.last_offset < plan_.dirty.start) {
         // The checkpoint was too high, so older values of the key may exist. Without the tombstone
@@ -104,8 +107,8 @@ std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts
 
 // Removes the marker from records_ if it may go, and returns its delete horizon. That begins only
 // when no batch of its transaction is left: to a replica that copies the log, records without their
-// marker would be a transaction that never ends. The marker also stays as long as recovery can
-// replay it after a snapshot in which the transaction is open (replay_start).
+// marker would be a transaction that never ends. The planted mistake marker_dropped_early overlooks
+// these batches.
 std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
                                                    std::optional<WallTime> horizon) {
     const auto transaction = transactions_.find(facts.producer_id);
@@ -113,6 +116,14 @@ std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
         transaction != transactions_.end() && plan_.rule != CompactionRule::marker_dropped_early;
     if (had_batch && transaction->second.has_kept_batch) return horizon;
     if (is_last_of_producer(facts)) return horizon;  // it has the epoch that fences older ones
+    // The marker goes only if all of these hold:
+    // - Its horizon has passed, so readers of its records have had time to reach it.
+    // - This pass met no batch of its transaction. A horizon can come with the marker from the
+    //   leader, while this replica has served the batches until this pass.
+    // - It lies below replay_start. Suppose that a transaction is open in the snapshot at 20, and
+    //   its marker at 25 is removed: recovery from 20 would leave it open for ever. A marker below
+    //   20 is not needed, because that snapshot already shows its effect. For an older snapshot,
+    //   see RecoveryJob::load_snapshot.
     if (horizon && *horizon <= plan_.request.now && !had_batch &&
         facts.last_offset < plan_.replay_start) {
         records_.clear();
@@ -126,7 +137,9 @@ std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
 
 // A replica that copies the log learns a producer's sequence from its last batch. Without that
 // header it would, as leader, store a retry twice or refuse the next batch. The last committed
-// batch counts, too, because it becomes the last one if the later ones are truncated.
+// batch counts, too, because it becomes the last one if the later ones are truncated. If the
+// producer's epoch has no batch, its markers stay instead, because only they fence the older
+// epochs. The planted mistake producer_batch_dropped keeps none of these.
 bool BatchFilter::is_last_of_producer(const log::BatchFacts& facts) const {
     const auto found = plan_.producers.find(facts.producer_id);
     if (found == plan_.producers.end() || plan_.rule == CompactionRule::producer_batch_dropped)

@@ -2,7 +2,7 @@
 
 // BatchFilter decides what compaction keeps of each batch. It has no I/O. First it gets the dirty
 // batches (`map`), then all batches from the first segment on (`filter`). The safety argument is in
-// partition_log/cleaner.hpp; see also docs/explanation/compaction.md, "What is kept".
+// compaction_job.hpp; see also docs/explanation/compaction.md, "What is kept".
 
 #include "core/base/expected.hpp"
 #include "core/log/aborted_transactions.hpp"

@@ -141,9 +141,11 @@ void CompactionJob::end_map() {
     if (filter_.end() <= plan_.dirty.start && !plan_.has_expired_horizon) pause_ = Pause::over;
 }
 
-// A group is as many segments as fit into one, even if no record is removed. Segments below the log
-// start are not merged with others, so that retention can delete them. The segment at which
-// recovery would begin keeps its base, because markers before it can be missing.
+// A group is as many segments as fit into one, even if no record is removed; its offsets must also
+// fit the 32 bits of an index entry. Segments below the log start are not merged with others, so
+// that retention can delete them. The segment at replay_start keeps its base. Merged into its
+// predecessor, it would make recovery begin at an earlier snapshot, whose open transactions may
+// have lost their markers.
 void CompactionJob::begin_group() {
     const SegmentSummary& first = plan_.segments[place_.segment];
     cleaned_.emplace();
@@ -236,7 +238,8 @@ void CompactionJob::create(SegmentFile kind) {
 }
 
 // The swap deletes the old segments. If the new one were only in the page cache, a power loss would
-// destroy records that had been durable for weeks.
+// destroy records that had been durable for weeks. The planted mistake swap_without_sync takes that
+// risk.
 void CompactionJob::sync_and_close() {
     if (plan_.rule != CompactionRule::swap_without_sync) queue_.emplace_back(SyncFile{target_slot});
     queue_.emplace_back(CloseFile{target_slot});

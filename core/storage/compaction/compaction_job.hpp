@@ -1,9 +1,41 @@
 #pragma once
 
-// CompactionJob is one pass of compaction, as a disk job that pauses. It reads the dirty segments
-// into the offset map, then copies what remains of each group of segments into `.cleaned` files. At
-// the first transactional batch, it reads ahead to survey the markers. It changes no other file:
-// the caller swaps the new ones in (partition_log/cleaner.hpp).
+// Compaction removes the records whose key has a later record. CompactionJob is one pass of it, as
+// a disk job that pauses. It writes only `.cleaned` files; PartitionLog::Cleaner
+// (partition_log/cleaner.hpp) plans the pass, and swaps them in.
+//
+//   log start         dirty.start            dirty.end
+//       |---- clean ------|------- dirty --------|---- young, undecided or active ----|
+//                         |-------- map -------->|    notes the last offset of each key
+//       |---------------- copy ----------------->|    keeps what BatchFilter selects
+//
+//   map ----------------------> copy ----------------------> over
+//   | ^                         |  ^
+//   v |                         v  |
+//   survey                      cleaned
+//   reads ahead from the        a group of segments has become one,
+//   first transactional         which the caller swaps in (swap.hpp)
+//   batch, for the markers
+//
+// Safety: a consumer that reads the log from its start ends with the same value for each key as if
+// nothing had been removed, also after a crash, a truncation or an election. A replica that copies
+// the log gets the same epochs, producers and transactions. These rules ensure it:
+//
+// 1. A record replaces an older one only if it is durable and committed
+//    (Cleaner::durable_segments, readable_end), and if its transaction has committed
+//    (Cleaner::range_of, BatchFilter::map).
+// 2. A tombstone outlasts the older values of its key by delete.retention.ms, and a marker the
+//    records of its transaction (BatchFilter::select_records, select_marker).
+// 3. The headers that carry an epoch, a producer's sequence or the end of a segment stay
+//    (BatchFilter::filter).
+// 4. The new segment is synced before an old one is touched, and recovery completes or undoes a
+//    swap (CompactionJob::sync_and_close, swap.cpp).
+// 5. No read and no other change of the files overlaps a swap (Cleaner::read, is_busy).
+//
+// A reader that lags by more than delete.retention.ms can miss a tombstone or a marker, as in
+// Kafka. Cleaner::plan_of describes a case in which recovery misses a marker.
+//
+// Sources: KIP-58, KIP-98, KIP-534; docs/explanation/compaction.md.
 //
 // step() returns Finished at each pause. The caller keeps the files of `slots` open, and calls
 // step() again after resume().

@@ -31,8 +31,9 @@ struct CompactionPlan {
     Offset log_start;
     DirtyRange dirty;
     bool has_expired_horizon = false;  // the pass is useful even if no record is dirty
-    // Recovery can replay the log from here on, after a snapshot in which a transaction is open.
-    // So the markers from here on are kept.
+    // The base of the segment that holds the saved recovery point. After a crash, recovery loads
+    // the producer snapshot at this offset and replays the log from here, so the markers from here
+    // on are kept. Cleaner::plan_of says when the value is too high.
     Offset replay_start;
     std::map<ProducerId, LastBatch> producers;
     std::uint64_t segment_bytes = 0;

@@ -107,6 +107,9 @@ SwapRecovery::SwapRecovery(std::string directory, std::span<const runtime::Direc
 void SwapRecovery::sort_swap_file(const runtime::DirectoryEntry& entry, Offset first_cleaned) {
     const std::string path = directory_ + "/" + entry.name;
     const auto name = parse_with(entry.name, swap_suffix);
+    // A `.cleaned` file at or below this base means that the renames were interrupted. No old
+    // segment has been touched then, so the swap is undone. Otherwise it must be completed, because
+    // old segments may be gone. An index is renamed here only if its log already has been.
     if (!name || name->base >= first_cleaned) {
         queue_.emplace_back(RemovePath{path, IfMissing::go_on});
     } else if (name->kind == SegmentFile::log) {

@@ -23,6 +23,8 @@ bool TransactionSurvey::add(const log::BatchFacts& facts) {
     return facts.last_offset + 1 < end_ || !open_.empty();
 }
 
+// A pass ends before the first transaction without a marker. If its a=2 replaced a=1 and it then
+// aborted, the key would have no value.
 Offset TransactionSurvey::decided_end() const {
     Offset end = end_;
     for (const auto& [producer, first] : open_)

@@ -43,6 +43,7 @@ bool PartitionLog::Cleaner::has_sealed_segment() const {
 // a=1, and the next leader made this replica truncate a=2, both values would be gone.
 Offset PartitionLog::Cleaner::readable_end(const CompactionRequest& request) const {
     const Offset durable = std::min(log_.recovery_point_, log_.segments_.back().base);
+    // This planted mistake ignores the high watermark.
     if (log_.rules_.compaction == CompactionRule::beyond_high_watermark) return durable;
     return std::min(durable, request.high_watermark);
 }
@@ -101,6 +102,12 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
               log_.rules_.compaction == CompactionRule::beyond_high_watermark,
           "uncommitted records would replace others");
     plan.has_expired_horizon = horizon_ && *horizon_ <= request.now;
+    // This needs a lower bound of the recovery point in the checkpoint file. saved_recovery_point_
+    // is one as long as the recovery point only grows, but not between a truncation and the next
+    // checkpoint: rebuilt() may raise it, and the file may get a lower value. A pass that is
+    // planned then can remove a marker, or merge a segment, that recovery needs, and a crash can
+    // leave a transaction open on this replica. This is a known defect
+    // (docs/reference/limitations.md).
     plan.replay_start = log_.segments_[log_.segment_holding(log_.saved_recovery_point_)].base;
     for (const auto& [id, producer] : log_.producers_.producers()) {
         const auto batches = producer.batches();
@@ -148,6 +155,8 @@ void PartitionLog::Cleaner::run_slice() {
 }
 
 void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) {
+    // A cancelled pass has copied segments that may be about to be truncated or deleted. Swapping
+    // its files in would bring those records back.
     if (!outcome || is_cancelled_ || log_.failure_) return discard(outcome);
     for (std::size_t i = 0; i < pass_->files.size(); ++i)
         pass_->files[i] = pass_->runner.keep(CompactionJob::slots[i]);
@@ -164,6 +173,8 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
             return discard({});
         case CompactionJob::Pause::over:
             blocked_at_ = job.is_blocked() ? readable_end(job.plan().request) : no_offset;
+            // The range counts as clean only here, after its last swap. No later pass maps it, so
+            // older values that an interrupted pass had left behind would stay for ever.
             if (job.filter().end() > job.plan().dirty.start || job.plan().has_expired_horizon) {
                 clean_end_ = job.filter().clean_end();
                 horizon_ = job.filter().latest_horizon();

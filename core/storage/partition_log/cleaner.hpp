@@ -14,22 +14,7 @@
 // Appends, syncs and rolls never wait for it. Reads from the disk wait during a swap. Truncation,
 // retention and close cancel the pass, and wait for the end of its current slice or swap.
 //
-// Safety: a consumer that reads the log from its start ends with the same value for each key as if
-// nothing had been removed, also after a crash, a truncation or an election. A replica that copies
-// the log gets the same epochs, producers and transactions. These rules ensure it:
-//
-// 1. A record replaces an older one only if it is durable and committed (durable_segments,
-//    readable_end), and if its transaction has committed (range_of, BatchFilter::map).
-// 2. A tombstone outlasts the older values of its key by delete.retention.ms, and a marker the
-//    records of its transaction (BatchFilter::select_records, select_marker).
-// 3. The headers that carry an epoch, a producer's sequence or the end of a segment stay
-//    (BatchFilter::filter).
-// 4. The new segment is synced before an old one is touched, and recovery completes or undoes a
-//    swap (CompactionJob::sync_and_close, compaction/swap.cpp).
-// 5. No read and no other change of the files overlaps a swap (read, is_busy).
-//
-// A reader that lags by more than delete.retention.ms can miss a tombstone or a marker, as in
-// Kafka. Sources: KIP-58, KIP-98, KIP-534; docs/explanation/compaction.md.
+// compaction/compaction_job.hpp has the course of a pass, and the safety argument of compaction.
 
 #include "core/runtime/gate.hpp"
 #include "core/storage/compaction/compaction_job.hpp"

@@ -145,6 +145,8 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
     const auto is_swap = [](const runtime::DirectoryEntry& entry) {
         return !entry.is_directory && entry.name.ends_with(swap_suffix);
     };
+    // An interrupted swap comes first. Its old segments may be gone, so the `.log` files alone
+    // would show a hole, and the `.cleaned` files, which are removed below, decide its outcome.
     if (std::ranges::any_of(completion.entries, is_swap)) {
         phase_ = Phase::list;
         reading_ = recover_swaps(plan_.directory, completion.entries);
@@ -171,6 +173,8 @@ Step RecoveryJob::sort_entries(const Completion& completion) {
     for (const auto& [name, size] : files) {
         const auto owner = found.find(name.base);
         const bool is_index = name.kind != SegmentFile::log && name.kind != SegmentFile::snapshot;
+        // An index without its log is left from a deletion. A later segment with the same base
+        // would inherit its positions and aborted transactions.
         if (is_index && owner == found.end()) {
             queue_.emplace_back(RemovePath{segment_path(name.base, name.kind), {}});
         } else if (name.kind == SegmentFile::offset_index) {
@@ -196,7 +200,8 @@ Step RecoveryJob::load_epochs() {
         if (epochs) {
             result_->epochs = std::move(*epochs);
         } else {
-            // Only a scan of the whole log finds all epochs again.
+            // Only a scan of the whole log finds all epochs again. Without them, replicas could not
+            // tell where their logs diverge. The price is that any segment can be cut.
             plan_.open.shutdown = Shutdown::unclean;
             plan_.open.recovery_point = Offset(0);
             must_write_epochs_ = true;
@@ -212,6 +217,9 @@ Step RecoveryJob::load_aborted() {
     if (phase_ == Phase::aborted) {
         Found& found = found_[current_];
         auto entries = log::decode_transaction_index(*content_, found.base);
+        // A marker beyond the segment shows that the file belongs to other records. After a clean
+        // shutdown all earlier segments are durable, so the scan can begin here; after a crash it
+        // must still cover everything from the saved recovery point on.
         const bool fits = entries && (entries->empty() || is_last() ||
                                       entries->back().last_offset < found_[current_ + 1].base);
         if (fits) {
@@ -257,8 +265,14 @@ Step RecoveryJob::load_snapshot() {
     const auto entries = log::decode_snapshot(*content_);
     has_damaged_snapshot_ |= is_missing_ || !entries;
     if (is_missing_ || !entries) return next_snapshot();
-    // Compaction keeps only the markers that the newest snapshot needs. A transaction that is open
-    // in an older one could stay open for ever.
+    // Compaction keeps the markers from the segment of the saved recovery point on
+    // (CompactionPlan::replay_start). The first snapshot that is tried is normally at the base of
+    // that segment or later, so the replay ends each of its transactions that has ended. Damage
+    // forces recovery further back, where a marker may be gone and its transaction would stay open
+    // for ever. So it goes on to a snapshot without open transactions, or replays from the first
+    // segment; there, a removed marker has no batches left that could open one.
+    // This guard does not notice a snapshot file that was deleted, or a recovery point that
+    // load_epochs() or load_aborted() has lowered.
     const auto is_open = [](const auto& entry) { return entry.transaction_start != no_offset; };
     if (has_damaged_snapshot_ && std::ranges::any_of(*entries, is_open)) return next_snapshot();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
@@ -355,6 +369,8 @@ Step RecoveryJob::next_segment() {
     const bool is_tail = is_last() && plan_.open.shutdown == Shutdown::clean;
     if (is_tail && !is_doubtful(found)) return begin_pass(Pass::tail);
     if (is_tail) return recover_last_segment("the index is missing or has a wrong size");
+    // This segment is durable. It is read only if the producers need its batches, or if its indexes
+    // cannot be trusted to lead a read to the right batch.
     if (current_ >= first_replayed_ || is_doubtful(found)) return begin_pass(Pass::rebuild);
     return go(Phase::sealed);
 }
@@ -371,6 +387,8 @@ Step RecoveryJob::finish_log() {
           "the snapshot at {} describes batches that are gone",
           producers_end_);
     log.log_start = plan_.open.log_start;
+    // Retention may have deleted segments since the log start was saved. Only a tiered log still
+    // has those records, in the store.
     if (!plan_.open.is_tiered) log.log_start = std::max(log.log_start, log.segments.front().base);
     if (log.log_start > log.log_end) {
         // All remaining records are below the log start: the log continues with an empty segment.
@@ -381,6 +399,8 @@ Step RecoveryJob::finish_log() {
         begin_empty(log.log_start);
         log.log_end = log.log_start;
     }
+    // An epoch that begins at or beyond the log end has lost its records. If it stayed, the records
+    // that take their offsets would be attributed to it.
     must_write_epochs_ |= log.epochs.truncate_from_end(log.log_end);
     must_write_epochs_ |=
         log.epochs.truncate_from_start(std::min(log.log_start, log.segments.front().base));

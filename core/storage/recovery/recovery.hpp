@@ -25,13 +25,20 @@
 // 1. Everything that may be unsynced is verified, as the disk has it (make_plan, scan_opened).
 // 2. Nothing after the first bad batch or hole is kept (scan_broke, has_hole).
 // 3. Segments are deleted newest first, each durably (drop_segments_from).
-// 4. Nothing below the recovery point is ever cut; damage there is an error (scan_broke).
+// 4. Cutting begins no earlier than in the segment that holds the recovery point. A bad batch that
+//    is found in an earlier segment is an error (scan_broke).
 // 5. Snapshots and epochs of records that are gone are neither used nor kept (next_snapshot,
 //    accept, remove_snapshots).
 // 6. What is kept is synced before the log is used (scan_ended, finish_log).
 //
 // Rule 1 relies on the recovery point, which PartitionLog advances only over durable segments
-// (partition_log/state.hpp). See docs/explanation/storage.md, "Recovery".
+// (partition_log/state.hpp).
+//
+// The argument assumes that the disk keeps what it has synced. Where the `recover` pass reads,
+// later damage looks like a torn write, and synced records are cut off with it. That pass covers
+// the whole segment of the recovery point, and begins earlier if leader-epoch-checkpoint or a
+// .txnindex is invalid (load_epochs, load_aborted). The other passes verify no checksums. See
+// docs/explanation/storage.md, "Recovery".
 
 #include "core/base/errors.hpp"
 #include "core/base/ids.hpp"
@@ -115,7 +122,7 @@ struct RecoveryPlan {
 };
 
 // The job sets `result` when it finishes without an error. It fails after an error of the disk, and
-// if it finds a corrupt batch below the recovery point.
+// if it finds a corrupt batch in a segment before the one that holds the recovery point.
 Job recover_log(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result);
 
 }  // namespace glasslog::storage

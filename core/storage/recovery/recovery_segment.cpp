@@ -127,7 +127,8 @@ Step RecoveryJob::tail_opened(const Completion& completion) {
 Step RecoveryJob::scan_opened(const Completion& completion) {
     segment_.size_bytes = completion.size;
     // A plausible length proves nothing. Pages reach the disk in any order, so after a power loss a
-    // batch can have its header and its end, but zeros in between.
+    // batch can have its header and its end, but zeros in between. The planted mistake trust_length
+    // accepts it. The other passes read only synced data.
     const bool checks_crc = pass_ == Pass::recover && plan_.rule != RecoveryRule::trust_length;
     scanner_.emplace(0, completion.size, checks_crc ? CheckCrc::yes : CheckCrc::no);
     // After a failed sync, the page cache can contain batches that the disk does not have, and that
@@ -161,6 +162,7 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     const bool fits = facts.base_offset >= segment_.base &&
                       facts.last_offset - segment_.base <= INT32_MAX && batch.position <= INT32_MAX;
     if (!fits) return fmt::format("offset {} is outside this segment", facts.base_offset);
+    // A batch is kept or removed as a whole, so a truncation can end below `cut_at`.
     if (plan_.cut_at && facts.last_offset >= *plan_.cut_at)
         return fmt::format("truncated to {}", *plan_.cut_at);
 
@@ -172,6 +174,9 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     }
     segment_.end = facts.last_offset + 1;
     if (!segment_.first_timestamp) segment_.first_timestamp = facts.max_timestamp;
+    // The snapshot already has the batches below producers_end_; applying one again could reopen a
+    // transaction that has ended. A segment before first_replayed_ is read only for its indexes.
+    // Only the `recover` pass collects aborts, because the others keep the .txnindex.
     if (facts.base_offset >= producers_end_ && current_ >= first_replayed_) {
         const auto aborted = result_->producers.apply(facts);
         if (aborted && pass_ == Pass::recover) segment_.aborted.push_back(*aborted);
@@ -189,6 +194,7 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
 }
 
 Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
+    // The `tail` pass starts from an index that may itself be wrong, so it never cuts.
     if (pass_ == Pass::tail) return recover_last_segment(broken.reason);
     // These records were synced, so no crash explains the damage. Cutting here would silently
     // discard acknowledged records, in this segment and in all later ones.
@@ -208,7 +214,8 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
                                 broken.position);
     drop_segments_from(current_ + 1);
     // If the torn bytes stayed, new batches would follow them, and the next recovery would cut
-    // those off although they were synced.
+    // those off although they were synced. The planted mistake keep_torn_tail leaves them, except
+    // in a truncation.
     if (plan_.rule != RecoveryRule::keep_torn_tail || plan_.cut_at) {
         report.cut_bytes = segment_.size_bytes - broken.position;
         segment_.size_bytes = broken.position;
@@ -225,6 +232,7 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
 bool RecoveryJob::has_hole() const {
     if (is_last()) return false;
     const Offset next = found_[current_ + 1].base;
+    // A roll across a far gap syncs the old segment first (create_segment), so it has lost nothing.
     const bool is_far = next - segment_.base > std::int64_t{INT32_MAX} + 1;
     const bool is_cleaned =
         plan_.open.is_compacted && snapshots_.lower_bound(next) != snapshots_.end();
@@ -233,6 +241,9 @@ bool RecoveryJob::has_hole() const {
 }
 
 Step RecoveryJob::scan_ended() {
+    // A clean shutdown leaves no snapshot or index that describes more than the log has. If one
+    // does, records are missing: a retry of them would count as a duplicate, and an abort would
+    // hide the records that take their offsets.
     if (pass_ == Pass::tail && segment_.end < producers_end_)
         return recover_last_segment("the log ends before the producer snapshot");
     const bool has_later_marker =
@@ -255,6 +266,7 @@ Step RecoveryJob::scan_ended() {
         queue_.emplace_back(SyncFile{active_slot});
         write_aborted();
     }
+    // A durable segment ends where the next one begins, even if its last offsets have no records.
     if (pass_ == Pass::rebuild) segment_.end = found_[current_ + 1].base;
     if (pass_ != Pass::tail) write_indexes();
     segment_.largest = indexes_->largest();
@@ -281,6 +293,8 @@ void RecoveryJob::write_aborted() {
 // A crash can interrupt a roll before the snapshot for the new segment is written. It is needed
 // when retention has deleted the older segments.
 void RecoveryJob::write_missing_snapshot(Offset next_base) {
+    // The producers are those at next_base only if this segment was replayed, and the loaded
+    // snapshot is not from a later offset. Any other state would be trusted by the next start.
     const bool is_known = current_ >= first_replayed_ && next_base >= producers_end_;
     if (!is_known || !snapshots_.insert(next_base).second) return;
     enqueue(write_atomically(segment_path(next_base, SegmentFile::snapshot),
