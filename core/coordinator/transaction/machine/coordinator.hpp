@@ -14,8 +14,8 @@
 // expires. An abort that raises the epoch (KIP-890) is also possible in these three phases.
 //
 // It must never happen that a transaction commits in one partition, and aborts or stays open in
-// another; or that a producer commits after its replacement has got an epoch (is_predecessor names
-// one exception). These rules prevent it:
+// another; or that a producer commits after its replacement has got an epoch. These rules prevent
+// it:
 // - A transaction remembers each partition before the producer may write to it (add).
 // - A decision is final. No request and no timeout changes a prepared transaction (successor).
 // - Markers are sent only when the decision is committed (on_committed).

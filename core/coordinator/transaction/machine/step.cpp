@@ -148,13 +148,15 @@ Outcome add(const Step& step, const AddPartitions& request) {
 // True if the last transaction had this producer, and its end has raised the epoch or changed the
 // id. The request is then a retry. A still older epoch belongs to an earlier transaction, whose
 // outcome is no longer known. An epoch above epoch_max is never returned: nothing could fence its
-// holder. The test has a gap, as in Kafka. It also holds if a replacement got the next epoch, and
-// has ended a transaction with an EndTxn before version 5, which raises no epoch. Both producers
-// then share one (docs/reference/limitations.md, "Applications").
+// holder.
 bool is_predecessor(const Transaction& stored, Producer producer) {
     const bool is_complete =
         stored.phase == Phase::complete_commit || stored.phase == Phase::complete_abort;
     if (!is_complete || stored.producer.epoch > epoch_max) return false;
+    // An EndTxn before version 5 raises no epoch. Suppose that B replaces A, gets the next epoch,
+    // and aborts a transaction in this way. If A's abort passed for a retry, A would get B's epoch,
+    // and both could write. Kafka compares only the epochs.
+    if (stored.client_version < epoch_bump_version) return false;
     if (producer.id == stored.producer.id)
         return producer.epoch.value() + 1 == stored.producer.epoch.value();
     return producer == Producer{stored.previous_id, epoch_max} &&

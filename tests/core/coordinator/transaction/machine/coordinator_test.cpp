@@ -153,6 +153,16 @@ TEST_F(TransactionCoordinatorTest, AnEndFromBeforeTheLastTransactionIsNotARetry)
     EXPECT_EQ(error_of(end(first)), WireError::producer_fenced);
 }
 
+TEST_F(TransactionCoordinatorTest, TheEndOfAnOlderClientIsNotTakenForThatOfAReplacedProducer) {
+    const Producer zombie = std::get<Producer>(init());
+    const Producer replacement = begin();
+    end({replacement, false, false});
+    lab.settle();
+    ASSERT_EQ(described().producer, bumped(zombie));
+
+    EXPECT_EQ(error_of(end({zombie, false, true})), WireError::producer_fenced);
+}
+
 TEST_F(TransactionCoordinatorTest, OnlyVersionFiveCanAbortWithoutATransaction) {
     const Producer producer = std::get<Producer>(init());
 
