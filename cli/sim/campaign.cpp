@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t shown_findings_max = 10;
 
-// Sorted by seed; findings without a seed come last.
+// Findings are sorted by seed, and those without a seed come last.
 struct Finding {
     std::uint64_t seed = 0;
     std::string text;
@@ -81,7 +81,7 @@ private:
         print_progress();
     }
 
-    // Prints the lines in the order of the seeds. line: empty for a seed without a report.
+    // Prints the lines in the order of the seeds. `line` is empty for a seed without a report.
     void queue_json(std::uint64_t seed, const std::string& line) {
         if (output_ != Output::json) return;
         waiting_[seed] = line;

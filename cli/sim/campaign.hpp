@@ -15,7 +15,7 @@
 
 namespace glasslog::cli {
 
-// Both inclusive.
+// The closed range [first, last].
 struct SeedRange {
     std::uint64_t first = 1;
     std::uint64_t last = 1;
@@ -26,7 +26,8 @@ std::optional<SeedRange> parse_seeds(std::string_view text);
 
 using Counts = std::map<std::string, std::uint64_t>;
 
-// A line for each fault without an effect, and each `sometimes` mark that no seed has reached.
+// Returns a line for each fault without an effect, and for each `sometimes` mark that no seed has
+// reached.
 std::string inconclusive_text(const Counts& effects, const Counts& marks);
 
 enum class Output : std::uint8_t { text, json };

@@ -27,7 +27,7 @@ struct MessageFlags {
 constexpr std::size_t shown_bytes_max = 4096;
 constexpr std::size_t line_bytes = 16;
 
-// Empty for the messages of Kafka.
+// Returns nothing for the messages of Kafka.
 std::optional<zookeeper::OpCode> opcode_of(const sim::SentMessage& message) {
     const zookeeper::OpCode op{message.event.api_key - zookeeper::api_key_base};
     return op >= zookeeper::OpCode::close_session ? std::optional(op) : std::nullopt;

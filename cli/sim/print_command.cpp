@@ -13,7 +13,8 @@
 namespace glasslog::cli {
 namespace {
 
-// {"keyword": "at", "arguments": ["1s"]}; a text in quotes is {"text": "…"}.
+// Returns an object such as {"keyword": "at", "arguments": ["1s"]}. A text in quotes becomes
+// {"text": "…"}.
 Json statement_of(sim::TokenReader& line) {
     Json statement{{"keyword", *line.take_word("")}, {"arguments", Json::array()}};
     while (!line.is_at_end()) {

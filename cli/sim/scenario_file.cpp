@@ -23,12 +23,13 @@ namespace fs = std::filesystem;
 
 // The `from` line of a file.
 struct From {
-    std::string path;  // of the installed scenario
+    std::string path;  // where the installed scenario is
     std::int32_t line = 0;
     std::string_view rest;  // the lines after it
 };
 
-// Sorted. A name in a file is only compared with these, so it cannot refer to any other file.
+// Returns the names in order. A name in a file is only compared with these, so it cannot refer to
+// any other file.
 std::vector<std::string> installed_names() {
     const fs::path directory = lessons_directory();
     std::vector<std::string> names;

@@ -25,20 +25,22 @@ struct ScenarioFile {
 // a folder with the right name could be anybody's.
 std::optional<std::string> source_tree();
 
-// That of an installation, or of the source tree, or else a copy of the embedded lessons.
+// Returns the lessons of an installation, or those of the source tree, or else a copy of the
+// embedded ones.
 std::string lessons_directory();
 
 // The path of the installed scenario `name`: "acks", "twins/acks", "exercises/one-copy". The error
 // has no `where`, and suggests a similar name.
 Expected<std::string, InputError> installed_path(const std::string& name);
 
-// The content of a file without its byte order mark; if it is a link, the scenario in the link.
+// Returns the content of a file without its byte order mark. If it is a link to the page, returns
+// the scenario in the link.
 std::string scenario_text(std::string_view content);
 
 // An error has the name and the line of the file that contains the mistake.
 Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path);
 
-// given: a path, or, if there is no such file, a name as for installed_path().
+// `given` is a path or, if there is no such file, a name as for installed_path().
 Expected<sim::Scenario, InputError> read_scenario(const std::string& given);
 
 }  // namespace glasslog::cli

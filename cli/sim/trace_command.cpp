@@ -109,7 +109,7 @@ ExitCode outcome_of(const trace::TraceFile& file) {
     return file.error.has_value() ? ExitCode::failed : ExitCode::done;
 }
 
-// "3s", "250ms", "12us", "7ns" or "3.25s".
+// Parses a time such as "3s", "250ms", "12us", "7ns" or "3.25s".
 Expected<std::optional<Instant>, InputError> time_of(const std::string& flag,
                                                      const std::string& text) {
     if (text.empty()) return std::optional<Instant>();
@@ -258,7 +258,7 @@ ExitCode import_scenario(const TraceFlags& flags) {
     return outcome_of(*file);
 }
 
-// The first violation, else the first failed expectation, else the verdict.
+// Returns the first violation, else the first failed expectation, else the verdict.
 std::optional<trace::EventId> event_to_explain(const std::vector<trace::Event>& events) {
     std::optional<trace::EventId> failed;
     std::optional<trace::EventId> verdict;

@@ -41,7 +41,7 @@ public:
         return {};
     }
 
-    // Negative when the worker has ended.
+    // The descriptor is negative when the worker has ended.
     int descriptor() const { return process_.output.get(); }
 
     Expected<void, IoError> read() {
@@ -69,7 +69,7 @@ public:
     }
 
 private:
-    // False after the last job.
+    // Returns false after the last job.
     bool advance() {
         const auto step = static_cast<std::uint64_t>(jobs_.worker_count);
         is_done_ = jobs_.last - result_.job < step;
@@ -97,7 +97,7 @@ private:
 
     const Jobs& jobs_;
     os::Forked process_;
-    JobResult result_;  // of the running job, so far
+    JobResult result_;  // what the running job has produced so far
     bool is_done_ = false;
 };
 

@@ -15,8 +15,8 @@ namespace glasslog::cli {
 
 struct JobResult {
     std::uint64_t job = 0;
-    std::optional<std::string> line;  // empty: the job has ended its process
-    std::string status;               // then: "killed by signal 6 (Aborted)"
+    std::optional<std::string> line;  // empty if the job has ended its process
+    std::string status;               // in that case: "killed by signal 6 (Aborted)"
     std::string errors;               // the first MiB of what it has written to standard error
 };
 
@@ -25,13 +25,14 @@ struct Jobs {
     std::uint64_t last = 1;
     int worker_count = 1;
 
-    // Called in a worker. Returns one line, without the newline.
+    // This is called in a worker, and returns one line without the newline.
     std::function<std::string(std::uint64_t job)> run;
 
-    // Called in this process, in the order in which jobs end.
+    // This is called in this process, in the order in which jobs end.
     std::function<void(JobResult)> take;
 
-    // Optional; called at least four times a second. After false, the running jobs are killed.
+    // If this is set, it is called at least four times a second. When it returns false, the running
+    // jobs are killed.
     std::function<bool()> may_continue;
 };
 

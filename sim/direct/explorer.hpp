@@ -14,7 +14,7 @@ template <Model M>
 struct RandomRun : Outcome<M> {
     std::uint64_t seed = 0;
     std::string_view strategy;
-    std::vector<EffectCount> effects;  // the same names, in the same order, in all runs of a model
+    std::vector<EffectCount> effects;  // All runs of a model list the same names, in order.
 };
 
 template <Model M>

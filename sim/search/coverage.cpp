@@ -5,7 +5,7 @@
 namespace glasslog::sim {
 namespace {
 
-// They come between any two changes.
+// Events of these kinds come between any two changes, so pairs with them would say nothing.
 bool is_traffic(std::uint16_t kind) {
     return kind >= trace::kinds::MessageSent::kind.number &&
            kind <= trace::kinds::RequestAnswered::kind.number;

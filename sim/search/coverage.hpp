@@ -13,10 +13,11 @@ namespace glasslog::sim {
 
 class Coverage {
 public:
-    // The number of the earlier kind in the high 16 bits, and of the later one in the low 16 bits.
+    // A pair has the number of the earlier kind in its high 16 bits, and that of the later one in
+    // its low 16 bits.
     using Pair = std::uint32_t;
 
-    // The pairs that the events of one run add to those of earlier calls.
+    // Returns the pairs that the events of one run add to those of earlier calls.
     std::vector<Pair> add(const std::vector<trace::Event>& events);
 
 private:

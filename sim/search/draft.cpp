@@ -82,7 +82,7 @@ private:
         Instant time;
         const FaultKind* kind;
         NodeId node;
-        NodeId peer = no_node;  // of a link
+        NodeId peer = no_node;  // the other end, if the step is about a link
         std::optional<Instant> until;
         bool has_both_directions = false;
     };
@@ -133,7 +133,7 @@ private:
         topic.bytes += batch.bytes;
     }
 
-    // In the order of their ids, whichever has started first.
+    // Numbers the servers in the order of their ids, whichever has started first.
     void number_servers() {
         std::map<char, int> counts;
         for (auto& [node, server] : servers_)

@@ -10,16 +10,16 @@ namespace glasslog::sim {
 struct Failure {
     std::string name;  // the property, or what was expected; the same for every seed
     std::string text;
-    std::optional<Instant> at;  // of a violation
+    std::optional<Instant> at;  // when a property was violated
     Affected affected = {};
 };
 
-// Empty if the scenario holds. For a group such as replication-sound, the name is that of the
-// property in it.
+// Returns nothing if the scenario holds. For a group such as replication-sound, the name is that of
+// the property in it.
 std::optional<Failure> first_failure(const RunReport& report);
 
-// The failure of a run that has ended its process. output: what the process has written to
-// standard error. status: "killed by signal 6 (Aborted)".
+// Returns the failure of a run that has ended its process. `output` is what the process has written
+// to standard error, and `status` is a text such as "killed by signal 6 (Aborted)".
 Failure abort_failure(std::string_view output, const std::string& status);
 
 }  // namespace glasslog::sim

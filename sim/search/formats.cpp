@@ -12,7 +12,7 @@
 namespace glasslog::sim {
 namespace {
 
-// Connection, direction and position in the stream.
+// A message is identified by its connection, its direction and its position in the stream.
 using MessageId = std::tuple<std::int64_t, bool, std::int64_t>;
 
 template <typename Kind>
@@ -22,7 +22,7 @@ std::optional<MessageId> message_in(const trace::Event& event) {
     return MessageId{message->connection, message->is_from_opener, message->position};
 }
 
-// Without spaces: real nodes have names such as "broker 1".
+// Returns the names without spaces, because real nodes have names such as "broker 1".
 std::map<NodeId, std::string> names_in(std::span<const trace::Event> events) {
     std::map<NodeId, std::string> names{{no_node, "world"}};
     for (const trace::Event& event : events) {

@@ -17,8 +17,8 @@ public:
     explicit HappensBefore(const trace::Timeline& timeline);
     ~HappensBefore();
 
-    // For each position in Timeline::events(): true if this event happens before it. The cost is
-    // proportional to the number of events.
+    // Returns a flag for each position in Timeline::events(), which is true if the event at
+    // `position` happens before it. The cost is proportional to the number of events.
     std::vector<bool> later_than(std::size_t position) const;
 
 private:

@@ -33,7 +33,7 @@ bool is_narration(const Step& step) {
            std::holds_alternative<HighlightStep>(step) || std::holds_alternative<ShowStep>(step);
 }
 
-// Without what belongs to a lesson.
+// Removes all that belongs only to a lesson.
 Scenario as_test(Scenario scenario) {
     for (std::string* const text : {&scenario.title_pt,
                                     &scenario.about,
@@ -63,7 +63,7 @@ bool forbid_expected_violations(Scenario& scenario) {
            });
 }
 
-// The client that the failure affects, or else its topic; may be empty. One property can be
+// Returns the client that the failure affects, or else its topic, or "". One property can be
 // violated for two reasons, and the shrinker must not slip from one to the other.
 std::string subject_of(const Failure& failure) {
     const Affected& affected = failure.affected;
@@ -139,7 +139,7 @@ private:
         return text != print(best_) && accept(text);
     }
 
-    // list_in: returns a reference to a vector in the scenario.
+    // `list_in` returns a reference to a vector in the scenario.
     void drop_from(const auto& list_in) {
         drop_chunks([&] { return std::invoke(list_in, best_).size(); },
                     [&](std::size_t begin, std::size_t count) {
@@ -151,7 +151,8 @@ private:
                     });
     }
 
-    // Only then can single faults be removed. If that loses the failure, the chaos lines stay.
+    // Replaces random faults by `chaos at` lines, so that single faults can be removed. If that
+    // loses the failure, the chaos lines stay.
     void write_faults_down() {
         if (best_.chaos.empty()) return;
         Scenario scenario = best_;
@@ -270,7 +271,7 @@ private:
     std::int64_t run_count_ = 0;
     std::int64_t accepted_count_ = 0;
     Scenario best_;
-    Trial trial_;  // of best_
+    Trial trial_;  // the run of best_
     std::set<std::string> tried_;
     bool needs_mistake_ = false;
     bool is_stopped_ = false;

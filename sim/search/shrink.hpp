@@ -16,8 +16,8 @@ struct Trial {
     std::string faults;  // a `chaos at` line for each random fault that was injected
 };
 
-// Runs the scenario with its own seed. on_fault: gets each line of Trial::faults before its fault,
-// which may end the process.
+// Runs the scenario with its own seed. `on_fault` gets each line of Trial::faults before that fault
+// is injected, because the fault may end the process.
 Trial run_trial(const Scenario& scenario, const std::function<void(const std::string&)>& on_fault);
 
 struct ShrinkOptions {
@@ -26,7 +26,7 @@ struct ShrinkOptions {
         return run_trial(scenario, {});
     };
 
-    // Called before each run with the smallest scenario so far. Returns false to stop.
+    // This is called before each run, with the smallest scenario so far. It returns false to stop.
     std::function<bool(const Scenario&, std::int64_t run_count)> may_continue;
 };
 
@@ -36,8 +36,8 @@ struct Shrunk {
     std::int64_t run_count = 0;
     std::size_t fault_count_before = 0;
 
-    // One-minimal: without any single fault, step or load, the failure does not happen with this
-    // seed. False if may_continue has stopped the search.
+    // If this is true, the failure does not happen with this seed when any single fault, step or
+    // load is removed. It is false if may_continue has stopped the search.
     bool is_minimal = false;
 
     // The failure is that of an `expect`, `when` or `check` line, so steps and loads have stayed.
@@ -49,7 +49,7 @@ struct Shrunk {
 // because a weaker one would make the failure legitimate.
 std::optional<Shrunk> shrink(Scenario scenario, const ShrinkOptions& options = {});
 
-// Of `chaos at` lines and of steps.
+// Counts the faults in `chaos at` lines and in steps.
 std::size_t fault_count(const Scenario& scenario);
 
 }  // namespace glasslog::sim

@@ -31,7 +31,7 @@ const trace::Event& event_of(const trace::Timeline& timeline, trace::EventId id)
     return timeline.events()[timeline.find(id).value()];
 }
 
-// The first violation, or else the verdict.
+// Returns the first violation, or else the verdict.
 const trace::Event* symptom_of(const trace::Timeline& timeline) {
     for (const trace::Event& event : timeline.events()) {
         const std::uint16_t kind = event.kind.value();
@@ -43,7 +43,7 @@ const trace::Event* symptom_of(const trace::Timeline& timeline) {
     return nullptr;
 }
 
-// " (Fetch response from c1)", if the node was handling that message.
+// Returns a text such as " (Fetch response from c1)" if the node was handling a message.
 std::string occasion_of(const trace::Timeline& timeline, const trace::Event& event) {
     const trace::Event* cause = &event;
     while (const auto position = timeline.find(cause->cause)) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// From the faults of a run to its first violation, in plain words.
+// Explains in plain words how the faults of a run lead to its first violation.
 
 #include "core/timeline/snapshot/timeline.hpp"
 
@@ -15,8 +15,8 @@ namespace glasslog::sim {
 // which every fault is necessary. Empty if the run has no violation and no verdict.
 std::vector<std::string> story_of(const trace::Timeline& timeline);
 
-// The last fault and the last change before the violation: "crash, then log_truncated". Runs in
-// which it differs may have different bugs.
+// Returns the last fault and the last change before the violation, as in "crash, then
+// log_truncated". Runs in which this differs may have different bugs.
 std::string causal_shape(const trace::Timeline& timeline);
 
 }  // namespace glasslog::sim

@@ -33,7 +33,7 @@ public:
         return choices[below(choices.size())];
     }
 
-    // In whole milliseconds.
+    // Returns a whole number of milliseconds.
     Duration between(Duration low, Duration high) {
         return Duration::milliseconds(
             glasslog::between(next(), low.milliseconds(), std::max(low, high).milliseconds()));
@@ -140,7 +140,8 @@ struct GridFault {
     TimedFault fault;
 };
 
-// Each kind on each target, at eight times, briefly and for its maximum duration. Sorted by time.
+// Returns each kind of fault on each target, at eight times, both briefly and for its maximum
+// duration. The list is sorted by time.
 std::vector<GridFault> grid_of(const Scenario& scenario) {
     std::vector<GridFault> grid;
     const auto add = [&](const Chaos& line, const ChaosKind& kind, const std::string& target) {
@@ -202,7 +203,8 @@ std::optional<Strategy> find_strategy(std::string_view name) {
     return static_cast<Strategy>(found - strategy_names.begin());
 }
 
-// A hash, not the remainder, so that each part of a campaign has all strategies.
+// The portfolio picks by a hash of the seed. With the remainder, one part of a campaign could lack
+// some strategies.
 Strategy strategy_of(Strategy strategy, std::uint64_t seed) {
     if (strategy != Strategy::portfolio) return strategy;
     return static_cast<Strategy>(below(keyed_draw(seed, "portfolio", "", 0), portfolio_size));

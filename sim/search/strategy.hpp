@@ -23,18 +23,18 @@ enum class Strategy : std::uint8_t {
     portfolio,  // one of the first six for each seed
 };
 
-// "random-order".
+// Returns the name for the command line, such as "random-order".
 std::string_view name_of(Strategy strategy);
 std::optional<Strategy> find_strategy(std::string_view name);
 
-// The strategy itself, or the one that the portfolio uses for this seed.
+// Returns the strategy itself, or the one that the portfolio uses for this seed.
 Strategy strategy_of(Strategy strategy, std::uint64_t seed);
 
-// The highest seed for which the strategy has a run; only `exhaustive` has a limit.
+// Returns the highest seed for which the strategy has a run. Only `exhaustive` has a limit.
 std::uint64_t last_seed(const Scenario& scenario, Strategy strategy);
 
-// The scenario of one run, with its seed. Seeds count from 1. Empty if there is no such run: it is
-// above last_seed(), or its two faults exceed a budget.
+// Returns the scenario of one run, with its seed. Seeds count from 1. Returns nothing if there is
+// no such run: the seed is above last_seed(), or its two faults exceed a budget.
 std::optional<Scenario> vary(Scenario scenario, Strategy strategy, std::uint64_t seed);
 
 }  // namespace glasslog::sim

@@ -81,7 +81,7 @@ public:
     }
 
 private:
-    // After another event, other choices are no news.
+    // Once an event has differed, choices are bound to differ, so they are not reported.
     void note_other_choice(std::size_t position) {
         if (has_other_event_ || !result_.choice_divergence.empty()) return;
         trace::Snapshot names;

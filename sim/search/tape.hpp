@@ -29,7 +29,7 @@ public:
     // Sets the sink and the chooser. This object must outlive the run.
     void attach(RunOptions& options);
 
-    // The tape file; empty if the run had more than choice_count_max choices.
+    // Returns the tape file, or nothing if the run had more than choice_count_max choices.
     std::optional<std::vector<std::uint8_t>> finish() const;
 
 private:
@@ -37,13 +37,13 @@ private:
     trace::MemorySink sink_;
 };
 
-// The trace in a tape; all of another file. Fails if the choices are damaged.
+// Returns the trace in a tape, or the whole of any other file. Fails if the choices are damaged.
 Expected<ByteView, DecodeError> trace_in(ByteView file);
 
 // Also reads a trace file, as a tape without choices.
 Expected<Tape, DecodeError> read_tape(ByteView file);
 
-// strict: ends soon after the first event that differs. onward: runs to the verdict.
+// A strict replay ends soon after the first event that differs. `onward` runs to the verdict.
 enum class ReplayMode : std::uint8_t { strict, onward };
 
 struct Replayed {
@@ -62,7 +62,7 @@ struct Replayed {
 };
 
 // Runs the scenario, with its seed. The n-th choice of a key gets the n-th value of this key on the
-// tape, so a changed run keeps most of the recorded latencies and timeouts. sink: optional.
+// tape, so a changed run keeps most of the recorded latencies and timeouts. `sink` may be null.
 Replayed replay(const Tape& tape, const Scenario& scenario, ReplayMode mode, trace::Sink* sink);
 
 }  // namespace glasslog::sim

@@ -13,7 +13,7 @@ namespace {
 struct ValueQuery {
     std::string function;
     std::string partition;
-    std::string value;  // empty: any
+    std::string value;  // empty for any value
     std::optional<Instant> time;
 };
 

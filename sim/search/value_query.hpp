@@ -10,9 +10,10 @@
 
 namespace glasslog::sim {
 
-// query: FUNCTION(PARTITION) [= VALUE] [at TIME], with high-watermark, log-end, log-start, leader
-// or isr, as in the conditions of scenarios. Returns the event that has given the leader this
-// value. With a time, the value must be the one at that time; without, it is its last occurrence.
+// Returns the event that has given the leader a value. The query is FUNCTION(PARTITION) [= VALUE]
+// [at TIME], with high-watermark, log-end, log-start, leader or isr, as in the conditions of
+// scenarios. With a time, the value must be the one at that time. Without one, the result is its
+// last occurrence.
 Expected<trace::EventId, InputError> find_value_event(const trace::Timeline& timeline,
                                                       std::string_view query);
 

@@ -40,7 +40,7 @@ std::int64_t repeat_for(Duration length, const std::function<void(std::uint64_t 
     return spent;
 }
 
-// work: returns how many units it has completed.
+// `work` returns how many units it has completed.
 template <std::int64_t (*work)(std::uint64_t seed)>
 Figure per_second(Duration length) {
     std::int64_t count = 0;
@@ -176,7 +176,7 @@ Figure missed_exhibits(Duration /*length*/) {
     });
 }
 
-// The median over three failing seeds.
+// Returns the median over three failing seeds.
 Figure of_shrinking(const std::function<std::int64_t(const sim::Shrunk&, std::int64_t)>& figure) {
     std::vector<std::int64_t> figures;
     for (std::uint64_t seed = 1; figures.size() < 3 && seed <= 100; ++seed) {
@@ -255,7 +255,7 @@ Figure history_time(Duration /*length*/) {
     return is_checked ? Figure(spent / 1'000) : std::nullopt;
 }
 
-// In a process of its own, which has its own peak.
+// The check runs in a process of its own, so that the peak of memory is its own.
 Figure history_memory(Duration /*length*/) {
     const auto peak = [](std::uint64_t) {
         rusage usage{};

@@ -19,7 +19,8 @@ struct Benchmark {
     Aim aim = Aim::at_least;
     std::optional<std::int64_t> goal;
 
-    // Uses about this much CPU time, unless one sample takes longer. Empty: it could not run.
+    // Uses about this much CPU time, unless one sample takes longer. Returns nothing if it cannot
+    // run.
     std::optional<std::int64_t> (*measure)(Duration length);
 };
 

@@ -14,9 +14,9 @@ namespace glasslog::cli {
 
 // A valid scenario file.
 struct Lesson {
-    std::string name;  // of the file, without directory and ending
+    std::string name;  // the file's name, without directory and ending
     std::string path;
-    std::string twin;  // its path; empty: it has no twin
+    std::string twin;  // the path of its twin, or ""
     std::string text;  // with `from` expanded
     sim::Scenario scenario;
 };

@@ -27,7 +27,7 @@ struct GradeFlags {
     bool is_json = false;
 };
 
-// By the path of the file, relative to the directory of the answers.
+// The key is the path of a file, relative to the directory of the answers.
 using Grades = std::multimap<std::string, Grade>;
 
 const char* result_word(GradeResult result) {
@@ -35,7 +35,7 @@ const char* result_word(GradeResult result) {
     return result == GradeResult::passed ? "passed" : "failed";
 }
 
-// The links to the page in a text or in HTML, from their '#' on; each once.
+// Returns each link to the page in a text or in HTML once, from its '#' on.
 std::vector<std::string_view> links_in(std::string_view text) {
     std::vector<std::string_view> links;
     for (std::size_t at = 0; links.size() < links_max && (at = text.find("#s=")) != text.npos;) {
@@ -61,7 +61,7 @@ std::vector<Grade> grade_file(Grader& grader, const fs::path& path, fs::file_sta
     return grades;
 }
 
-// What file managers add to a folder or an archive.
+// Returns true for the files that file managers add to a folder or an archive.
 bool is_hidden(const fs::path& name) {
     return name.string().starts_with('.') || name == "__MACOSX";
 }

@@ -64,7 +64,7 @@ Expected<void, InputError> add_with_twin(std::vector<Entry>& entries, const Less
     return add_entry(entries, entry_of(std::move(twin), "twins/"));
 }
 
-// The scenarios that one argument names; for "", all installed lessons.
+// Returns the scenarios that one argument names, or all installed lessons for "".
 Expected<std::vector<Lesson>, InputError> lessons_of(const std::string& argument) {
     if (argument.empty() || argument == "exercises")
         return read_valid_course(fs::path(lessons_directory()) / argument);
@@ -100,7 +100,7 @@ std::string entry_json(const Entry& entry) {
         .done();
 }
 
-// Has no "<", so that no text can end the script element around it.
+// The result contains no "<", so that no text can end the script element around it.
 std::string entries_json(const std::vector<Entry>& entries) {
     std::string out = "[";
     for (const Entry& entry : entries) {
@@ -122,7 +122,7 @@ Expected<std::vector<Entry>, InputError> read_entries(std::vector<std::string> a
     return entries;
 }
 
-// That of an installation, or else that of the source tree.
+// Returns the template of an installation, or else the one in the source tree.
 std::string default_template() {
     const fs::path bin = fs::path(os::executable_path()).parent_path();
     const fs::path installed = (bin / "../share/glasslog/page.html").lexically_normal();

@@ -30,7 +30,7 @@ std::string first_comment(std::string_view text) {
     return joined;
 }
 
-// A list of strings gives their lines.
+// Returns the string with this key. A list of strings is joined as lines.
 std::string text_in(const Json& entry, const char* key) {
     const auto value = entry.find(key);
     if (value == entry.end()) return {};

@@ -20,19 +20,20 @@ struct Exhibit {
     std::string file;      // relative to the catalogue; its ending names the simulation
     std::string detector;  // the property that the file breaks
     std::string wrong;     // the words of the file that cause the bug
-    std::string right;     // replace them to correct it; may be empty
+    std::string right;     // the words that replace them to correct it; may be empty
     std::string search;    // lines that replace the steps of a scenario, or the `watch` of a script
 
-    std::string text;         // of the file
+    std::string text;         // the content of the file
     std::string explanation;  // its first paragraph of comments, as one line
 };
 
-// That of an installation, or else that of the source tree.
+// Returns the directory of an installation, or else the one in the source tree.
 std::string exhibits_directory();
 
 Expected<std::vector<Exhibit>, InputError> read_exhibits(const std::string& directory);
 
-// Those with these names; all, if there are no names. The error suggests a similar name.
+// Returns the exhibits with these names, or all if there are no names. The error suggests a similar
+// name.
 Expected<std::vector<Exhibit>, InputError> choose_exhibits(std::vector<Exhibit> all,
                                                            const std::vector<std::string>& names);
 

@@ -133,7 +133,7 @@ Outcome run_exhibit(const ExhibitFlags& flags, const std::vector<Exhibit>& exhib
     return showing.holds == flags.is_corrected ? ExitCode::done : ExitCode::failed;
 }
 
-// Empty if the exhibit is in order.
+// Returns "" if the exhibit is in order.
 std::string problem_of(const Exhibit& exhibit, std::uint64_t seed_count) {
     const auto wrong = specimen_of(exhibit, Variant::wrong);
     const auto corrected = specimen_of(exhibit, Variant::corrected);

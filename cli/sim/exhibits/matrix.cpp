@@ -83,7 +83,7 @@ public:
     MatrixRun(Matrix matrix, const MatrixOptions& options)
         : matrix_(std::move(matrix)), options_(options) {}
 
-    // strategy_count: the first ones of each exhibit.
+    // Measures the first `strategy_count` strategies of each exhibit.
     Expected<void, InputError> measure(const std::vector<Exhibit>& exhibits,
                                        std::size_t strategy_count) {
         std::vector<std::pair<Specimen, Cell>> missing;

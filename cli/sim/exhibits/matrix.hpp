@@ -29,30 +29,30 @@ struct Cell {
     std::string exhibit;
     std::string strategy;
     std::string build;
-    std::string input_hash;  // of the exhibit's texts
+    std::string input_hash;  // changes when the exhibit's texts do
     std::int64_t repetition_count = 0;
     std::int64_t found_count = 0;
     std::uint64_t seed_count = 0;
     std::int64_t cpu_ms = 0;
-    std::size_t shrunk_length = 0;  // of those that have found it
+    std::size_t shrunk_length = 0;  // among the repetitions that found the bug
 
     bool is_found() const { return 2 * found_count > repetition_count; }
 };
 
-// By exhibit and strategy.
+// The key is the name of an exhibit and that of a strategy.
 using Matrix = std::map<std::pair<std::string, std::string>, Cell>;
 
 // Omits invalid lines, and the cells of exhibits that have changed. A missing file has no cells.
 Expected<Matrix, InputError> read_matrix(const std::string& path,
                                          const std::vector<Exhibit>& exhibits);
 
-// The ten whose search with the portfolio takes the most time, the hardest first.
+// Returns the ten exhibits whose search with the portfolio takes the most time, the hardest first.
 std::vector<Exhibit> hardest_of(std::vector<Exhibit> exhibits, const Matrix& matrix);
 
 struct MatrixOptions {
     std::string path;
     int job_count = 2;
-    Duration cell_time_max = Duration::seconds(60);  // of CPU, without shrinking
+    Duration cell_time_max = Duration::seconds(60);  // CPU time, without shrinking
     std::function<void(const Cell&)> on_cell;
 };
 
@@ -61,7 +61,7 @@ struct MatrixOptions {
 Expected<Matrix, InputError> measure_matrix(const std::vector<Exhibit>& exhibits,
                                             const MatrixOptions& options);
 
-// "12 / 0.3 / 2": seeds, seconds and length.
+// Returns seeds, seconds and length, as in "12 / 0.3 / 2".
 std::string cell_text(const Cell& cell);
 
 }  // namespace glasslog::cli

@@ -45,7 +45,8 @@ sim::Scenario narrated(sim::Scenario scenario, const Exhibit& exhibit) {
     return scenario;
 }
 
-// The search for a bug demands only its detector, and else all properties of the scenario.
+// The search for a bug demands only its detector. The search in the corrected variant demands all
+// properties of the scenario.
 Expected<Specimen, InputError> of_scenario(const Exhibit& exhibit,
                                            const std::string& text,
                                            Variant variant) {
@@ -102,7 +103,7 @@ Showing showing_of(const std::optional<sim::Finding>& finding) {
     return {{std::string(finding->property->name)}, *text_of(finding), false};
 }
 
-// The script's text, with a comment for each command.
+// Returns the script's text, with a comment for each command.
 std::string with_comments(const std::string& text, const auto& commands, const auto& narrate) {
     std::vector<std::string_view> lines = split_list(text, '\n');
     std::erase_if(lines, [](std::string_view line) { return line.empty() || line == "#"; });
@@ -153,7 +154,7 @@ Expected<Specimen, InputError> of_script(const Exhibit& exhibit, const std::stri
     return specimen;
 }
 
-// Without the lines that describe the bug: comments, and the `expect` of a script.
+// Corrects the bug, and removes the lines that describe it: comments, and the `expect` of a script.
 std::string corrected_text(const Exhibit& exhibit) {
     std::string text = exhibit.text;
     text.replace(text.rfind(exhibit.wrong), exhibit.wrong.size(), exhibit.right);

@@ -12,7 +12,7 @@
 
 namespace glasslog::cli {
 
-// All of those below.
+// Adds all the commands that are declared below.
 void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 
 void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
@@ -32,19 +32,19 @@ Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
                                                     const sim::Extensions& extensions,
                                                     const std::string& where);
 
-// Reads a scenario as read_scenario() does, and returns it with this seed, as the strategy varies
-// it. seed: empty for that of the file. strategy: empty for none.
+// Reads a scenario as read_scenario() does, and returns it as the strategy varies it for this seed.
+// Without a seed, that of the file counts. Without a strategy, nothing is varied.
 Expected<sim::Scenario, InputError> read_run(const std::string& file,
                                              const std::string& strategy,
                                              std::optional<std::uint64_t> seed,
                                              const sim::Extensions& extensions = {});
 
-// The scenario and the seed in the header of a simulated run.
+// Returns the scenario and the seed in the header of a simulated run.
 Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& header,
                                                  const std::string& path,
                                                  const sim::Extensions& extensions = {});
 
-// Fails if the output is the same file as one of the inputs. option: "--trace".
+// Fails if the output is the same file as one of the inputs. `option` is its flag, as in "--trace".
 Expected<void, InputError> check_output(const std::string& option,
                                         const std::string& output,
                                         const std::vector<std::string>& inputs);

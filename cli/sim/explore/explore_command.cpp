@@ -32,7 +32,7 @@ struct ExploreFlags {
     sim::Extensions extensions;
 };
 
-// One file, or all scenarios in a directory and below it that have random faults.
+// Reads one file, or all scenarios with random faults in a directory and below it.
 Expected<std::vector<NamedScenario>, InputError> read_explored(const std::string& path) {
     namespace fs = std::filesystem;
     std::error_code error;
@@ -66,7 +66,7 @@ Expected<Part, InputError> parse_part(std::string_view text) {
                                  "for example --part 2/5"}};
 }
 
-// One line that is rewritten on a terminal; else a line every ten seconds.
+// Rewrites one line on a terminal, and otherwise prints a line every ten seconds.
 class ProgressLine {
 public:
     explicit ProgressLine(const Summary& summary)

@@ -78,7 +78,7 @@ private:
                 {.key = {build_, hashes_[at], strategy, seed}, .scenario = named.path}};
     }
 
-    // In a worker. Returns "" if there is nothing to run.
+    // This runs in a worker. It returns "" if there is nothing to run.
     std::string run(std::uint64_t job) {
         auto [scenario, result] = plan(job);
         if (summary_.has(result.key)) return {};
@@ -112,8 +112,8 @@ private:
     const Exploration& exploration_;
     Summary& summary_;
     std::string build_ = build_name();
-    std::vector<std::string> hashes_;  // of the scenarios
-    sim::Coverage coverage_;           // of one worker
+    std::vector<std::string> hashes_;  // one for each scenario
+    sim::Coverage coverage_;           // what one worker has seen
 };
 
 }  // namespace

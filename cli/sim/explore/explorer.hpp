@@ -22,7 +22,7 @@ struct Exploration {
     std::vector<NamedScenario> scenarios;
     sim::Strategy strategy = sim::Strategy::portfolio;
     std::uint64_t first_seed = 1;
-    std::uint64_t seed_count = 1'000;  // of each scenario
+    std::uint64_t seed_count = 1'000;  // for each scenario
     Part part;
     int job_count = 2;
 
@@ -36,8 +36,8 @@ std::string scenario_hash(const sim::Scenario& scenario);
 // Adds the runs that the summary lacks, in the order of the seeds, with the scenarios in turn.
 Expected<void, IoError> explore(const Exploration& exploration, Summary& summary);
 
-// Runs the scenario with its own seed in this process, and keeps its events; of a run that has too
-// many for a timeline, the first ones.
+// A run of a scenario with its own seed in this process, and its events. If there are too many for
+// a timeline, only the first ones are kept.
 struct RecordedRun {
     sim::RunReport report;
     std::vector<trace::Event> events;

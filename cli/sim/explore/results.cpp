@@ -14,7 +14,7 @@ namespace glasslog::cli {
 namespace {
 
 constexpr std::size_t shown_shapes_max = 3;
-constexpr std::int64_t simulated_ms_max = 100'000'000'000;  // of one run
+constexpr std::int64_t simulated_ms_max = 100'000'000'000;  // for one run
 
 std::string counted(std::uint64_t count, const char* noun) {
     return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");

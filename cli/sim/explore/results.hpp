@@ -16,13 +16,13 @@ namespace glasslog::cli {
 // The version of this program and a checksum of its file: "0.1.0+9f2c41d7".
 std::string build_name();
 
-// For commands in hints: "glasslog", or a program with extensions.
+// Returns the name for commands in hints: "glasslog", or that of a program with extensions.
 std::string program_name();
 
 // Two runs with the same key have the same events.
 struct RunKey {
     std::string build;
-    std::string scenario_hash;  // of its printed text
+    std::string scenario_hash;  // a hash of its printed text
     std::string strategy;       // never "portfolio"
     std::uint64_t seed = 0;
 
@@ -32,13 +32,13 @@ struct RunKey {
 struct RunResult {
     RunKey key;
     std::string scenario;  // its path
-    std::string hash;      // of the trace
+    std::string hash;      // the hash of the trace
     std::int64_t simulated_ms = 0;
     Counts effects;                       // by the text of a fault, or its kind
     Counts marks;                         // 1 if reached
     std::vector<std::uint32_t> coverage;  // the pairs that were new to its worker
     std::optional<sim::Failure> failure;
-    std::string shape;  // of the failure
+    std::string shape;  // the causal shape of the failure
 };
 
 std::string line_of(const RunResult& result);
@@ -53,14 +53,15 @@ Expected<std::uint64_t, IoError> read_results(const std::string& directory,
 
 class Summary {
 public:
-    // False if it has this run already.
+    // Returns false if the summary has this run already.
     bool add(const RunResult& result);
 
     bool has(const RunKey& key) const { return runs_.contains(key); }
 
     std::uint64_t run_count() const { return runs_.size(); }
 
-    // "312 runs, 1.2 h simulated, 840 pairs covered, 12 of 13 faults took effect, 1 failure".
+    // Returns a line such as "312 runs, 1.2 h simulated, 840 pairs covered, 12 of 13 faults took
+    // effect, 1 failure".
     std::string progress() const;
 
     std::string text() const;
@@ -83,7 +84,8 @@ private:
 
     static std::string text_of(const Finding& finding);
 
-    // Of all scenarios. With several, each name ends with the path of its scenario.
+    // Joins the counts of all scenarios. If there are several, each name ends with the path of its
+    // scenario.
     static Counts joined(const std::map<std::string, Counts>& by_scenario);
 
     std::map<RunKey, std::string> runs_;  // their hashes
@@ -92,7 +94,7 @@ private:
     std::set<std::uint32_t> coverage_;
     std::int64_t simulated_ms_ = 0;
     Counts by_strategy_;
-    std::map<std::string, std::string> paths_;  // of the scenarios, by their hashes
+    std::map<std::string, std::string> paths_;  // the path of each scenario, by its hash
     std::map<std::string, Counts> effects_;     // by these paths
     std::map<std::string, Counts> marks_;
     std::map<std::string, Finding> findings_;  // by Failure::name

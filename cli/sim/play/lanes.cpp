@@ -20,7 +20,7 @@ constexpr std::size_t rows_between_names = 24;
 constexpr int burst_rows_max = 4;
 constexpr Duration burst_length = Duration::milliseconds(100);
 
-// Of UTF-8 without wide characters.
+// Counts the columns of UTF-8 text that has no wide characters.
 std::size_t columns_of(std::string_view text) {
     return static_cast<std::size_t>(
         std::ranges::count_if(text, [](char byte) { return (byte & 0xC0) != 0x80; }));

@@ -23,7 +23,7 @@ enum class Colour : std::uint8_t {
 
 struct LaneOptions {
     std::vector<std::string> nodes;  // others have no column
-    std::size_t width = 100;         // of the terminal
+    std::size_t width = 100;         // columns of the terminal
     bool is_portuguese = false;
     bool has_colour = false;
 };
@@ -70,7 +70,7 @@ private:
     std::vector<Lane> lanes_;
     std::map<NodeId, std::size_t> lane_of_;
     Instant now_;
-    NodeId node_ = no_node;  // of the present event
+    NodeId node_ = no_node;  // where the present event happens
     Instant counted_at_;
     std::size_t rows_since_names_ = SIZE_MAX;
 

@@ -86,7 +86,7 @@ private:
 
     std::string path(const char* name) const { return directory_ + "/" + name; }
 
-    // Also of a process that has crashed, as far as it has written them.
+    // Returns the events, also those that a process has written before it crashed.
     Expected<Events, IoError> take_trace(const std::string& why_missing) const {
         const auto bytes = os::read_file(path("trace"));
         TRY(os::remove_tree(path("trace")));

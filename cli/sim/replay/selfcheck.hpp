@@ -19,12 +19,13 @@ struct Detection {
     std::string detector;
     std::string about;  // what it varies
     Detected result = Detected::nothing;
-    std::uint64_t event = 0;  // of a leak: the id of the first event that it may affect
-    std::string text;  // of a leak: where it is, in several lines; else why it is unavailable
+    std::uint64_t event = 0;  // the id of the first event that a leak may affect
+    std::string text;         // where the leak is, or why the detector is unavailable
 };
 
-// Runs the scenario with its own seed, only in other processes. other_builds: programs with the
-// same extensions. report: called after each detector. Fails if the plain run leaves no trace.
+// Runs the scenario with its own seed, only in other processes. `other_builds` are programs with
+// equal extensions. `report` is called after each detector. Fails if the plain run leaves no
+// trace.
 Expected<void, IoError> check_for_leaks(const sim::Scenario& scenario,
                                         const std::vector<std::string>& other_builds,
                                         const std::function<void(const Detection&)>& report);

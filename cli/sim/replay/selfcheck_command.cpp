@@ -15,8 +15,8 @@
 namespace glasslog::cli {
 namespace {
 
-// Has replication, a quorum, groups, transactions, compaction, and faults of processes, links and
-// disks.
+// This scenario has replication, a quorum, groups, transactions, compaction, and faults of
+// processes, links and disks.
 constexpr const char* broad_scenario = R"(
 scenario "Everything at once"
 cluster  brokers 3 controllers 3 reactors 2 log.cleaner.backoff.ms=500

@@ -12,7 +12,7 @@ namespace glasslog::cli {
 // and its call stack to standard error. Returns false if the kernel refuses the filter.
 bool trap_real_world();
 
-// The rest of that line, and the lines after it; empty if the output has no such line.
+// Returns the rest of that line and the lines after it, or "" if the output has no such line.
 std::string trap_report(const std::string& errors);
 
 }  // namespace glasslog::cli

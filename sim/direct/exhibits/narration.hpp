@@ -1,6 +1,7 @@
 #pragma once
 
-// The commands of the direct simulations in plain words, with the names that their traces use.
+// Puts the commands of the direct simulations into plain words, with the names that their traces
+// use.
 
 #include "sim/direct/partitions/command.hpp"
 #include "sim/direct/partitions/options.hpp"

@@ -43,7 +43,8 @@ std::vector<StagedNode> staged(const kraft::World& world) {
 }
 
 std::optional<StagedMessage> message_of(const kraft::Command& command) {
-    // Vote, BeginQuorumEpoch, EndQuorumEpoch, Fetch, FetchSnapshot, and else AddRaftVoter.
+    // These are Vote, BeginQuorumEpoch, EndQuorumEpoch, Fetch and FetchSnapshot. All other kinds
+    // appear as AddRaftVoter.
     constexpr std::array<std::int16_t, 6> api_keys{52, 53, 54, fetch_key, 59, 80};
     const kraft::MessageName& name = command.message;
     if (command.verb != kraft::Verb::deliver || name.kind == kraft::any_kind) return std::nullopt;

@@ -8,7 +8,7 @@
 
 namespace glasslog::sim {
 
-// introduction: the first narration.
+// `introduction` is the first narration. Fails if the sink cannot store the trace.
 Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
                                     const std::string& introduction,
                                     trace::Sink& sink);

@@ -35,7 +35,7 @@ struct StagedNode {
     bool is_fenced = false;
     trace::Word<trace::QuorumRole> quorum_role;  // empty for a node that is not in a quorum
     NodeId voted = no_node;
-    std::vector<StagedLog> logs;  // of a node in a quorum, only the metadata log
+    std::vector<StagedLog> logs;  // a node in a quorum has only the metadata log
 };
 
 struct StagedMessage {
@@ -47,7 +47,7 @@ struct StagedMessage {
 
 class Stage {
 public:
-    // script: for the header.
+    // The header of the trace gets the text of the script.
     Stage(trace::Sink& sink, const std::string& script);
 
     template <typename Kind>
@@ -55,14 +55,15 @@ public:
         emit_bytes(node, Kind::kind.number, trace::encode(fields));
     }
 
-    // The time of one command passes. With a message, it travels meanwhile.
+    // Lets the time of one command pass. If there is a message, it travels meanwhile.
     void pass_time(const std::optional<StagedMessage>& message = {});
 
-    // The first node reports who is fenced. how: of nodes that are down now, as in NodeCrashed.
+    // Emits the changes since the last call. The first node reports which brokers are fenced. `how`
+    // is the kind of crash of the nodes that have gone down since.
     void show(const std::vector<StagedNode>& nodes,
               trace::CrashSort how = trace::CrashSort::process);
 
-    // A stop of the narration. sentence: without a capital and a full stop.
+    // Adds a stop to the narration. The sentence has neither a capital nor a full stop.
     void say(std::string sentence);
 
     // Sets the verdict, and reports the violation if there is one.

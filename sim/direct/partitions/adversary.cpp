@@ -74,7 +74,7 @@ bool is_replication(Verb verb) {
     return verb == Verb::serve || verb == Verb::take || verb == Verb::late;
 }
 
-// Time is measured in tries. A cut is no command: it holds back the commands that would cross it.
+// Time is measured in tries. A cut has no command; it holds back the commands that would cross it.
 class Adversary {
 public:
     Adversary(const Plan& plan, const World& world)
@@ -142,7 +142,7 @@ private:
         }
     }
 
-    // Returns a digit for each replica, which are different brokers in random order; or 0.
+    // Returns the operand of `move`: one digit for each of its brokers, in random order, or 0.
     std::uint32_t draw_target() {
         if (dice_.holds(1, 6)) return 0;
         std::vector<std::uint32_t> rest(broker_count());

@@ -1,9 +1,8 @@
 #pragma once
 
-// Commands: every event in a world of partitions is a command, so a run is a list of commands. A
-// command that does not apply (no response is in flight, the broker is down) has no effect. There
-// is no command to cut a link or to pause a broker: then nothing is delivered, and a list of
-// commands only has what is.
+// Every event in a world of partitions is a command, so a run is a list of commands. A command that
+// does not apply, because no response is in flight or the broker is down, has no effect. Cuts and
+// pauses need no commands: they are stretches of the list in which nothing is delivered.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -141,10 +140,10 @@ struct Command {
     friend bool operator==(const Command&, const Command&) = default;
 };
 
-// The brokers in the operand of `move`.
+// Returns the brokers in the operand of `move`.
 std::vector<NodeId> brokers_of(std::uint32_t target);
 
-// "fetch 2", "produce 1 0 1", "learn 3", "move 0 243".
+// Returns a line such as "fetch 2", "produce 1 0 1", "learn 3" or "move 0 243".
 std::string text(const Command& command);
 
 // Parses one line of text().

@@ -39,7 +39,8 @@ public:
         return std::get<T>(decide(request));
     }
 
-    // Registers a new incarnation. clean_epoch: of the broker that was shut down cleanly before.
+    // Registers a new incarnation. `clean_epoch` is the epoch of the process that has shut down
+    // cleanly before it.
     BrokerEpoch enroll(NodeId broker, BrokerEpoch clean_epoch);
 
     // Returns true if the broker may stop now.
@@ -48,7 +49,7 @@ public:
     void fence(NodeId broker, BrokerEpoch epoch);
     void elect_preferred(std::size_t partition);
 
-    // No target: cancels the reassignment.
+    // Without a target, this cancels the reassignment.
     void reassign(std::size_t partition, std::optional<std::vector<NodeId>> target);
 
     const std::vector<MetadataVersion>& versions() const { return versions_; }

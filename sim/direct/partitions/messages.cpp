@@ -35,7 +35,8 @@ BrokerEpoch accepted_epoch(const replication::State& leader, NodeId node) {
 
 // ------------------------------------------------------------------------------------------- fetch
 
-// Like ReplicaFetcher: one request at a time, and none while the last response is being written.
+// Like ReplicaFetcher, a follower has one request at a time, and sends none while it writes the
+// last response.
 bool World::fetch(const Place& place) {
     Replica& replica = place.replica();
     const replication::State& state = replica.state();
@@ -221,7 +222,7 @@ void World::take_role(const Place& place, const metadata::PartitionState& state)
 void World::open(const Place& place) {
     Replica& replica = place.replica();
     const ReplicaLog& log = replica.log;
-    replica.synced = log.end;  // by the recovery
+    replica.synced = log.end;  // The recovery has synced the log.
     replica.machine.emplace(replication::OpenedLog{.log_start = log.start,
                                                    .log_end = log.end,
                                                    .synced_end = replica.synced,
@@ -242,7 +243,7 @@ void World::remove(const Place& place) {
     place.broker.is_suspect.at(place.index) = false;
 }
 
-// As IsrChanges does: one request at a time, with the latest change.
+// Like IsrChanges, a leader has one request at a time, with its latest change.
 void World::send_alter(const Place& place) {
     Replica& replica = place.replica();
     if (replica.alter || !replica.next_alter) return;
@@ -261,7 +262,7 @@ bool World::alter(const Place& place, std::uint32_t which) {
         return false;
     replica.alter->answer = ask_controller(place, *replica.alter);
     if (replica.alter->answer) return true;
-    // Sent again, unless there is a newer change.
+    // The change is sent again, unless there is a newer one.
     if (!replica.next_alter) replica.next_alter = replica.alter->change;
     replica.alter.reset();
     send_alter(place);
@@ -315,7 +316,7 @@ bool World::altered(const Place& place) {
     return true;
 }
 
-// Applies if the heartbeat can change something: a broker is fenced, or shuts down.
+// A heartbeat applies only if it can change something: the broker is fenced, or it shuts down.
 bool World::beat(Broker& broker) {
     const bool is_needed = std::ranges::any_of(brokers_, &Broker::wants_shutdown) ||
                            controller_.latest().broker(broker.id)->is_fenced;

@@ -29,7 +29,7 @@ struct FetchFlight {
     std::optional<FetchAnswer> answer;
 };
 
-// An AlterPartition, and the response on its way back. sender: the epoch of the leader's broker.
+// An AlterPartition, and the response on its way back. `sender` is the broker epoch of the leader.
 struct AlterFlight {
     replication::AlterIsr change;
     BrokerEpoch sender{-1};
@@ -39,25 +39,25 @@ struct AlterFlight {
 struct Replica {
     std::optional<replication::Partition> machine;  // while the broker runs and holds this replica
 
-    // On disk. The log includes batches that are not written yet.
+    // These are on disk. The log includes batches that are not written yet.
     ReplicaLog log;
     log::EpochCache epochs;
     Offset written{0};
     Offset synced{0};
-    Offset checkpoint{0};  // of the high watermark
+    Offset checkpoint{0};  // the saved high watermark
 
-    // In the process.
+    // These end with the process.
     std::deque<Offset> writes;  // ends of batches that are being written
     std::optional<replication::Truncate> truncation;
     std::optional<Offset> syncing;
     std::array<Instant, 3> timers{Instant::never(), Instant::never(), Instant::never()};
     std::variant<std::monostate, replication::Lead, replication::Follow> due_role;
     std::optional<FetchFlight> flight;
-    std::deque<FetchFlight> late;  // of closed connections, not yet received
+    std::deque<FetchFlight> late;  // still on their way, from closed connections
     bool must_ask_range = false;
     std::optional<AlterFlight> alter;
     std::optional<replication::AlterIsr> next_alter;  // sent after the response to `alter`
-    std::optional<AlterFlight> former_alter;          // of the former process, not yet received
+    std::optional<AlterFlight> former_alter;          // still on its way, from the former process
 
     bool is_running() const { return machine.has_value(); }
 

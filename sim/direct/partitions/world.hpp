@@ -22,11 +22,11 @@ namespace glasslog::sim::partitions {
 struct Broker {
     NodeId id;
     BrokerEpoch epoch{-1};
-    BrokerEpoch former_epoch{-1};  // of the process before
+    BrokerEpoch former_epoch{-1};  // the epoch of the previous process
     bool is_up = false;
     bool wants_shutdown = false;
     bool is_clean = false;  // the last process has shut down cleanly
-    std::size_t seen = 0;   // version of the metadata
+    std::size_t seen = 0;   // the version of the metadata that it has
     Instant clock = Instant::from_nanoseconds(1);
     std::array<Replica, partitions_max> replicas;
     std::array<bool, partitions_max> is_suspect{};  // has lost records, see unclean_exclusion
@@ -72,14 +72,14 @@ public:
 
     std::uint64_t steps() const { return steps_; }
 
-    // A hash of the results of all steps. Equal for equal runs.
+    // Returns a hash of the results of all steps, which is equal for equal runs.
     std::uint64_t digest() const { return digest_.value(); }
 
 private:
     // The clients and properties of one partition.
     struct Partition {
         std::array<std::uint32_t, client_count> last_sent{};  // number of the batch; 0: none
-        std::array<Offset, 2> consumed{};                     // positions
+        std::array<Offset, 2> consumed{};                     // the position of each consumer
         LeaderEpoch known_epoch = no_leader_epoch;            // by the client that asks for the end
         Offset deleted{0};                                    // the highest offset of DeleteRecords
         std::vector<SentBatch> sent;
@@ -169,7 +169,7 @@ private:
     bool is_last_acked(std::size_t index) const;
     void check_settled(std::size_t index);
 
-    // The losses that replication must survive.
+    // These limit the faults to those that replication must survive.
     bool may_crash(const Broker& broker) const;
     bool may_lose_power(const Broker& broker) const;
     void renew_budget();
@@ -179,8 +179,8 @@ private:
     std::array<Broker, brokers_max> brokers_;
     std::array<Partition, partitions_max> partitions_;
     std::size_t checked_version_ = 0;
-    std::uint32_t crashed_ = 0;        // brokers, by bit, since all replicas were in sync
-    std::uint32_t lossy_ = 0;          // those of them that have lost power
+    std::uint32_t crashed_ = 0;  // a bit for each broker that has crashed since all were in sync
+    std::uint32_t lossy_ = 0;    // those of them that have lost power
     replication::FetchReply fetched_;  // the last replies
     replication::ListOffsetReply listed_;
     std::uint64_t steps_ = 0;

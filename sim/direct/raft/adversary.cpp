@@ -134,7 +134,7 @@ private:
         return static_cast<std::uint8_t>(1 + below(draw(Purpose::node), node_count()));
     }
 
-    // The leader in four of five cases, otherwise any node.
+    // Returns the leader in four of five cases, and otherwise any node.
     std::uint8_t likely_leader() {
         const std::size_t leader = world_.leader();
         const bool is_other = holds({1, 5}, Purpose::other_than_leader);
@@ -440,7 +440,8 @@ private:
         links_[below(draw(Purpose::reordered_link), links_.size())] = priority;
     }
 
-    // In three of four cases by the priority of the link, otherwise any message.
+    // Delivers a message of the link with the highest priority in three of four cases, and
+    // otherwise any message.
     void deliver_some() {
         const auto& flights = world_.flights();
         if (flights.empty()) return;
@@ -533,7 +534,7 @@ private:
     std::vector<Planned> planned_;
     std::array<Seen, nodes_max> seen_{};
     std::array<std::uint64_t, purposes_end> draws_{};  // how many numbers each Purpose has drawn
-    std::array<std::uint64_t, 64> links_{};            // priorities
+    std::array<std::uint64_t, 64> links_{};            // the priority of each link in `wild`
     std::uint8_t wiped_ = 0;
     bool has_removed_ = false;
 };

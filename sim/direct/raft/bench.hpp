@@ -31,7 +31,7 @@ enum class LeaderEnd : std::uint8_t { resigns, crashes };
 struct ElectionOptions {
     std::uint64_t seed = 1;
     int voters = 5;
-    Ratio loss{3, 10};  // of the messages
+    Ratio loss{3, 10};  // the share of messages that are lost
     LeaderEnd end = LeaderEnd::resigns;
 };
 
@@ -62,7 +62,7 @@ private:
     std::uint64_t drawn_ = 0;
     Instant last_end_;  // when the last leader ended
     LeaderEpoch epoch_{0};
-    Election election_;  // of the current leader
+    Election election_;  // the one that the current leader has won
 };
 
 }  // namespace glasslog::sim::kraft

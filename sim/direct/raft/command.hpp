@@ -1,8 +1,7 @@
 #pragma once
 
-// Commands: every event in a direct world is a command, so a run is a list of commands. The
-// shrinker prints such a list, and --replay reads one. A command that does not apply (its message
-// is not in flight, its node is down) has no effect.
+// Every event in a world of Raft is a command, so a run is a list of commands. A command has no
+// effect if it does not apply, for example because its message is not in flight.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -23,29 +22,29 @@ enum class Verb : std::uint8_t {
     drop,       // the message is lost
     fail,       // the message is lost, and the sender of the request gets event Failed
     duplicate,  // the message will arrive twice
-    tick,       // node: its next timer expires
-    sync,       // node: its oldest pending sync completes
-    crash,      // node: keeps `count` unsynced log changes and `extra` unsynced quorum states
-    restart,    // node
-    cut,        // node > peer
-    heal,       // node > peer; node 0: all links
-    pause,      // node
-    resume,     // node
-    wipe,       // node, which is down: gets an empty disk with a new directory id
-    unlist,     // node, which is down: the voters are removed from its configuration
-    refused,    // node: event Refused for peer, which is down
-    reset,      // node: its requests to peer fail
-    propose,    // node: count records
-    read,       // node
-    snapshot,   // node: takes a snapshot of all applied records
-    add_voter,  // node receives a request to add peer
+    tick,       // the next timer of `node` expires
+    sync,       // the oldest pending sync of `node` completes
+    crash,      // `node` keeps `count` unsynced log changes and `extra` unsynced quorum states
+    restart,    // `node` starts from its disk
+    cut,        // messages from `node` to `peer` are lost from here on
+    heal,       // that link works again; with `node` 0, all links do
+    pause,      // `node` stops running
+    resume,     // `node` continues
+    wipe,       // `node`, which is down, gets an empty disk with a new directory id
+    unlist,     // `node`, which is down, loses the voters in its configuration
+    refused,    // `node` gets the event Refused for `peer`, which is down
+    reset,      // the requests of `node` to `peer` fail
+    propose,    // a client writes `count` records to `node`
+    read,       // a client reads from `node`
+    snapshot,   // `node` takes a snapshot of all applied records
+    add_voter,  // `node` receives a request to add `peer`
     remove_voter,
     update_voter,
-    upgrade,  // node: to kraft.version 1
-    resign,   // node
-    run,      // without faults for `count` milliseconds
-    steady,   // like run, then checks that the leader is the same (no_disruption)
-    alone,    // like run, with node cut off; then checks that it is not leader (progress)
+    upgrade,  // `node` is asked to upgrade to kraft.version 1
+    resign,   // `node` gives up its leadership
+    run,      // `count` milliseconds pass without faults
+    steady,   // like `run`, but the leader must stay the same
+    alone,    // like `run`, but `node` is cut off and must resign
     settle,   // heals all links, starts all nodes, runs, checks the liveness properties
 };
 
@@ -104,8 +103,8 @@ constexpr bool names_message(Verb verb) {
     return kind_of(verb).operands == Operands::message;
 }
 
-// Identifies a message: number n of its kind on a link; n 0: the oldest in flight. kind: the index
-// in raft::Request, or 16 + the index in raft::Response.
+// Identifies message number `n` of its kind on a link. With `n` 0, it is the oldest in flight.
+// `kind` is the index in raft::Request, or first_answer_kind plus the index in raft::Response.
 struct MessageName {
     std::uint8_t from = 0;
     std::uint8_t to = 0;
@@ -118,7 +117,7 @@ struct MessageName {
 inline constexpr std::uint8_t first_answer_kind = 16;
 inline constexpr std::uint8_t any_kind = 255;
 
-// Nodes are numbered from 1. at: advances the node's clock to this time; 0: does not.
+// Nodes are numbered from 1. Unless `at` is 0, the command advances its node's clock to that time.
 struct Command {
     Verb verb = Verb::tick;
     std::uint8_t node = 0;
@@ -131,7 +130,7 @@ struct Command {
     friend bool operator==(const Command&, const Command&) = default;
 };
 
-// "@12000000 deliver 1>2 vote#3", "crash 1 2 1", "cut 1>2", "heal", "add-voter 1 4".
+// Returns a line such as "@12000000 deliver 1>2 vote#3", "crash 1 2 1", "cut 1>2" or "heal".
 std::string text(const Command& command);
 
 // Parses one line of text().

@@ -62,7 +62,8 @@ struct VisibleState {
 
 VisibleState visible_state(const raft::State& state);
 
-// A role transition. is_epoch_higher: it also began a new epoch. knows_leader: afterwards.
+// A role transition. `is_epoch_higher` is true if it also began a new epoch, and `knows_leader` if
+// the node knows the leader afterwards.
 struct Move {
     VisibleRole from = VisibleRole::unattached;
     VisibleRole to = VisibleRole::unattached;

@@ -35,7 +35,7 @@ public:
 private:
     struct Slot {
         std::uint64_t fingerprint = 0;
-        int left = 0;  // 0: free
+        int left = 0;  // 0 marks a free slot
     };
 
     std::vector<Slot> slots_;

@@ -25,12 +25,12 @@ struct ExhaustiveOptions {
 };
 
 struct ExhaustiveReport {
-    int depth = 0;  // completely explored
+    int depth = 0;  // the greatest depth that was explored completely
     std::uint64_t states = 0;
     std::uint64_t steps = 0;
     bool is_complete = true;  // up to the requested depth
     std::optional<Finding> finding;
-    std::vector<Command> path;  // to the finding
+    std::vector<Command> path;  // the commands that lead to the finding
 };
 
 // Increases the depth step by step, so that the path to a finding is as short as possible.

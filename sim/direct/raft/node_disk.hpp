@@ -42,8 +42,8 @@ public:
     // Removes the log below `end`, where a durable snapshot ends.
     void drop_below(Offset end);
 
-    // Replaces the log by a snapshot that ends at `end`. chain: hash of the log below. Durable at
-    // once.
+    // Replaces the log by a snapshot that ends at `end`, which is durable at once. `chain` is the
+    // hash of the log below `end`.
     void begin_at(Offset end, std::uint64_t chain);
 
     std::span<const LoggedBatch> log() const { return log_; }
@@ -81,11 +81,11 @@ private:
     void undo(Change& change);
     void cut(Offset to);
 
-    std::vector<LoggedBatch> log_;  // with unsynced changes
+    std::vector<LoggedBatch> log_;  // includes the unsynced changes
     Offset log_start_{0};
     std::uint64_t start_chain_ = 0;
-    std::vector<Change> changes_;  // not synced
-    std::vector<Save> saves_;      // not synced
+    std::vector<Change> changes_;  // those that no sync covers yet
+    std::vector<Save> saves_;      // likewise, for the quorum state
     raft::QuorumState durable_quorum_;
     Point point_;
 };

@@ -14,8 +14,8 @@ constexpr Duration slice = Duration::milliseconds(250);
 
 Pacer::Pacer(World& world, const Pace& pace) : world_(&world), pace_(pace) {}
 
-// Before a command with a duration: starts at the latest clock of all nodes and schedules all
-// pending messages and syncs again. So the result depends only on the world, and a list of commands
+// Prepares a command with a duration. It starts at the latest clock of all nodes, and schedules all
+// pending messages and syncs again. So its result depends only on the world, and a list of commands
 // reproduces a run.
 void Pacer::reset_schedule() {
     now_ = Instant{};
@@ -133,8 +133,8 @@ bool Pacer::apply_for_a_while(const Command& command) {
 
 // ------------------------------------------------------------------------------------- liveness
 
-// The view of each running node. Omits removed voters in a later epoch than the leader: they do not
-// disturb the quorum, but they cannot learn of their removal either.
+// Returns the view of each running node. It omits removed voters in a later epoch than the leader:
+// they do not disturb the quorum, but they cannot learn of their removal either.
 std::vector<ReplicaView> Pacer::views() const {
     std::vector<ReplicaView> views;
     const std::size_t leader = world_->leader();

@@ -23,10 +23,11 @@ struct Pace {
     Duration slow_max = Duration::milliseconds(800);
     Duration sync_min = Duration::microseconds(500);
     Duration sync_max = Duration::milliseconds(4);
-    Duration install_max = Duration::milliseconds(300);  // of a snapshot
+    Duration install_max = Duration::milliseconds(300);  // to install a snapshot
 };
 
-// The next event. index: in World::flights() for deliver, else the number of the node.
+// The next event. For `deliver`, `index` is a position in World::flights(); otherwise it is the
+// number of the node.
 struct Due {
     Verb verb = Verb::tick;  // deliver, tick or sync
     std::size_t index = 0;
@@ -42,10 +43,10 @@ public:
     // Advances the time to `at`; never moves it back.
     void advance(Instant at) { now_ = std::max(now_, at); }
 
-    // The earliest event; at: never() without an event. Ignores paused nodes.
+    // Returns the earliest event, and ignores paused nodes. If there is no event, `at` is never().
     Due next();
 
-    // The event as a command with its time.
+    // Returns the event as a command with its time.
     Command command_of(const Due& due) const;
 
     void perform(const Due& due);

@@ -42,7 +42,7 @@ void plan_pace(Plan& plan, Dice& dice) {
     plan.every_of(Act::read) = dice.between_ms(100, 1'000);
 }
 
-// All except Act::upgrade, see plan_upgrade().
+// Returns the intervals of all acts except Act::upgrade, which plan_upgrade() decides.
 std::span<Duration> faults_of(Plan& plan) {
     return std::span(plan.every).first(static_cast<std::size_t>(Act::upgrade));
 }
@@ -98,19 +98,19 @@ void plan_changes(Plan& plan, Dice& dice) {
     plan.world.pace.slow = {1, 50};
 }
 
-// Rare settings. Drawn last, so that they do not change the other draws of the seed.
+// Draws rare settings. They come late, so that they do not change the earlier draws of the seed.
 void plan_extremes(Plan& plan, Dice& dice) {
     // Fetching a snapshot takes longer than the fetch timeout.
     const auto chunks = 50 + dice.upto(150);
     if (dice.holds(1, 6)) plan.world.snapshot_chunks = chunks;
-    // Few writes, so that faults often occur when all records are committed.
+    // With few writes, faults often occur when all records are committed.
     if (!dice.holds(1, 6)) return;
     plan.every_of(Act::propose) = dice.between_ms(1'000, 5'000);
     plan.every_of(Act::read) = dice.between_ms(300, 3'000);
 }
 
-// Quorums with static voters. Some are upgraded to kraft.version 1 during the run; then their
-// voters can change.
+// Plans a quorum with static voters. Some are upgraded to kraft.version 1 during the run, after
+// which their voters can change.
 void plan_upgrade(Plan& plan, Dice& dice) {
     const bool is_late = dice.holds(1, 6);
     if (plan.strategy == Strategy::reconfigure && is_late) plan.world.kraft_version = 0;

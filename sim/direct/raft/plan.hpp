@@ -1,8 +1,7 @@
 #pragma once
 
-// The plan of one random run: nodes, latencies, and the rate of each fault. Drawn from the seed by
-// one of several strategies, because no single strategy finds all bugs
-// (docs/explanation/simulation.md, "Random runs").
+// The plan of one random run: its nodes, its latencies, and the rate of each fault. It is drawn
+// from the seed by one of several strategies (docs/explanation/simulation.md, "Direct simulation").
 
 #include "sim/direct/raft/pacer.hpp"
 #include "sim/direct/raft/world.hpp"
@@ -35,15 +34,15 @@ enum class Act : std::uint8_t {
     read,
     crash,
     crash_pair,
-    isolate,       // all links of one node, in both directions
-    one_way,       // one link, in one direction
-    cut_incoming,  // all links to one node
+    isolate,       // cuts all links of one node, in both directions
+    one_way,       // cuts one link, in one direction
+    cut_incoming,  // cuts all links to one node
     pause,
     wipe,
     resign,
     snapshot,
     change_voters,
-    upgrade,  // of kraft.version
+    upgrade,  // raises kraft.version
 };
 
 inline constexpr std::size_t act_count = 13;
@@ -73,7 +72,7 @@ struct Plan {
     Duration every_of(Act act) const { return every[static_cast<std::size_t>(act)]; }
 };
 
-// The faults that a run with this plan should contain. Bit i: FaultEffect i.
+// Returns the faults that a run with this plan should contain. Bit i stands for FaultEffect i.
 std::uint32_t planned_effects(const Plan& plan);
 
 }  // namespace glasslog::sim::kraft

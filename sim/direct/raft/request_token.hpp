@@ -11,8 +11,9 @@ namespace glasslog::sim::kraft {
 
 inline constexpr std::uint8_t client_number = 15;
 
-// asker: the number of the node; or client_number, then `request` is the number of the operation.
-// copy: distinguishes the responses to copies of one message; only its low bits are stored.
+// `asker` is the number of a node. For a client it is client_number, and `request` is the number of
+// the operation. `copy` distinguishes the responses to copies of one message; only its low bits are
+// stored.
 struct Token {
     std::uint8_t asker = 0;
     std::uint32_t life = 0;

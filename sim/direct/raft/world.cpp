@@ -364,7 +364,8 @@ bool World::request_voter_change(Node& node, const Command& command) {
         raft::AddVoterRequest request{voter, options_.timing.change_voter_timeout, true};
         step(node, raft::Received{pack(client_token(++operations_)), std::move(request)});
     } else if (command.verb == Verb::remove_voter) {
-        // The registered voter with that id, even if the node now has another disk.
+        // The request names the registered voter with that id, even if the node has another disk by
+        // now.
         raft::ReplicaKey key = subject.key;
         if (const raft::Voter* known = node.state().voters().find(key.id))
             key = raft::key_of(*known);

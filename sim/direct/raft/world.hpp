@@ -45,16 +45,16 @@ struct WorldOptions {
     int nodes() const { return voters + spares + observers; }
 };
 
-// A message in flight. due: when the Pacer delivers it; the world ignores it.
+// A message in flight. `due` is the time at which the Pacer delivers it; the world ignores it.
 struct Flight {
     MessageName name;
-    std::uint32_t body = 0;         // slot
+    std::uint32_t body = 0;         // an index into World::bodies_
     std::uint32_t sender_life = 0;  // number of restarts of the sender
-    std::uint32_t target_life = 0;  // of a response: of the node that sent the request
+    std::uint32_t target_life = 0;  // for a response, the restarts of the node that asked
     Instant due;
 };
 
-// fold: hash of the state machine. chain: hash of the log below the snapshot's end.
+// `fold` is the hash of the state machine, and `chain` that of the log below the snapshot's end.
 struct Snapshot {
     raft::SnapshotId id;
     std::uint64_t fold = 0;
@@ -67,7 +67,7 @@ struct Snapshot {
 struct PendingSync {
     NodeDisk::Point point;
     Offset upto;
-    Offset appended_end = no_offset;  // by the same step; no_offset: no append
+    Offset appended_end = no_offset;  // the end of what the same step has appended, if anything
     std::vector<raft::Send> sends;
     std::vector<raft::Reply> replies;
     std::optional<Snapshot> installs;
@@ -128,7 +128,7 @@ public:
         return (cuts_[from - 1] & 1U << (to - 1)) != 0;
     }
 
-    // The leader; if there are several, the one with the highest epoch; 0 without a leader.
+    // Returns the number of the leader with the highest epoch, or 0 if no node leads.
     std::size_t leader() const;
 
     const std::optional<Finding>& finding() const { return finding_; }
@@ -149,17 +149,17 @@ public:
 
     const Coverage& coverage() const { return coverage_; }
 
-    // A hash of the results of all steps. Equal for equal runs.
+    // Returns a hash of the results of all steps, which is equal for equal runs.
     std::uint64_t digest() const { return digest_.value(); }
 
-    // A hash of everything that determines the future (world_fingerprint.cpp).
+    // Returns a hash of everything that determines the future (world_fingerprint.cpp).
     std::uint64_t fingerprint() const;
 
 private:
     struct Body {
         std::variant<raft::Request, raft::Response> content;
         raft::RequestId id;
-        std::optional<Snapshot> snapshot;  // of a FetchSnapshot response
+        std::optional<Snapshot> snapshot;  // what a FetchSnapshot response carries
     };
 
     // --- world.cpp: commands
@@ -223,8 +223,8 @@ private:
     std::vector<Flight> flights_;  // oldest first
     std::vector<Body> bodies_;
     std::vector<std::uint32_t> free_bodies_;
-    std::array<std::uint32_t, nodes_max> cuts_{};  // by sender; bit of the receiver
-    std::vector<std::uint32_t> sent_;              // by (from, to, kind)
+    std::array<std::uint32_t, nodes_max> cuts_{};  // for each sender, a bit per receiver
+    std::vector<std::uint32_t> sent_;              // counts messages by link and kind
     std::vector<Offset> reads_;         // by operation: committed end when the read began
     std::vector<Config> configs_;       // index: LoggedBatch::config - 1
     std::optional<Snapshot> arriving_;  // in the response being delivered

@@ -18,7 +18,7 @@ bool holds_durably(const NodeDisk& disk, Offset end, std::uint64_t chain) {
 
 }  // namespace
 
-// When a vote or a vote request leaves the node.
+// This is called when a vote or a vote request leaves the node.
 void World::check_vote(const Node& node, LeaderEpoch epoch, NodeId candidate) {
     note(property::vote_once, votes_.see_vote(node.id, epoch, candidate));
     const raft::QuorumState& durable = node.disk.durable_quorum();
@@ -26,7 +26,7 @@ void World::check_vote(const Node& node, LeaderEpoch epoch, NodeId candidate) {
          vote_durable(node.id, {epoch, candidate}, {durable.epoch, durable.voted.id}));
 }
 
-// When a node becomes leader, before it writes the first batch of its epoch.
+// This is called when a node becomes leader, before it writes the first batch of its epoch.
 void World::check_leader(const Node& node) {
     const LeaderEpoch epoch = node.state().epoch;
     note(property::election_safety, elections_.see_leader(node.id, epoch));
@@ -115,7 +115,7 @@ void World::check_added_voter(const Node& leader, const raft::Voter& voter) {
          voter_caught_up(added.id, leader.state().leading.epoch_start, disk.durable_end()));
 }
 
-// After a leader has appended new voters.
+// This is called after a leader has appended new voters.
 void World::check_voters(const Node& node) {
     ++fault_effects_[static_cast<std::size_t>(FaultEffect::voters_change)];
     const auto& history = node.state().voter_history;

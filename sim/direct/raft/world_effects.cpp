@@ -123,7 +123,8 @@ LoggedBatch World::batch_of(const Node& node,
         if (copied.voters || copied.kraft_version)
             batch.config = config_of(copied.voters, copied.kraft_version);
     } else {
-        // Unique: a node never writes two batches at the same offset and epoch without a restart.
+        // The digest is unique: without a restart, a node never writes two batches at the same
+        // offset and epoch.
         batch.digest = StableHash()
                            .add(static_cast<std::uint64_t>(node.id.value()))
                            .add(node.life)

@@ -39,7 +39,7 @@ void plan_strategy(Plan& plan, Strategy strategy) {
     }
 }
 
-// Time is measured in tries. A pause is no command: it holds back the commands of its node.
+// Time is measured in tries. A pause has no command; it holds back the commands of its node.
 class Adversary {
 public:
     Adversary(const Plan& plan, const World& world)

@@ -19,7 +19,7 @@ std::optional<std::uint8_t> index_of(std::span<const std::string_view> all, std:
     return static_cast<std::uint8_t>(found - all.begin());
 }
 
-// words: the verb and its operands.
+// `words` are the name of the command and its operands.
 std::optional<Command> with_operands(Verb verb, const std::vector<std::string_view>& words) {
     std::size_t next = 1;
     const auto take = [&] { return next < words.size() ? words[next++] : std::string_view("0"); };

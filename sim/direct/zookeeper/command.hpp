@@ -1,8 +1,8 @@
 #pragma once
 
-// Commands: every event in a world of ZooKeeper is a command, so a run is a list of commands. A
-// command that does not apply has no effect. There is no command to pause a client or to delay a
-// message: then nothing is delivered, and a list of commands only has what is.
+// Every event in a world of ZooKeeper is a command, so a run is a list of commands. A command that
+// does not apply has no effect. Pauses and delays need no commands: they are stretches of the list
+// in which nothing is delivered.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -34,20 +34,20 @@ enum class Verb : std::uint8_t {
     sync,
     ping,
     close,  // closeSession
-    // Its recipes (recipes.hpp).
+    // Client `who` runs a recipe (recipes.hpp).
     lock,     // queues for the lock
     act,      // writes to the resource, if it believes that it holds the lock
     unlock,   // releases the lock
     elect,    // tries to become the controller
     control,  // writes to ZooKeeper, if it believes that it is the controller
     direct,   // likewise, sends a request to a broker
-    // Its connection.
+    // These act on the connection of client `who`.
     connect,  // to server `count`; the server of its last connection does not notice that
     serve,    // the server receives the next frame
-    late,     // the same on the connection that the client has left
+    late,     // like `serve`, on the connection that the client has left
     take,     // the client receives the next frame, or the end of the connection
     cut,      // the connection ends for both; frames in flight are lost
-    // Server `who`.
+    // These act on server `who`.
     forward,   // the leader receives its message number `count`, from 0
     drop,      // its oldest message is lost
     resubmit,  // it sends its unanswered commands again
@@ -58,7 +58,7 @@ enum class Verb : std::uint8_t {
     look,      // it loses the quorum; if it leads, the ensemble has no leader
     lead,      // it becomes the leader; the former one notices that when it applies the log
     stall,     // it misses its next `count` + 1 timers
-    // All.
+    // These act on the whole world.
     wait,     // `count` + 1 timer intervals pass
     deliver,  // delivers and applies everything; no time passes
     settle,   // ends all faults, and checks liveness
@@ -125,10 +125,10 @@ constexpr const CommandKind& kind_of(Verb verb) {
     return command_kinds[static_cast<std::size_t>(verb)];
 }
 
-// "last": the znode that the client has created last, which may have a sequence number.
+// The path "last" is the znode that the client has created last, which may have a sequence number.
 inline constexpr std::array<std::string_view, 6> paths{"/a", "/a/b", "/a/b/b", "/b", "/", "last"};
 
-// Clients and servers are numbered from 1. path: an index into `paths`.
+// Clients and servers are numbered from 1. `path` is an index into `paths`.
 struct Command {
     Verb verb = Verb::deliver;
     std::uint8_t who = 0;
@@ -150,7 +150,7 @@ constexpr bool is_of_server(Verb verb) {
     return Verb::cut < verb && verb < Verb::wait;
 }
 
-// "connect 1 2", "get 1 /a 1", "apply 3", "deliver". A count of 0 is omitted.
+// Returns a line such as "connect 1 2", "get 1 /a 1" or "deliver". A count of 0 is omitted.
 std::string text(const Command& command);
 
 // Parses one line of text().

@@ -31,7 +31,7 @@ public:
     std::optional<Request> on_event(const WatchEvent& event);
     std::optional<Request> on_reconnection();
 
-    // The czxid of its znode, while the client believes that it holds the lock.
+    // Returns the czxid of its znode, while the client believes that it holds the lock.
     const std::optional<Zxid>& token() const { return token_; }
 
 private:
@@ -40,7 +40,7 @@ private:
     bool is_queued_ = false;
     std::string prefix_;
     std::string own_;
-    std::string awaited_;  // has a watch
+    std::string awaited_;  // the znode that it watches
     std::optional<Zxid> token_;
 };
 
@@ -55,11 +55,11 @@ public:
     std::optional<Request> write(Fencing fencing) const;
     std::optional<Request> on_reply(const Request& request, const Reply& reply);
 
-    // While the broker believes that it is the controller.
+    // Returns the controller epoch, while the broker believes that it is the controller.
     const std::optional<std::int32_t>& epoch() const { return epoch_; }
 
 private:
-    SessionId session_;  // of the last election
+    SessionId session_;  // the one that it had in the last election
     std::optional<std::int32_t> epoch_;
 };
 

@@ -7,7 +7,7 @@
 
 namespace glasslog::sim::zk {
 
-// For the verbs up to `close`. path: that of the command. data: what a write stores.
+// Returns the request for a command up to `close`. `data` is what a write stores at `path`.
 Request request_of(const Command& command, const std::string& path, const std::string& data);
 
 }  // namespace glasslog::sim::zk

@@ -1,6 +1,6 @@
-// `deliver`, `settle`, and the liveness property Z-L1 "ensemble_serves": after the faults have
-// ended, every client can write, the sessions of clients that send pings live on, and all others
-// expire.
+// The commands `deliver` and `settle`, and the liveness property ensemble-serves: after the faults
+// have ended, every client can write, the sessions of clients that send pings live on, and all
+// others expire.
 
 #include "sim/direct/zookeeper/world.hpp"
 
@@ -14,7 +14,7 @@ constexpr int delivery_rounds_max = 1'000;
 // A late resume can close one connection, and the end of the session the next.
 constexpr int write_attempts_max = 4;
 
-// Timers. A session ends within three ticks, but each stall of the leader can add to that.
+// A session ends within three ticks, but each stall of the leader can add to that.
 constexpr int timeout_timer_count = 14;
 constexpr int expiry_timer_count_max = 200;
 

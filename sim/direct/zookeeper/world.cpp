@@ -13,7 +13,7 @@ namespace {
 using zookeeper::Role;
 
 constexpr std::size_t outbox_count_max = 24;   // `resubmit` does not apply beyond it
-constexpr std::uint32_t timer_count_max = 40;  // of one `wait` or `stall`
+constexpr std::uint32_t timer_count_max = 40;  // in one `wait` or `stall`
 
 // Only the leader makes these, for its own epoch.
 bool is_proposal(const Forwarded& message) {
@@ -150,7 +150,8 @@ void World::append(std::optional<zookeeper::Command> command) {
     const zookeeper::Stamp stamp{Offset(std::ssize(log_)), epoch_, wall_time().milliseconds()};
     history_.enter_epoch(epoch_);
     if (command) {
-        // As in the real log, so that a field which the encoding omits is missed here, too.
+        // The command is encoded as in the real log, so that a field which the encoding omits is
+        // lost here, too.
         command = *zookeeper::decode_command(encode(*command).view());
         history_.apply(*command, stamp);
         checks_.see_transaction(transaction_of(*command, stamp, history_.state()));

@@ -18,13 +18,13 @@ namespace glasslog::sim::zk {
 inline constexpr Duration tick_time = Duration::seconds(1);
 inline constexpr Duration session_timeout = tick_time * 2;
 
-// On the way from a server to the leader: a command, or the sessions that were active.
+// A message on its way from a server to the leader: a command, or the sessions that were active.
 struct Forwarded {
     std::optional<zookeeper::Command> command;
     std::vector<SessionId> active_sessions;
 };
 
-// end: the number of records of the log that it contains.
+// `end` is the number of records of the log that the snapshot contains.
 struct Snapshot {
     std::size_t end = 0;
     std::vector<Bytes> records;
@@ -41,14 +41,14 @@ struct Server {
 
 struct Connection {
     Link link;
-    std::size_t server = 0;  // an index
+    std::size_t server = 0;  // an index into World::servers()
     bool is_greeted = false;
     bool is_closed = false;  // by the server; what it has sent still arrives
     std::deque<Bytes> to_server = {};
     std::deque<zookeeper::Output> to_client = {};
 };
 
-// Who is given the reply.
+// The part of a client that receives the reply.
 enum class Sender : std::uint8_t { command, lock, election };
 
 // What a client discards when its session ends.
@@ -82,10 +82,10 @@ public:
 
     std::optional<Finding> finding() const;
 
-    // Calls of the machines.
+    // Returns how often the machines were called.
     std::uint64_t steps() const { return steps_; }
 
-    // Of all frames that the servers have sent.
+    // Returns a hash of all frames that the servers have sent.
     std::uint64_t digest() const { return digest_.value(); }
 
     const std::deque<Server>& servers() const { return servers_; }
@@ -93,7 +93,7 @@ public:
     const std::vector<Client>& clients() const { return clients_; }
 
 private:
-    // command: empty for the first record of an epoch. zxid: of the history after this record.
+    // The first record of an epoch has no command. `zxid` is that of the history after this record.
     struct Record {
         std::optional<zookeeper::Command> command;
         zookeeper::Stamp stamp;
