@@ -88,7 +88,7 @@ TYPED_TEST(DirectExplorerTest, TheTextOfARunReproducesIt) {
 
         const Outcome<M> again = replay(*script);
 
-        EXPECT_TRUE(again.script.commands == run.script.commands) << seed;
+        EXPECT_EQ(text(again.script), text(run.script)) << seed;
         EXPECT_EQ(again.digest, run.digest) << seed;
         EXPECT_EQ(again.steps, run.steps) << seed;
     }
