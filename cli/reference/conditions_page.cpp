@@ -27,9 +27,9 @@ A comparison has one of `==`, `!=`, `<`, `<=`, `>` and `>=` between two terms. A
 node, the name of a `let`, `none` (which is -1), or a call of a function on this page. `in {…}` and
 `not in {…}` compare a term with several others.
 
-The values of a partition are the latest ones in the trace. While it has no leader, they are those of
-its last leader. A client of ZooKeeper is a load with a session, or a broker in ZooKeeper mode, and
-its counts include all its restarts.
+The values of a partition are the latest ones in the trace. While it has no leader, they are those
+of its last leader. A client of ZooKeeper is a load with a session, or a broker in ZooKeeper mode,
+and its counts include all its restarts.
 
 )";
 

@@ -29,8 +29,9 @@ the process runs again, unless another step has started it already. The remainin
 once, or are permanent. At the end of a run, all faults are healed and all servers are started.
 
 The simulator counts how often each fault had an effect, such as a lost packet, a slow operation or
-a wrong clock reading. If a step never had one, the run has not tested it: it is *inconclusive*, and
-exits with 4. This check leaves out `stop`, `resume`, and the faults of whole servers and of security.
+a wrong clock reading. If a step never had one, the run has not tested it: it is *inconclusive*,
+and exits with 4. This check leaves out `stop`, `resume`, and the faults of whole servers and of
+security.
 
 The column *In chaos* says whether a `chaos` line can choose the fault, and with which arguments.
 *Real* marks the faults that `glasslog up --scenario` also plays on real processes.

@@ -435,7 +435,6 @@ void StepRunner::start_again(FaultId after, NodeId node) {
 
 // Injects a random fault, unless the node is down or paused.
 void StepRunner::happen(FaultStep step) {
-    World& world = cluster_.world();
     // Members, transactional producers and ZooKeeper clients have no connections to each other.
     const Vocabulary words = vocabulary_of(scenario_);
     const auto is_client = [&words](const std::string& name) {
@@ -454,7 +453,7 @@ void StepRunner::happen(FaultStep step) {
         nodes.push_back(*node);
     }
     if (!nodes.empty() && !admit_by_chance(kind, nodes.front())) return;
-    if (on_random_fault_) on_random_fault_({world.now() - Instant(), step});
+    if (on_random_fault_) on_random_fault_({cluster_.world().now() - Instant(), step});
     const Injected injected = carry_out(step, nodes);
     if (kind.is_in_world()) by_chance_.insert(injected.id);
     lasts(injected, step);
