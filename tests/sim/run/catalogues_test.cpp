@@ -16,8 +16,8 @@ namespace glasslog::sim {
 namespace {
 
 const std::string cluster_for_every_fault =
-    "cluster brokers b1 b2 directories 2\ntopic orders\nload p1 produce orders\n"
-    "security tls sasl acls\n";
+    "cluster brokers b1 b2 controllers combined directories 2\ntopic orders\n"
+    "load p1 produce orders\nsecurity tls sasl acls\n";
 
 Scenario scenario_for_faults(const std::string& lines) {
     auto scenario = parse_scenario(cluster_for_every_fault + lines + "\n", "example");
