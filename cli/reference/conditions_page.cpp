@@ -2,7 +2,7 @@
 
 #include "cli/reference/markdown.hpp"
 #include "cli/reference/pages.hpp"
-#include "sim/checkers/condition_table.hpp"
+#include "sim/checkers/conditions/condition_table.hpp"
 
 #include <fmt/format.h>
 

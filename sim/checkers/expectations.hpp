@@ -3,7 +3,7 @@
 // Expectations: checks the `always` and `expect` lines of a scenario, during the run and at its
 // end.
 
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/violation.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/specification/catalogue.hpp"

@@ -5,7 +5,7 @@
 
 #include "core/trace/kinds/group.hpp"
 #include "sim/checkers/checker.hpp"
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 
 #include <functional>
 #include <optional>

@@ -5,7 +5,7 @@
 // timeouts, and the topology has not changed meanwhile.
 
 #include "sim/checkers/checker.hpp"
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/world/network/topology.hpp"
 

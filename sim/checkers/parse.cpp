@@ -1,6 +1,6 @@
 #include "sim/checkers/parse.hpp"
 
-#include "sim/checkers/condition_table.hpp"
+#include "sim/checkers/conditions/condition_table.hpp"
 
 #include <vector>
 

@@ -2,7 +2,7 @@
 
 // The checks of share groups at the end of a run.
 
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 
 namespace glasslog::sim {
 

@@ -4,7 +4,7 @@
 // end. It reads each batch from a broker's disk when it is committed.
 
 #include "sim/checkers/checker.hpp"
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/properties/transactions.hpp"
 #include "sim/properties/uncompacted_log.hpp"
 #include "sim/world/world.hpp"

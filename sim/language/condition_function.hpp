@@ -1,8 +1,8 @@
 #pragma once
 
 // What the parser must know about a function of conditions, such as log-end(orders-0). The
-// functions are declared in sim/checkers/condition_table.cpp, together with the code that computes
-// them, and reach the parser as a parameter.
+// functions are declared in sim/checkers/conditions/condition_table.cpp, together with the code
+// that computes them, and reach the parser as a parameter.
 
 #include <cstdint>
 #include <string_view>

@@ -1,7 +1,7 @@
 #include "sim/run/narrator.hpp"
 
 #include "core/trace/kinds/lesson.hpp"
-#include "sim/checkers/condition_table.hpp"
+#include "sim/checkers/conditions/condition_table.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

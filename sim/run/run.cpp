@@ -4,7 +4,7 @@
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/writer.hpp"
 #include "sim/checkers/checkers.hpp"
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/language/head.hpp"

@@ -2,7 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/trace/log.hpp"
-#include "sim/checkers/condition_table.hpp"
+#include "sim/checkers/conditions/condition_table.hpp"
 #include "sim/language/parser/step_parser.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 
 // StepRunner: executes the blocks of a scenario, each at its time or when its condition is true.
 
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/language/scenario.hpp"

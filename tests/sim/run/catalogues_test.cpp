@@ -1,7 +1,7 @@
 // Every row of the catalogues of faults and of conditions is parsed, printed and run, so that a new
 // row is tested without a line here.
 
-#include "sim/checkers/condition_table.hpp"
+#include "sim/checkers/conditions/condition_table.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/language/parser/fault_parser.hpp"
 #include "sim/run/chaos.hpp"

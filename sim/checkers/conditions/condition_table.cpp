@@ -1,7 +1,7 @@
-#include "sim/checkers/condition_table.hpp"
+#include "sim/checkers/conditions/condition_table.hpp"
 
 #include "core/base/text/phrase.hpp"
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/tiers.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 

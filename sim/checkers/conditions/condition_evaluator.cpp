@@ -1,4 +1,4 @@
-#include "sim/checkers/condition_evaluator.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 
 #include "core/base/check.hpp"
 #include "core/timeline/snapshot/snapshot.hpp"
@@ -6,7 +6,7 @@
 #include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "core/trace/kinds/transaction.hpp"
-#include "sim/checkers/condition_table.hpp"
+#include "sim/checkers/conditions/condition_table.hpp"
 
 #include <fmt/format.h>
 
