@@ -66,7 +66,7 @@ public:
 
     bool exists(const std::string& path) const { return path == "/" || znodes_.contains(path); }
 
-    // Returns the initial values of Znode if there is none at this path.
+    // Returns the initial values of Znode if no znode has this path.
     Znode znode(const std::string& path) const;
     std::int64_t child_count(const std::string& path) const;
 
