@@ -55,7 +55,7 @@ protected:
     std::string name_of(const std::string& role) const {
         const trace::Snapshot all = session_->run().all();
         for (const auto& [id, node] : *all.nodes) {
-            if (node->role == role) return node->name;
+            if (node->role.text() == role) return node->name;
         }
         return {};
     }

@@ -39,7 +39,7 @@ struct Timeline {
     // Empty: up.
     std::string link(NodeId from, NodeId to) const {
         for (const trace::LinkPicture& link : *now.links) {
-            if (link.from == from && link.to == to) return link.state;
+            if (link.from == from && link.to == to) return link.state.text();
         }
         return "";
     }

@@ -110,7 +110,7 @@ TEST_F(TransactionFoldTest, GapsAreJoinedAndInvalidRangesSkipped) {
     append(8);
 
     orders_.compact("0-1,5");
-    orders_.compact("2,x,-3,7-4,6-99,4-");
+    orders_.compact("2,x,-3,3-,7-4,6-99,4");
 
     EXPECT_EQ(letters(), "___.__..");
     EXPECT_EQ(log().gaps.size(), 2U);
@@ -156,7 +156,7 @@ TEST_F(TransactionFoldTest, KeepsOnlyTheNewestBatchesGapsAndRecords) {
         orders_.append_transactional(7);
         orders_.append_value(std::to_string(i), "v");
         orders_.read(i + 1, std::to_string(i), "v");
-        orders_.compact(std::to_string(i));
+        orders_.compact(OffsetList::from_text(std::to_string(i)));
     }
 
     EXPECT_EQ(log().transactional.size(), pictured_records_max);

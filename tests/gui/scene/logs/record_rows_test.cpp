@@ -41,7 +41,8 @@ protected:
     // A committed, an aborted and an open transaction, with two records each.
     void append_three_transactions() {
         orders_.change(trace::broker, "Ongoing");
-        for (const std::string result : {"commit", "abort", ""}) {
+        using Result = trace::Word<trace::MarkerResult>;
+        for (const Result& result : {Result("commit"), Result("abort"), Result()}) {
             batches_.push_back(event_id("batch", orders_.append_transactional(7)));
             orders_.append_transactional(7);
             if (!result.empty())
