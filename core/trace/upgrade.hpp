@@ -3,6 +3,7 @@
 // Older versions of Glasslog wrote some facts only as part of a sentence. This is the one place
 // that reads such sentences. Everything else sees the fields of the current version.
 
+#include "core/trace/event.hpp"
 #include "core/trace/file/writer.hpp"
 
 #include <cstdint>
@@ -14,8 +15,11 @@ namespace glasslog::trace {
 // the bytes of the event, and the hash of its trace, stay as they were written.
 void upgrade_old_event(std::uint16_t number, void* fields);
 
-// Fills `is_attached` and `scenario` of a header that ends before them. The offers and changes of
-// such a scenario have only their text.
+// Whether `old` has the payload that older versions wrote for `current`, an event of the same kind.
+// The upgrade only guesses some fields, so a comparison must leave them out.
+bool is_old_form_of(const Event& old, const Event& current);
+
+// Fills `is_attached` and `scenario` of a header that ends before them.
 TraceHeader upgrade_old_header(TraceHeader header);
 
 }  // namespace glasslog::trace

@@ -2,6 +2,7 @@
 
 #include "core/timeline/fold/fold.hpp"
 #include "core/timeline/query/export.hpp"
+#include "core/trace/upgrade.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +12,8 @@ namespace glasslog::trace {
 namespace {
 
 bool is_same(const Event& a, const Event& b) {
-    return a.time == b.time && a.node == b.node && a.kind == b.kind && a.payload == b.payload;
+    if (a.time != b.time || a.node != b.node || a.kind != b.kind) return false;
+    return a.payload == b.payload || is_old_form_of(a, b) || is_old_form_of(b, a);
 }
 
 std::string side(const char* label, const std::optional<Event>& event, const Snapshot& names) {

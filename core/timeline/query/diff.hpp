@@ -12,7 +12,7 @@
 namespace glasslog::trace {
 
 // `position` is that of the first event that differs in time, node, kind or payload, or that only
-// one run has.
+// one run has. An event of an older trace is compared by the fields that it has.
 struct Divergence {
     std::size_t position = 0;
     std::optional<Event> left;

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::trace {
@@ -31,6 +32,10 @@ struct SettingChange {
 
     friend bool operator==(const SettingChange&, const SettingChange&) = default;
 };
+
+// Describes the offer or change `text`, such as "c1 batch 5". `setup` is the printed scenario
+// without changes, which has the old value.
+SettingChange setting_change_of(std::string_view text, std::string_view setup);
 
 // It is encoded like the fields of an event, so a field that is added must be tagged.
 struct ScenarioHead {

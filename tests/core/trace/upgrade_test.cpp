@@ -39,6 +39,14 @@ TEST(UpgradeTest, AnOldLossGetsItsRecordAndASummary) {
     EXPECT_EQ(Phrase::unpack(loss.summary).text(), "2 acknowledged records were lost");
 }
 
+TEST(UpgradeTest, TheClientOfAnOldLossIsNotTakenForItsPartition) {
+    const auto loss = read_back(kinds::InvariantViolated{
+        "acked-records-kept",
+        "2 of 9 acked records of p-1 are lost; the first: record 3, acked at orders-0 offset 5"});
+
+    EXPECT_EQ(loss.affected, (kinds::Affected{"orders-0", Offset(5), "", "p-1", 2}));
+}
+
 TEST(UpgradeTest, AnOldViolationGetsItsGroupOrItsClient) {
     const auto twice = read_back(
         kinds::InvariantViolated{"at-most-once", "billing: orders-0 offset 4 is processed twice"});
@@ -82,13 +90,30 @@ TEST(UpgradeTest, AnOldHeaderGetsTheHeadOfItsScenario) {
 
     EXPECT_EQ(upgrade_old_header(old).scenario,
               (ScenarioHead{.title = "a  \"b\"",
-                            .offers = {{"p1 acks=all"}},
+                            .offers = {{"p1 acks=all", "p1", "acks", "all"}},
                             .focus = "quorum",
                             .end_ns = 3'000'000'000,
                             .first_branch_ns = 1'500'000'000,
                             .has_narration = true}));
     EXPECT_FALSE(upgrade_old_header({.build = "glasslog sim, slice"}).scenario);
     EXPECT_TRUE(upgrade_old_header({.configuration = "attached to b1:9092"}).is_attached);
+}
+
+TEST(UpgradeTest, AnOldOfferGetsTheValueThatItReplaces) {
+    const TraceHeader old{.build = "glasslog sim",
+                          .configuration = "load p1 produce orders acks=1\noffer p1 acks=all\n"};
+
+    EXPECT_EQ(upgrade_old_header(old).scenario->offers.at(0).old_value, "1");
+}
+
+TEST(UpgradeTest, AnOldFalseConditionGetsItsMeaning) {
+    const auto verdict = read_back(
+        kinds::Verdict{false,
+                       "expected consumed(c1) == 6, but the left side was 7 and the right side 6"});
+
+    EXPECT_EQ(Phrase::unpack(verdict.summary),
+              phrase("records that %1 has received: %2 instead of %3", "c1", 7, 6));
+    EXPECT_FALSE(verdict.is_damage);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "sim/specification/catalogue.hpp"
 
+#include "core/trace/kinds.hpp"
 #include "sim/checkers/parse.hpp"
 
 #include <gtest/gtest.h>
@@ -62,6 +63,26 @@ TEST(PropertySetTest, HasAllPropertiesUntilOneIsWatched) {
 
     EXPECT_FALSE(set.contains(property::progress));
     EXPECT_EQ(set, PropertySet{&property::vote_once});
+}
+
+// core/trace cannot include the catalogue, and a text that differs would have no translation.
+TEST(CatalogueOfOldTracesTest, AnOldViolationGetsTheWordsOfItsProperty) {
+    using trace::kinds::InvariantViolated;
+    for (const char* name : {"at-least-once",
+                             "at-most-once",
+                             "no-aborted-read",
+                             "consumed-in-order",
+                             "committed-no-regress",
+                             "acked-topics-kept",
+                             "lock-exclusion",
+                             "worked-once",
+                             "worked-in-order",
+                             "delivery-limit"}) {
+        const Bytes old = trace::encode(InvariantViolated{name, "details"});
+
+        EXPECT_EQ(trace::decode<InvariantViolated>(old)->summary,
+                  find_property(name, Simulation::scenario)->violated);
+    }
 }
 
 }  // namespace

@@ -74,17 +74,16 @@ TEST(WhyTest, PrintsOneLineForEachCause) {
         return e.kind == EventKind(62);
     });
 
-    EXPECT_EQ(
-        why_text(timeline, cut->id),
-        "event:        1.100000  b1     recovery_cut           topic=orders partition=0 "
-        "offset=3 bytes=70  #24 <- #23\n"
-        "caused by:    1.001000  b1     recovery_started       topic=orders partition=0 "
-        "from=0  #23 <- #22\n"
-        "caused by:    1.000000  b1     node_started           name=b1 role=broker "
-        "reactors=2  #22 <- #20\n"
-        "caused by:    0.600000  b1     node_crashed           how=power  #20 <- #19\n"
-        "caused by:    0.600000  world  fault_injected         text=\"power-loss b1\" "
-        "name=power-loss targets=b1 sort=crash  #19\n");
+    EXPECT_EQ(why_text(timeline, cut->id),
+              "event:        1.100000  b1     recovery_cut           topic=orders partition=0 "
+              "offset=3 bytes=70  #24 <- #23\n"
+              "caused by:    1.001000  b1     recovery_started       topic=orders partition=0 "
+              "from=0  #23 <- #22\n"
+              "caused by:    1.000000  b1     node_started           name=b1 role=broker "
+              "reactors=2  #22 <- #20\n"
+              "caused by:    0.600000  b1     node_crashed           how=power  #20 <- #19\n"
+              "caused by:    0.600000  world  fault_injected         text=\"power-loss b1\" "
+              "name=power-loss targets=b1 sort=crash  #19\n");
 }
 
 TEST(DiffTest, NamesTheFirstDifferingEvent) {
@@ -111,6 +110,22 @@ TEST(DiffTest, ReportsTheEndOfAShorterRunAndEqualRuns) {
     EXPECT_NE(diff_text(part, all).find("left  (end of the run)"), std::string::npos)
         << diff_text(part, all);
     EXPECT_EQ(diff_text(all, all).substr(0, 6), "equal:");
+}
+
+TEST(DiffTest, ComparesAnOldEventByTheFieldsThatItHas) {
+    const auto run_of = [](const kinds::FaultInjected& fault) {
+        std::vector<Event> events(1);
+        events[0].kind = decltype(Event::kind)(kinds::FaultInjected::kind.number);
+        events[0].payload = encode(fault);
+        return events;
+    };
+    const auto old = run_of({.text = "crash b1"});
+    const auto current = run_of({.text = "crash b1", .name = "crash"});
+
+    EXPECT_FALSE(first_divergence(old, current));
+    EXPECT_FALSE(first_divergence(current, old));
+    EXPECT_TRUE(first_divergence(old, run_of({.text = "crash b2", .name = "crash"})));
+    EXPECT_TRUE(first_divergence(current, run_of({.text = "crash b1", .name = "kill"})));
 }
 
 TEST(ExportTest, ShowsSelectedEventsAndTheHashOfAllEvents) {
