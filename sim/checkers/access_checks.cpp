@@ -168,13 +168,13 @@ void AccessChecks::see_produce(const Asker& asker, const protocol::RequestFrame&
             lack = lack_of(asker, AclOperation::write, ResourceType::transactional_id, *id);
         for (const protocol::ProduceRequest::Partition& partition : asked.partition_data) {
             for (const std::uint64_t hash : value_hashes(topic, partition.records))
-                note_value(hash, lack);
+                note_value(hash, {asker.name, lack});
         }
     }
 }
 
-void AccessChecks::note_value(std::uint64_t hash, const std::string& lack) {
-    if (lack.empty() || !values_.contains(hash)) values_[hash] = lack;
+void AccessChecks::note_value(std::uint64_t hash, const Sending& sending) {
+    if (sending.lack.empty() || !values_.contains(hash)) values_[hash] = sending;
 }
 
 void AccessChecks::see_fetched(const Asker& asker, const Bytes& body, protocol::Version version) {
@@ -196,8 +196,11 @@ void AccessChecks::see_fetched(const Asker& asker, const Bytes& body, protocol::
 void AccessChecks::check_stored(const std::vector<std::uint64_t>& hashes) {
     for (const std::uint64_t hash : hashes) {
         const auto found = values_.find(hash);
-        if (found != values_.end() && !found->second.empty())
-            report_(property::acls_respected, found->second + ", but its record is in the log");
+        if (found == values_.end() || found->second.lack.empty()) continue;
+        const auto& [client, lack] = found->second;
+        report_(property::acls_respected,
+                lack + ", but its record is in the log",
+                {.client = client});
     }
 }
 

@@ -29,6 +29,11 @@ public:
     bool may_read(const LoadSpec& load);
 
 private:
+    struct Sending {
+        std::string client;
+        std::string lack;  // why its value must not be stored; empty if it may be
+    };
+
     // The requests of one connection.
     struct Requests {
         ReactorId reactor;  // the broker's reactor that serves the connection
@@ -50,7 +55,7 @@ private:
     void see_committed(const Asker& asker,
                        const protocol::RequestFrame& request,
                        const Bytes& body);
-    void note_value(std::uint64_t hash, const std::string& lack);
+    void note_value(std::uint64_t hash, const Sending& sending);
     void check_stored(const std::vector<std::uint64_t>& hashes);
     Asker asker_of(std::int64_t connection);
 
@@ -65,9 +70,7 @@ private:
     Reporter report_;
     std::map<std::int64_t, Requests> connections_;
 
-    // Maps a hash of topic and value to the reason why it must not be stored, or to "" if it may
-    // be.
-    std::map<std::uint64_t, std::string> values_;
+    std::map<std::uint64_t, Sending> values_;  // by a hash of topic and value
 };
 
 }  // namespace glasslog::sim

@@ -29,9 +29,11 @@ void check_machines(broker::BrokerRules& rules,
         auto broken = replication::check_step(before, after);
         if (!broken) broken = replication::check_invariants(after);
         if (!broken) return;
+        const std::string partition = fmt::format("{}-{}", topic, index);
         report({"partition-invariants",
-                fmt::format("partition {}-{} on {}", topic, index, name),
-                *std::move(broken)});
+                fmt::format("partition {} on {}", partition, name),
+                *std::move(broken),
+                {.partition = partition}});
     };
     rules.on_quorum_step = quorum_observer(name, report);
     rules.on_transaction_step = [name, report](const coordinator::transaction::State& state) {
@@ -46,7 +48,8 @@ void check_machines(broker::BrokerRules& rules,
         if (!broken) return;
         report({"share-invariants",
                 fmt::format("share partition {} on {}", step.key.text(), name),
-                std::string(*broken)});
+                std::string(*broken),
+                {.group = step.key.group}});
     };
     rules.on_controller_step = [name, report](const metadata::ControllerStep& step) {
         auto broken = metadata::check(step);

@@ -6,6 +6,7 @@
 // has no such checks.
 
 #include "core/broker/broker.hpp"
+#include "sim/specification/evidence.hpp"
 
 #include <functional>
 #include <string>
@@ -17,6 +18,7 @@ struct BrokenRule {
     std::string invariants;  // the name of the violation: "partition-invariants"
     std::string machine;     // "partition orders-0 on b1"
     std::string text;        // the violation: "the high watermark has decreased"
+    Affected affected = {};  // the partition or the group, if the machine has one
 };
 
 // Sets the step observers in `rules` for the server `name`. `report` is called for each step that

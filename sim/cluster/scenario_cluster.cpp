@@ -304,8 +304,9 @@ void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const I
     }
     if (!has_disk_fault(node) && !has_running_copy(name) && !is_outdated(name)) {
         const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";
+        const std::string complaint = fmt::format("{} although its disk has no fault", what);
         problems_.push_back(
-            fmt::format("{} {} although its disk has no fault: {}", name, what, error.text()));
+            {"a server " + complaint, fmt::format("{} {}: {}", name, complaint, error.text())});
     }
     end_process(name, ensemble_.has_server(node) ? "zookeeper" : "broker", error.text());
 }
@@ -330,7 +331,8 @@ void ScenarioCluster::add_admin() {
                             client_config_,
                             scenario_.topics,
                             [this](std::optional<std::string> problem) {
-                                if (problem) problems_.push_back(*problem);
+                                if (problem)
+                                    problems_.push_back({"the topics cannot be created", *problem});
                                 world_.at(world_.now(), [this] { start_loads(); });
                             });
                     });

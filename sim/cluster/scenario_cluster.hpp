@@ -27,6 +27,12 @@
 
 namespace glasslog::sim {
 
+// Something that has gone wrong in the cluster although no fault explains it.
+struct ClusterProblem {
+    std::string name;  // the same for every seed: "the topics cannot be created"
+    std::string text;  // with the server and the error
+};
+
 // The partition of __consumer_offsets whose leader coordinates the group.
 PartitionIndex offsets_partition_of(const Scenario& scenario, const std::string& group);
 
@@ -159,7 +165,7 @@ public:
     std::string audit_progress();
 
     // Problems during the run: a broker that could not start, a topic that could not be created.
-    const std::vector<std::string>& problems() const { return problems_; }
+    const std::vector<ClusterProblem>& problems() const { return problems_; }
 
 private:
     void add_server(const std::string& name);
@@ -195,7 +201,7 @@ private:
     std::string cluster_id_;  // set when the cluster is formatted
     protocol::VotersRecord voters_;
     std::vector<std::string> names_;
-    std::vector<std::string> problems_;
+    std::vector<ClusterProblem> problems_;
     std::optional<Offset> quiet_at_;
     std::set<NodeId> stopping_;
     std::map<std::string, DiskImage> backups_;

@@ -280,7 +280,8 @@ void Run::Parts::abort_run(const BrokenRule& rule) {
                                          rule.text,
                                          seed,
                                          world.event_count());
-    world.emit(no_node, expectations.see_broken_rule(rule.invariants, {text}).event());
+    const Evidence evidence{text, rule.affected};
+    world.emit(no_node, expectations.see_broken_rule(rule.invariants, evidence).event());
 }
 
 void Run::plan(std::optional<Instant> when, std::vector<Step> steps) {
@@ -457,8 +458,8 @@ void Run::Parts::check_final_state() {
         catch_up_limit);
     if (is_aborted) return;
     checkers->conclude();
-    for (const std::string& problem : cluster.problems())
-        expectations.problem({problem});
+    for (const ClusterProblem& problem : cluster.problems())
+        expectations.problem({.text = problem.text, .name = problem.name});
     if (unread) expectations.problem(*unread);
     expectations.conclude(steps.bound(), conditions);
     cluster.world().run_for(Duration());  // emits the violations before the verdict

@@ -47,6 +47,23 @@ TEST(MachineChecksTest, ABrokenPartitionRuleEndsTheRun) {
                 testing::ElementsAre(HasSubstr("partition-invariants: partition orders-0")));
 }
 
+TEST(MachineChecksTest, ABrokenPartitionRuleNamesItsPartition) {
+    const RunReport report = run("mistake high-watermark-ahead\n" + small);
+
+    ASSERT_FALSE(report.violations.empty());
+    EXPECT_EQ(report.violations.back().event().affected.partition, "orders-0");
+}
+
+TEST(MachineChecksTest, ABrokenShareRuleNamesItsGroup) {
+    std::string group;
+    broker::BrokerRules rules;
+    check_machines(rules, "b1", [&group](const BrokenRule& rule) { group = rule.affected.group; });
+
+    rules.on_share_step({{"jobs", {}, {}}, {Offset(5), Offset(5), {}}, {Offset(4), Offset(4), {}}});
+
+    EXPECT_EQ(group, "jobs");
+}
+
 TEST(MachineChecksTest, ABrokenControllerRuleEndsTheRun) {
     const RunReport report =
         run("cluster brokers b1\nmistake producer-ids-not-logged\ntopic orders\n"

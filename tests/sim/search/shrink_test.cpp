@@ -26,6 +26,16 @@ trace::Timeline timeline_of(const Scenario& scenario) {
     return timeline;
 }
 
+// The controller refuses a topic whose name differs from another only by '.' and '_'.
+TEST(FailureTest, TheNameOfAProblemOfTheClusterHasNoDetails) {
+    const auto failure =
+        first_failure(run("cluster brokers b1\ntopic a.b\ntopic a_b\nend at 1s\n"));
+
+    ASSERT_TRUE(failure);
+    EXPECT_EQ(failure->name, "the topics cannot be created");
+    EXPECT_THAT(failure->text, HasSubstr("a_b"));
+}
+
 TEST(ShrinkTest, LeavesOneCrashAndTellsHowItLostARecord) {
     const auto shrunk =
         shrink(failing(crashes + "load reader consume orders\nalways quorum-sound"));
