@@ -8,15 +8,25 @@
 namespace glasslog::sim {
 namespace {
 
-class BasicChecks final : public Checker {
+class BasicLogChecks final : public Checker {
 public:
-    BasicChecks(const History& history, Reporter report)
-        : history_(history), report_(std::move(report)) {}
+    explicit BasicLogChecks(Reporter report) : report_(std::move(report)) {}
 
     void see(NodeId node, const trace::AnyKind& kind) override {
         report_(property::log_contiguous, log_ends_.see(node, kind));
         report_(property::high_watermark_sound, high_watermarks_.see(node, kind));
     }
+
+private:
+    Reporter report_;
+    LogContiguous log_ends_;
+    HighWatermarkSound high_watermarks_;
+};
+
+class BasicClientChecks final : public Checker {
+public:
+    BasicClientChecks(const History& history, Reporter report)
+        : history_(history), report_(std::move(report)) {}
 
     void see_history() override {
         report_(property::consumed_in_order, consumed_in_order(history_));
@@ -32,14 +42,16 @@ public:
 private:
     const History& history_;
     Reporter report_;
-    LogContiguous log_ends_;
-    HighWatermarkSound high_watermarks_;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> make_basic_checks(const History& history, Reporter report) {
-    return std::make_unique<BasicChecks>(history, std::move(report));
+std::unique_ptr<Checker> make_basic_log_checks(Reporter report) {
+    return std::make_unique<BasicLogChecks>(std::move(report));
+}
+
+std::unique_ptr<Checker> make_basic_client_checks(const History& history, Reporter report) {
+    return std::make_unique<BasicClientChecks>(history, std::move(report));
 }
 
 }  // namespace glasslog::sim

@@ -1,6 +1,6 @@
 #pragma once
 
-// The checker that watches every run.
+// The two checkers that watch every run.
 
 #include "sim/checkers/checker.hpp"
 #include "sim/history/history.hpp"
@@ -9,6 +9,10 @@
 
 namespace glasslog::sim {
 
-std::unique_ptr<Checker> make_basic_checks(const History& history, Reporter report);
+// Checks the log end and the high watermark of each replica, event by event.
+std::unique_ptr<Checker> make_basic_log_checks(Reporter report);
+
+// Checks what producers and consumers have seen. `history` must outlive the checker.
+std::unique_ptr<Checker> make_basic_client_checks(const History& history, Reporter report);
 
 }  // namespace glasslog::sim

@@ -30,6 +30,7 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         const EnsembleHistory& sessions = conditions.ensemble_history();
         zookeeper = make<ZooKeeperChecks>(scenario, cluster, history, sessions, expectations);
     }
+    add(*owned_.emplace_back(make_basic_log_checks(report)));
     if (has_controllers) quorum = make<QuorumChecks>(cluster, history, report);
     if (has_controllers || (scenario.is_zookeeper_mode && compares_replicas))
         replicas = make<ReplicaChecks>(cluster, report);
@@ -41,7 +42,7 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         groups = make<GroupChecks>(conditions, report);
     if (on_operation || expectations.names_any(anomaly_subject))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);
-    add(*owned_.emplace_back(make_basic_checks(history, report)));
+    add(*owned_.emplace_back(make_basic_client_checks(history, report)));
 }
 
 void Checkers::start_timers() {

@@ -61,10 +61,8 @@ std::string report_text(const RunReport& report) {
 
 std::string report_json(const RunReport& report) {
     const auto violation_json = [](const Violation& violation) {
-        // Scripts that were written for older versions read the name under another key.
         return JsonObject()
             .text("property", violation.name)
-            .text("promise", violation.name)
             .text("text", violation.text())
             .value("at_ns", violation.at.nanoseconds())
             .done();

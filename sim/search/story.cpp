@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 
 namespace glasslog::sim {
@@ -124,8 +125,10 @@ std::string line_of(const Incident& incident, const std::string& text) {
     return fmt::format("{:3}.{:03} s  {}.", ms / 1'000, ms % 1'000, text);
 }
 
-std::string continued(const char* word, std::string sentence) {
-    if (sentence.starts_with("The ")) sentence.front() = 't';
+std::string continued(const char* word, const Incident& incident) {
+    std::string sentence = incident.sentence;
+    if (!incident.begins_with_name)
+        sentence.front() = static_cast<char>(std::tolower(sentence.front()));
     return fmt::format("{} {}", word, sentence);
 }
 
@@ -165,7 +168,7 @@ std::vector<std::string> story_of(const trace::Timeline& timeline) {
         std::string text = one.sentence;
         if (one.sort != Sort::fault && at > 0) {
             const bool follows = order.later_than(position(incidents[at - 1]))[position(one)];
-            text = continued(follows ? "Then" : "Meanwhile", std::move(text));
+            text = continued(follows ? "Then" : "Meanwhile", one);
         }
         if (one.sort != Sort::fault) text += occasion_of(timeline, event_of(timeline, one.id));
         lines.push_back(line_of(one, text));

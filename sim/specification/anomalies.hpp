@@ -170,6 +170,10 @@ inline constexpr const Property* anomaly_list[]{&history,
                                                 &g1c_process,
                                                 &g1c_realtime};
 
+// These anomalies belong to the consumer that has polled. The others belong to a producer.
+inline constexpr const Property* poll_anomaly_list[]{
+    &never_sent, &g1a, &int_poll_skip, &int_nonmonotonic_poll, &poll_skip, &nonmonotonic_poll};
+
 }  // namespace property
 
 inline constexpr PropertySubject anomaly_subject{

@@ -44,6 +44,9 @@ struct Property {
 
     const char* source = "";  // a KIP, a thesis or an issue; may be empty
 
+    // The property that this one repeats under another name, for the ZooKeeper ensemble.
+    const Property* original = nullptr;
+
     constexpr bool is_checked_in(Simulation simulation) const {
         return (checked_in & only(simulation)) != 0;
     }

@@ -16,12 +16,14 @@ inline constexpr Property ensemble_sound{
 
 // The ensemble runs the same Raft as the controllers. Its properties have names of their own,
 // because a scenario can have both.
-constexpr Property of_ensemble(Property raft, std::string_view name) {
-    raft.name = name;
-    raft.aliases = "";
-    raft.checked_in = in_scenarios;
-    raft.part_of = &ensemble_sound;
-    return raft;
+constexpr Property of_ensemble(const Property& raft, std::string_view name) {
+    Property own = raft;
+    own.name = name;
+    own.aliases = "";
+    own.checked_in = in_scenarios;
+    own.part_of = &ensemble_sound;
+    own.original = &raft;
+    return own;
 }
 
 inline constexpr Property ensemble_election_safety =

@@ -112,6 +112,7 @@ private:
     void note(const std::string& predicate, Incident::Sort sort = Incident::Sort::change) {
         incident_.sentence = fmt::format("{} {}", names_.node_name(node_), predicate);
         incident_.sort = sort;
+        incident_.begins_with_name = true;
     }
 
     void see_fault(const kinds::FaultInjected& fault);
@@ -144,6 +145,7 @@ void Chronicle::see_fault(const kinds::FaultInjected& fault) {
                std::ranges::count(targets, fmt::format("{}", node)) > 0;
     };
     if (!subject_.is_cluster() && std::ranges::none_of(subject_.nodes, is_named)) return;
+    incident_.begins_with_name = false;
     if (fault.is_end()) {
         incident_.sentence = fmt::format("The fault '{}' ended", fault.ended);
     } else {
@@ -193,6 +195,7 @@ void Chronicle::see_session(const kinds::SessionChanged& change) {
         session->event != incident_.id)
         return;
     if (!subject_.has(session->client)) return;
+    incident_.begins_with_name = false;
     incident_.sentence =
         session->client == no_node
             ? fmt::format("The ZooKeeper session {:#x} expired", std::uint64_t(change.session))
@@ -322,20 +325,26 @@ bool is_symptom(const AnyKind& kind) {
 }
 
 Incident as_recorded(const Event& event, const Snapshot& names) {
-    std::string sentence = fmt::format("{}: {} {}",
-                                       names.node_name(event.node),
-                                       kind_name(event.kind.value()),
-                                       fields_text(event.kind.value(), event.payload));
+    std::string result;  // of a check
     decode(event).match(
         [&](const kinds::InvariantViolated& k) {
-            sentence = fmt::format("The property {} was violated: {}", k.name, k.text);
+            result = fmt::format("The property {} was violated: {}", k.name, k.text);
         },
         [&](const kinds::Expectation& k) {
-            sentence =
-                fmt::format("The expectation '{}' was {}met", k.text, k.is_met ? "" : "not ");
+            result = fmt::format("The expectation '{}' was {}met", k.text, k.is_met ? "" : "not ");
         },
-        [&](const kinds::Verdict& k) { sentence = fmt::format("The run ended: {}", k.text); });
-    return {event.time, event.id, std::move(sentence), Incident::Sort::change};
+        [&](const kinds::Verdict& k) { result = fmt::format("The run ended: {}", k.text); });
+    if (!result.empty())
+        return {.time = event.time,
+                .id = event.id,
+                .sentence = std::move(result),
+                .begins_with_name = false};
+    return {event.time,
+            event.id,
+            fmt::format("{}: {} {}",
+                        names.node_name(event.node),
+                        kind_name(event.kind.value()),
+                        fields_text(event.kind.value(), event.payload))};
 }
 
 // The appends, on all replicas, of the last record that the event commits or acknowledges.

@@ -18,6 +18,7 @@ struct Incident {
     EventId id;
     std::string sentence;
     Sort sort = Sort::change;
+    bool begins_with_name = true;  // the name of a node keeps its case inside another sentence
 };
 
 // All faults, and the changes of the partition or group that the event is about, up to the event or

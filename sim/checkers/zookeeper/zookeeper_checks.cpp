@@ -73,10 +73,9 @@ void ZooKeeperChecks::report(const Property& property, const Evidence& evidence)
 
 // The ensemble has its own name for each property of Raft.
 void ZooKeeperChecks::report_raft(const Property& property, const Evidence& evidence) {
-    const Property* const own =
-        find_property(fmt::format("ensemble-{}", property.name), Simulation::scenario);
-    CHECK(own != nullptr, "{}", property.name);
-    report(*own, evidence);
+    const auto own = std::ranges::find(property::zookeeper_list, &property, &Property::original);
+    CHECK(own != std::end(property::zookeeper_list), "{}", property.name);
+    report(**own, evidence);
     if (scenario_.is_zookeeper_mode) expectations_.count_as(property, property, evidence);
 }
 

@@ -73,7 +73,7 @@ Read<std::string> take_owner(TokenReader& line,
                              const Vocabulary& words) {
     if (!line.skip("of")) return std::string();
     const bool is_of_polls =
-        anomaly.find("poll") != std::string::npos || anomaly == "G1a" || anomaly == "never-sent";
+        std::ranges::count(property::poll_anomaly_list, anomaly, &Property::name) > 0;
     std::vector<std::string> loads = is_of_polls ? words.consumers : words.producers;
     const std::vector<std::string>& more = is_of_polls ? words.members : words.writers;
     loads.insert(loads.end(), more.begin(), more.end());
