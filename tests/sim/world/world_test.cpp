@@ -194,7 +194,8 @@ TEST(WorldTest, ACrashIsTheCauseOfTheRestart) {
     ASSERT_NE(crash, events.end());
     const auto restart = std::ranges::find(events, crash->id, &trace::Event::cause);
     ASSERT_NE(restart, events.end());
-    EXPECT_EQ(trace::fields_text(restart->kind.value(), restart->payload), "text=\"restart b\"");
+    EXPECT_EQ(trace::fields_text(restart->kind.value(), restart->payload),
+              "text=\"restart b\" name=restart targets=b sort=start");
 }
 
 TEST(WorldTest, AnObserverChangesNothing) {
