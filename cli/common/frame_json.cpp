@@ -3,9 +3,6 @@
 #include "core/base/text/json.hpp"
 #include "core/zookeeper/wire/operations.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <span>
 
@@ -16,39 +13,29 @@ namespace {
 class OperationJson {
 public:
     OperationJson(zookeeper::OpCode op, zookeeper::Sender sender) {
-        members_.push_back(R"("op":)" + json_string(name(op)));
+        object_.text("op", name(op));
         const zookeeper::Operation* const known = zookeeper::find_operation(op);
         if (known == nullptr) return;
         fields_ = known->request;
         if (sender == zookeeper::Sender::server) fields_ = known->reply;
     }
 
-    void add(std::string_view key, const std::string& json) {
-        members_.push_back(fmt::format(R"("{}":{})", key, json));
-    }
+    void add(std::string_view key, const std::string& json) { object_.json(key, json); }
 
     // Does nothing if the operation does not have the field.
     void add(zookeeper::Field field, std::string_view key, const std::string& json) {
         if (std::ranges::count(fields_, field) > 0) add(key, json);
     }
 
-    std::string text() const { return fmt::format("{{{}}}", fmt::join(members_, ",")); }
+    std::string text() const { return object_.done(); }
 
 private:
     std::span<const zookeeper::Field> fields_;
-    std::vector<std::string> members_;
+    JsonObject object_;
 };
 
-template <typename T, typename ToJson>
-std::string json_array_of(const std::vector<T>& elements, ToJson to_json) {
-    std::vector<std::string> texts;
-    for (const T& element : elements)
-        texts.push_back(to_json(element));
-    return fmt::format("[{}]", fmt::join(texts, ","));
-}
-
 std::string znode_names_json(const std::vector<std::string>& names) {
-    return json_array_of(names, [](const std::string& one) { return json_string(one); });
+    return json_array(names, [](const std::string& one) { return json_string(one); });
 }
 
 std::string znode_request_json(const zookeeper::Request& request) {
@@ -61,8 +48,8 @@ std::string znode_request_json(const zookeeper::Request& request) {
     out.add(Field::mode, "flags", std::to_string(request.mode));
     out.add(Field::watch, "watch", request.watch ? "true" : "false");
     out.add(Field::ttl, "ttl", std::to_string(request.ttl_ms));
-    out.add(Field::watches, "watches", json_array_of(request.watches, znode_names_json));
-    out.add(Field::parts, "parts", json_array_of(request.parts, znode_request_json));
+    out.add(Field::watches, "watches", json_array(request.watches, znode_names_json));
+    out.add(Field::parts, "parts", json_array(request.parts, znode_request_json));
     return out.text();
 }
 
@@ -83,14 +70,16 @@ std::string znode_reply_json(const zookeeper::Reply& reply) {
     out.add(Field::names, "names", znode_names_json(reply.names));
     out.add(Field::stat, "version", std::to_string(reply.stat.version));
     out.add(Field::stat, "ephemeralOwner", json_string(hex(reply.stat.ephemeral_owner)));
-    out.add(Field::parts, "parts", json_array_of(reply.parts, znode_reply_json));
+    out.add(Field::parts, "parts", json_array(reply.parts, znode_reply_json));
     return out.text();
 }
 
 DecodedMessage describe_connect(const auto& frame) {
-    return {
-        "{}",
-        fmt::format(R"({{"sessionId":"{}","timeOut":{}}})", hex(frame.session), frame.timeout_ms)};
+    return {"{}",
+            JsonObject()
+                .text("sessionId", hex(frame.session))
+                .value("timeOut", frame.timeout_ms)
+                .done()};
 }
 
 }  // namespace
@@ -102,12 +91,12 @@ Expected<DecodedMessage, DecodeError> describe_zookeeper_frame(ByteView frame,
     if (sender == zookeeper::Sender::client) {
         if (is_connect) return describe_connect(TRY(zookeeper::decode_connect_request(frame)));
         const zookeeper::Request request = TRY(zookeeper::decode_request(frame));
-        return DecodedMessage{fmt::format(R"({{"xid":{}}})", request.xid),
+        return DecodedMessage{JsonObject().value("xid", request.xid).done(),
                               znode_request_json(request)};
     }
     if (is_connect) return describe_connect(TRY(zookeeper::decode_connect_response(frame)));
     const zookeeper::Reply reply = TRY(zookeeper::decode_reply(frame, op));
-    return DecodedMessage{fmt::format(R"({{"xid":{},"zxid":"{}"}})", reply.xid, hex(reply.zxid)),
+    return DecodedMessage{JsonObject().value("xid", reply.xid).text("zxid", hex(reply.zxid)).done(),
                           znode_reply_json(reply)};
 }
 

@@ -46,17 +46,18 @@ Expected<DecodedMessage, DecodeError> decode_message(const sim::SentMessage& mes
     if (message.event.is_response) {
         const auto response = TRY(protocol::decode_response_frame(key, version, frame));
         return DecodedMessage{
-            fmt::format(R"({{"correlation_id":{}}})", response.correlation_id),
+            JsonObject().value("correlation_id", response.correlation_id).done(),
             TRY(protocol::describe(key, version, protocol::Side::response, response.body))};
     }
     const auto request = TRY(protocol::decode_request_frame(frame));
     const auto& client = request.header.client_id;
+    JsonObject header;
+    header.value("api_key", message.event.api_key)
+        .value("api_version", message.event.api_version)
+        .value("correlation_id", request.header.correlation_id)
+        .json("client_id", client ? json_string(*client) : "null");
     return DecodedMessage{
-        fmt::format(R"({{"api_key":{},"api_version":{},"correlation_id":{},"client_id":{}}})",
-                    message.event.api_key,
-                    message.event.api_version,
-                    request.header.correlation_id,
-                    client ? json_string(*client) : "null"),
+        header.done(),
         TRY(protocol::describe(key, version, protocol::Side::request, request.body))};
 }
 
@@ -69,16 +70,15 @@ void print_message(const sim::SentMessage& message,
     const std::size_t size = message.bytes.size();
     const ByteView shown = message.bytes.view().first(std::min(size, shown_bytes_max));
     if (flags.is_json) {
-        fmt::print(R"({{"api":{},"version":{},"is_response":{},"size":{},)"
-                   R"("message":{{"header":{},"body":{}}},"hex":"{:02x}"}})"
-                   "\n",
-                   json_string(api),
-                   message.event.api_version,
-                   message.event.is_response,
-                   size,
-                   decoded.header,
-                   decoded.body,
-                   fmt::join(shown, ""));
+        JsonObject out;
+        out.text("api", api)
+            .value("version", message.event.api_version)
+            .value("is_response", message.event.is_response)
+            .value("size", size)
+            .json("message",
+                  JsonObject().json("header", decoded.header).json("body", decoded.body).done())
+            .text("hex", fmt::format("{:02x}", fmt::join(shown, "")));
+        fmt::print("{}\n", out.done());
         return;
     }
     fmt::print("{} {}, version {}, {} bytes\nheader {}\nbody   {}\n",
