@@ -2,6 +2,7 @@
 
 #include "core/broker/config/config.hpp"
 #include "core/protocol/codec/limits.hpp"
+#include "core/protocol/group_type_error.hpp"
 
 #include <fmt/format.h>
 
@@ -112,9 +113,8 @@ std::string advice(const std::string& command,
         return "the controllers have no leader: is a majority of them running? see: glasslog "
                "quorum describe";
     }
-    // Kafka's protocol has no code for this case, only the wording that its brokers use too.
     if (error.code == WireError::group_id_not_found &&
-        error.detail.find("is not a share group") != std::string::npos)
+        error.detail.find(protocol::wrong_group_type_mark("share")) != std::string::npos)
         return "a group of another kind has this name; choose another name, or delete it with: "
                "glasslog group delete NAME";
     const std::string hint = transaction_advice(error);

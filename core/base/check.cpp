@@ -6,9 +6,8 @@
 namespace glasslog::detail {
 
 void check_failed(const char* file, int line, const char* what, const std::string& detail) {
-    const std::string text =
-        detail.empty() ? fmt::format("{}:{}: CHECK failed: {}\n", file, line, what)
-                       : fmt::format("{}:{}: CHECK failed: {} ({})\n", file, line, what, detail);
+    std::string text = fmt::format("{}:{}: {}: {}", file, line, check_failed_mark, what);
+    text += detail.empty() ? "\n" : fmt::format(" ({})\n", detail);
     std::fputs(text.c_str(), stderr);
     std::fflush(stderr);
     std::abort();

@@ -5,11 +5,20 @@
 #include <fmt/format.h>
 
 #include <string>
+#include <string_view>
 #include <type_traits>
+
+namespace glasslog {
+
+// A failed assertion prints the line "FILE:LINE: MARK: WHAT (DETAIL)" with this mark, by which a
+// parent process finds it in the output of its child.
+inline constexpr std::string_view check_failed_mark = "CHECK failed";
+
+}  // namespace glasslog
 
 namespace glasslog::detail {
 
-// Prints "file:line: CHECK failed: what (detail)" to standard error and aborts.
+// Prints the line of a failed assertion to standard error and aborts.
 [[noreturn]] void check_failed(const char* file,
                                int line,
                                const char* what,

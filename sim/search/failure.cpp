@@ -1,5 +1,6 @@
 #include "sim/search/failure.hpp"
 
+#include "core/base/check.hpp"
 #include "core/base/text/parse.hpp"
 
 #include <algorithm>
@@ -20,8 +21,9 @@ std::optional<Failure> first_failure(const RunReport& report) {
 
 // A failed assertion prints "core/log/epoch_cache.cpp:12: CHECK failed: a < b (7, 5)".
 Failure abort_failure(std::string_view output, const std::string& status) {
+    const std::string mark = fmt::format(": {}: ", check_failed_mark);
     for (const std::string_view line : split_list(output, '\n')) {
-        const std::size_t end = line.find(": CHECK failed: ");
+        const std::size_t end = line.find(mark);
         if (end == line.npos) continue;
         const std::string_view place = line.substr(0, end);
         return {"the assertion at " + std::string(place.substr(place.rfind('/') + 1)),

@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/coordinator/group/machine/step.hpp"
+#include "core/protocol/group_type_error.hpp"
 
 #include <algorithm>
 #include <array>
@@ -101,10 +102,9 @@ Status check_type(const Step& step, GroupType type) {
     constexpr std::array names{"classic", "consumer", "share", "streams"};
     if (step.is_new) return group_not_found(step);
     if (step.group.type() == type) return {};
+    const char* const wanted = names.at(static_cast<std::size_t>(type));
     return fail(WireError::group_id_not_found,
-                fmt::format("Group {} is not a {} group.",
-                            step.id(),
-                            names.at(static_cast<std::size_t>(type))));
+                fmt::format("Group {} {}.", step.id(), protocol::wrong_group_type_mark(wanted)));
 }
 
 // Smaller groups get a new target at once. For larger ones, a target for each joining member would
