@@ -10,9 +10,7 @@ std::string counted(std::uint64_t count, std::string_view noun) {
 }
 
 InputError unreadable(const IoError& error, const std::string& expected) {
-    std::string what = error.text();
-    if (what.starts_with(error.subject + ": ")) what.erase(0, error.subject.size() + 2);
-    return InputError{error.subject, what, expected, {}};
+    return InputError{error.subject, error.reason(), expected, {}};
 }
 
 ExitCode complain(const std::string& command, const InputError& error) {

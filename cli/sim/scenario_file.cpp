@@ -3,7 +3,6 @@
 #include "cli/common/embedded_scenarios.hpp"
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/base/text/nearest_word.hpp"
-#include "core/base/text/parse.hpp"
 #include "core/os/trace/trace_files.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/language/parser/token_reader.hpp"
@@ -72,22 +71,16 @@ Expected<std::optional<From>, InputError> find_from(std::string_view text,
 Expected<ScenarioFile, InputError> expand(const From& from, const std::string& path) {
     std::string text = TRY(read_text(from.path));
     if (!text.ends_with('\n')) text += '\n';
-    const std::int64_t line_count = std::ranges::count(text, '\n');
+    const auto line_count = static_cast<std::int32_t>(std::ranges::count(text, '\n'));
     text += from.rest;
     auto scenario = sim::parse_scenario(text, "");
     if (scenario) return ScenarioFile{std::move(text), std::move(*scenario)};
 
-    // The position is ":LINE:COLUMN" in the joined text.
+    // The line of the error is counted in the joined text.
     InputError error = scenario.error();
-    const std::size_t colon = std::min(error.where.find(':', 1), error.where.size());
-    const std::string digits = colon > 0 ? error.where.substr(1, colon - 1) : "";
-    const std::int64_t line = parse_number<std::int64_t>(digits).value_or(0);
-    if (line <= line_count) {
-        error.where = from.path + error.where;
-    } else {
-        const std::int64_t own_line = line - line_count + from.line;
-        error.where = fmt::format("{}:{}{}", path, own_line, error.where.substr(colon));
-    }
+    const bool is_in_own_lines = error.line > line_count;
+    error.where = is_in_own_lines ? path : from.path;
+    if (is_in_own_lines) error.line += from.line - line_count;
     return Unexpected{std::move(error)};
 }
 

@@ -27,20 +27,29 @@ const char* name(IoCode code) {
 }
 
 std::string IoError::text() const {
-    if (!detail.empty()) return fmt::format("{}: {}", subject, detail);
+    return fmt::format("{}: {}", subject, reason());
+}
+
+std::string IoError::reason() const {
+    if (!detail.empty()) return detail;
     const std::string number = errno_value == 0 ? "" : fmt::format(" (errno {})", errno_value);
-    return fmt::format("{}: {}{}", subject, name(code), number);
+    return name(code) + number;
 }
 
 std::string DecodeError::text() const {
     return fmt::format("{} at byte {}", what, at);
 }
 
-std::string InputError::text() const {
-    std::string out = fmt::format("{}: {}", where, what);
+std::string InputError::message() const {
+    std::string out = what;
     if (!expected.empty()) out += fmt::format("; expected {}", expected);
     if (!hint.empty()) out += fmt::format("; {}", hint);
     return out;
+}
+
+std::string InputError::text() const {
+    if (line == 0) return fmt::format("{}: {}", where, message());
+    return fmt::format("{}:{}:{}: {}", where, line, column, message());
 }
 
 }  // namespace glasslog

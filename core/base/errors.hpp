@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <cstdint>
 #include <string>
 
 namespace glasslog {
@@ -35,6 +36,9 @@ struct IoError {
     bool is_of_tls = false;  // TLS has failed, and not the connection below it
 
     std::string text() const;
+
+    // Returns the text without its subject: "not found (errno 2)".
+    std::string reason() const;
 };
 
 // Malformed bytes. at: the position at which decoding stopped.
@@ -45,14 +49,21 @@ struct DecodeError {
     std::string text() const;
 };
 
-// An error in a file or command line that a user wrote. where: "file:line:column" or the option.
+// An error in a file or command line that a user wrote. where: the file or the option.
 struct InputError {
     std::string where;
     std::string what;
     std::string expected;
     std::string hint;
 
-    // "x.scenario:3:7: unknown word 'crsh'; expected crash, cut or say; did you mean 'crash'?"
+    // The position in a scenario, counted from 1. Both are 0 for other input.
+    std::int32_t line = 0;
+    std::int32_t column = 0;
+
+    // "unknown word 'crsh'; expected crash, cut or say; did you mean 'crash'?"
+    std::string message() const;
+
+    // Returns the message after its place: "x.scenario:3:7: unknown word 'crsh'; ...".
     std::string text() const;
 };
 

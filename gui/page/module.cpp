@@ -183,6 +183,14 @@ extern "C" {
     parse({text, size});
 }
 
+// Returns the line of the scenario's error, and replies with its message. The reply is empty if the
+// scenario is valid.
+[[clang::export_name("find_error")]] std::int32_t find_error(const char* text, std::size_t size) {
+    const auto scenario = sim::parse_scenario({text, size}, "scenario");
+    reply(scenario ? "" : scenario.error().message());
+    return scenario ? 0 : scenario.error().line;
+}
+
 // Returns null if the scenario is invalid, with the reply of check(). seed: -1 for that of the
 // scenario. has_trace: the run calls trace().
 [[clang::export_name("begin")]] Simulation* begin_run(const char* text,

@@ -90,10 +90,8 @@ Read<Scenario> parse_setup(const Lines& lines,
 
 // Some errors are found only after a whole line, such as an unknown setting of the brokers.
 InputError moved_to(const TokenReader& change, InputError error) {
-    const std::string where = change.error_at(change.place(), {}, {}, {}).where;
-    const std::string file_and_line = where.substr(0, where.rfind(':') + 1);
-    if (!error.where.starts_with(file_and_line)) error.where = where;
-    return error;
+    if (error.line == change.place().line) return error;
+    return change.error_at(change.place(), error.what, error.expected, error.hint);
 }
 
 // Reports the first change after which the setup stays invalid. Earlier ones can be invalid for a

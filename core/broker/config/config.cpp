@@ -125,7 +125,7 @@ Expected<void, InputError> read_advertised(const std::string& where, Config& con
     const std::string* text = config.find(settings::advertised_listeners);
     if (text == nullptr) return {};
     for (const std::string_view part : split_list(*text, ',')) {
-        const auto parsed = TRY(parse_listener(part, where + ": advertised.listeners"));
+        const auto parsed = TRY(parse_listener(part, place_of_key(where, "advertised.listeners")));
         if (ListenerAddress* listener = find_listener(config, parsed.name)) {
             listener->advertised = parsed.endpoint;
         } else if (config.roles.is_broker && parsed.name != config.quorum.listener_name) {
@@ -223,7 +223,7 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
     const std::string normal_names = normal_name(config.get(settings::controller_listener_names));
     const auto controller_names = split_list(normal_names, ',');
     for (const std::string_view part : split_list(value, ',')) {
-        const auto bind = TRY(parse_listener(part, where + ": listeners"));
+        const auto bind = TRY(parse_listener(part, place_of_key(where, "listeners")));
         const bool is_controllers = std::ranges::count(controller_names, bind.name) > 0;
         auto& group = is_controllers ? config.quorum.listeners : config.listeners;
         if (find_listener(config, bind.name) != nullptr) {
@@ -241,8 +241,8 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
                                      "for example listeners=PLAINTEXT://127.0.0.1:9092"}};
     }
     if (const std::string* metrics = config.find(settings::glasslog_metrics_listener)) {
-        const auto bind =
-            TRY(parse_listener(*metrics, where + ": " + settings::glasslog_metrics_listener.key));
+        const auto bind = TRY(
+            parse_listener(*metrics, place_of_key(where, settings::glasslog_metrics_listener.key)));
         config.metrics_endpoint = bind.endpoint;
     }
     TRY(choose_replication_listener(where, config));

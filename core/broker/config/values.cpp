@@ -11,4 +11,8 @@ std::string normal_name(std::string_view text) {
     return name;
 }
 
+std::string place_of_key(const std::string& file, const std::string& key) {
+    return file.empty() ? key : file + ": " + key;
+}
+
 }  // namespace glasslog::broker

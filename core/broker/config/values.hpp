@@ -11,4 +11,7 @@ namespace glasslog::broker {
 // case.
 std::string normal_name(std::string_view text);
 
+// Returns InputError::where for one setting: "FILE: KEY", or only the key if `file` is empty.
+std::string place_of_key(const std::string& file, const std::string& key);
+
 }  // namespace glasslog::broker

@@ -51,17 +51,16 @@ export class Editor {
 
     #refresh() {
         const text = this.input.value;
-        const error = this.app.page.check(text);
-        const [, line, message] = /^scenario:(\d+):\d+: (.*)/s.exec(shortError(error)) ?? [null, 0, error];
+        const { line, message: error } = this.app.page.findError(text);
         const count = text.split("\n").length;
         set(this.input, "ariaLabel", tr("Text of the scenario"));
         set(this.input, "ariaInvalid", `${error !== ""}`);
         fill(this.numbers, [count, line], () => Array.from({ length: count + 2 }, (_, i) =>
-            el("div", { class: i + 1 === Number(line) && "bad" }, i < count ? `${i + 1}` : "\u00a0")));
+            el("div", { class: i + 1 === line && "bad" }, i < count ? `${i + 1}` : "\u00a0")));
         const progress = this.#search ? plural("%2 of %3 seeds tried, %1 fails", "%2 of %3 seeds tried, %1 fail",
             this.#search.failures.length, this.#search.tried, this.#search.count) : this.#found;
-        fill(this.error, [error, progress], () => error
-            ? button("error", tr("Line %1: %2", line, message), () => this.#goTo(Number(line)), { class: "bad" })
+        fill(this.error, [line, error, progress], () => error
+            ? button("error", tr("Line %1: %2", line, shortError(error)), () => this.#goTo(line), { class: "bad" })
             : progress && el("p", {}, progress));
         this.#showSettings(text);
         this.#showButtons(text, error === "");

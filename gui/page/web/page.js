@@ -45,6 +45,12 @@ export class Page {
         return this.#instance.reply;
     }
 
+    // The line and the message of a scenario's error. The message is empty if it is valid.
+    findError(text) {
+        const line = this.#instance.call("find_error", text);
+        return { line, message: this.#instance.reply };
+    }
+
     // Calls onDrawing(numbers, texts) if the picture has changed.
     draw(pane, { width, height, isDark, isBlank }, onDrawing) {
         this.#onDrawing = onDrawing;

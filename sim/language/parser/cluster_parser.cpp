@@ -170,13 +170,22 @@ private:
                                          hint)};
     }
 
+    // The readers of settings do not know the position in the scenario. Without the name of a
+    // file, the `where` of their errors is a key, or empty.
+    Unexpected<InputError> at_cluster(const InputError& error) const {
+        const std::string key = error.where.empty() ? "" : error.where + ": ";
+        return Unexpected{line_.error_at(place_, key + error.what, error.expected, error.hint)};
+    }
+
     Taken check_settings() const {
-        const std::string where = line_.error_at(place_, {}, {}, {}).where;
-        for (const std::string& name : scenario_.ensemble)
-            TRY(ensemble_config(scenario_, name, where));
+        for (const std::string& name : scenario_.ensemble) {
+            const auto config = ensemble_config(scenario_, name, "");
+            if (!config) return at_cluster(config.error());
+        }
         for (const std::string& name : server_names(scenario_)) {
-            const auto config = TRY(broker::config_from(server_properties(scenario_, name), where));
-            for (const std::string& key : broker::unknown_keys(config)) {
+            const auto config = broker::config_from(server_properties(scenario_, name), "");
+            if (!config) return at_cluster(config.error());
+            for (const std::string& key : broker::unknown_keys(*config)) {
                 return Unexpected{line_.error_at(place_,
                                                  fmt::format("unknown broker setting {}", key),
                                                  {},

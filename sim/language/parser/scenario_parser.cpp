@@ -152,10 +152,12 @@ public:
         for (TokenReader& line : lines)
             TRY(read_line(line));
         if (all_server_names(scenario_).empty()) {
-            return Unexpected{InputError{fmt::format("{}:{}:1", where_, line_count + 1),
+            return Unexpected{InputError{where_,
                                          "the scenario has no cluster line",
                                          "cluster brokers b1",
-                                         {}}};
+                                         {},
+                                         line_count + 1,
+                                         1}};
         }
         TRY(check_focus());
         TRY(check_goals());
@@ -252,11 +254,12 @@ private:
         const std::string& focus = scenario_.focus;
         if (focus.empty() || std::ranges::find(known, focus) != known.end()) return {};
         const std::string meant = nearest_word(focus, known);
-        return Unexpected{
-            InputError{fmt::format("{}:{}:{}", where_, focus_place_.line, focus_place_.column),
-                       fmt::format("there is no partition '{}'", focus),
-                       "a partition of a topic of this scenario, or quorum",
-                       meant.empty() ? "" : fmt::format("did you mean {}?", meant)}};
+        return Unexpected{InputError{where_,
+                                     fmt::format("there is no partition '{}'", focus),
+                                     "a partition of a topic of this scenario, or quorum",
+                                     meant.empty() ? "" : fmt::format("did you mean {}?", meant),
+                                     focus_place_.line,
+                                     focus_place_.column}};
     }
 
     // The run goes on until its last goal is due.
@@ -264,10 +267,12 @@ private:
         for (const Eventually& goal : scenario_.eventually) {
             if (goal.from <= scenario_.end + Duration::seconds(60)) continue;
             return Unexpected{
-                InputError{fmt::format("{}:{}:{}", where_, goal.place.line, goal.place.column),
+                InputError{where_,
                            "this goal begins more than a minute after the end of the scenario",
                            "an earlier time after of",
-                           "or move the line end at"}};
+                           "or move the line end at",
+                           goal.place.line,
+                           goal.place.column}};
         }
         return {};
     }

@@ -119,10 +119,12 @@ InputError TokenReader::error_at(TextPlace place,
                                  std::string what,
                                  std::string expected,
                                  std::string hint) const {
-    return {fmt::format("{}:{}:{}", where_, place.line, place.column),
+    return {where_,
             std::move(what),
             std::move(expected),
-            std::move(hint)};
+            std::move(hint),
+            place.line,
+            place.column};
 }
 
 InputError TokenReader::error(const std::string& expected,

@@ -37,7 +37,9 @@ TEST(MistakesTest, SuggestsASimilarName) {
     const auto scenario = parse_scenario("mistake fsync-gat\ncluster brokers b1\n", "x");
 
     ASSERT_FALSE(scenario);
-    EXPECT_EQ(scenario.error().where, "x:1:9");
+    EXPECT_EQ(scenario.error().where, "x");
+    EXPECT_EQ(scenario.error().line, 1);
+    EXPECT_EQ(scenario.error().column, 9);
     EXPECT_EQ(scenario.error().hint, "did you mean 'fsync-gate'?");
 }
 
