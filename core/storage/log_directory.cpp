@@ -360,11 +360,9 @@ void LogDirectory::State::sort_folders() {
     for (const runtime::DirectoryEntry& entry : opening_->entries) {
         if (!entry.is_directory) continue;
         auto folder = parse_partition_directory_name(entry.name);
-        if (!folder) {
-            opening_->result.stray.push_back(in(entry.name));
-        } else if (folder->kind == DirectoryKind::deleted) {
+        if (folder && folder->kind == DirectoryKind::deleted) {
             remove_later(in(entry.name));
-        } else if (folder->kind != DirectoryKind::partition) {
+        } else if (!folder || folder->kind != DirectoryKind::partition) {
             opening_->result.stray.push_back(in(entry.name));
         } else {
             OpenedDirectory& result = opening_->result;

@@ -15,7 +15,6 @@ template <typename Number>
 std::optional<Number> parse_number(std::string_view text) {
     Number value = 0;
     const char* const end = text.data() + text.size();
-    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): `end` gives the size.
     const auto read = std::from_chars(text.data(), end, value);
     if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
     return value;

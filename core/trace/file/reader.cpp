@@ -284,7 +284,7 @@ Expected<TraceFile, DecodeError> read_trace(ByteView file) {
     TraceFile out;
     while (true) {
         auto event = reader.next();
-        if (!event) out.error = std::move(event).error();
+        if (!event) out.error = event.error();
         if (out.error || !*event) break;
         out.events.push_back(std::move(**event));
     }
