@@ -477,6 +477,27 @@ constexpr const char* produce_examples =
     "  echo '{\"id\": 7}' | glasslog produce orders --value-schema order.avsc \\\n"
     "      --schema-registry http://localhost:8081";
 
+void add_batching_flags(CLI::App& command, ProduceFlags& flags) {
+    command
+        .add_option("--batch-bytes N",
+                    flags.batch_bytes,
+                    "Largest batch in bytes, before compression")
+        ->capture_default_str()
+        ->check(CLI::Range(1, 64 * 1024 * 1024));
+    command
+        .add_option("--linger MS",
+                    flags.linger_ms,
+                    "Time that a batch waits for more records, in milliseconds")
+        ->capture_default_str()
+        ->check(CLI::Range(0, 60'000));
+    command
+        .add_option("--delivery-timeout MS",
+                    flags.delivery_timeout_ms,
+                    "Time limit to deliver a record, including retries, in milliseconds")
+        ->capture_default_str()
+        ->check(CLI::Range(1, 86'400'000));
+}
+
 }  // namespace
 
 void add_produce_command(CLI::App& app, Action& action) {
@@ -522,24 +543,7 @@ void add_produce_command(CLI::App& app, Action& action) {
                    flags->is_plain,
                    "Send without producer id and sequence numbers")
         ->excludes(yes);
-    command
-        ->add_option("--batch-bytes N",
-                     flags->batch_bytes,
-                     "Largest batch in bytes, before compression")
-        ->capture_default_str()
-        ->check(CLI::Range(1, 64 * 1024 * 1024));
-    command
-        ->add_option("--linger MS",
-                     flags->linger_ms,
-                     "Time that a batch waits for more records, in milliseconds")
-        ->capture_default_str()
-        ->check(CLI::Range(0, 60'000));
-    command
-        ->add_option("--delivery-timeout MS",
-                     flags->delivery_timeout_ms,
-                     "Time limit to deliver a record, including retries, in milliseconds")
-        ->capture_default_str()
-        ->check(CLI::Range(1, 86'400'000));
+    add_batching_flags(*command, *flags);
     add_transactional_flags(*command, *flags);
     add_schema_flags(*command, flags->schemas);
     command->add_flag(

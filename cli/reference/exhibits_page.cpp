@@ -42,7 +42,7 @@ std::string correction_of(const Exhibit& exhibit) {
     return fmt::format("`{}` in place of `{}`", exhibit.wrong, exhibit.right);
 }
 
-std::string exhibits_table_head(const std::vector<std::string>& columns) {
+std::string matrix_head(const std::vector<std::string>& columns) {
     std::string head = fmt::format("\n| {} |\n", fmt::join(columns, " | "));
     for (std::size_t i = 0; i < columns.size(); ++i)
         head += "|---";
@@ -69,7 +69,7 @@ Expected<std::string, InputError> hardest_tables(const std::vector<Exhibit>& exh
         const Specimen specimen = TRY(specimen_of(exhibit, Variant::wrong));
         std::vector<std::string> columns = specimen.strategies;
         columns.insert(columns.begin(), "depth " + specimen.depth);
-        std::string& table = tables.try_emplace(specimen.depth, exhibits_table_head(columns)).first->second;
+        std::string& table = tables.try_emplace(specimen.depth, matrix_head(columns)).first->second;
         table += matrix_row(exhibit, specimen.strategies, matrix);
     }
     std::string text = "\n### The ten hardest, with every strategy\n";
@@ -85,12 +85,12 @@ Expected<std::string, InputError> exhibits_page() {
     const std::vector<Exhibit> exhibits = TRY(read_exhibits(directory));
     const Matrix matrix = TRY(read_matrix(directory + "/matrix.jsonl", exhibits));
     std::string page = exhibits_introduction;
-    std::string all = exhibits_table_head({"exhibit", "portfolio", "uniform"});
+    std::string all = matrix_head({"exhibit", "portfolio", "uniform"});
     std::string area;
     for (const Exhibit& exhibit : exhibits) {
         if (std::exchange(area, exhibit.area) != exhibit.area) {
             page += fmt::format("\n## {}\n", area) +
-                    exhibits_table_head({"exhibit", "what goes wrong", "cause", "detector", "source"});
+                    matrix_head({"exhibit", "what goes wrong", "cause", "detector", "source"});
         }
         page += fmt::format("| [{}](../../scenarios/exhibits/{}) | {} | {}: {} | {} | {} |\n",
                             exhibit.name,
