@@ -127,7 +127,7 @@ Signalling signalling_of(const UpOrder& order) {
     return {.number = SIGCONT, .done = "resumed", .advice = {}};
 }
 
-// Whether the signal has taken effect.
+// Returns true if the signal has taken effect.
 bool has_taken_effect(UpCommand command, const ProcessRecord& process) {
     if (command == UpCommand::kill) return !is_alive(process);
     const auto facts = os::process_facts(process.pid);

@@ -16,7 +16,7 @@ enum class UpCommand : std::uint8_t { status, kill, pause, resume, restart, stop
 struct UpOrder {
     UpCommand command = UpCommand::status;
     std::string directory;             // absolute
-    std::optional<std::int32_t> node;  // not for status and stop
+    std::optional<std::int32_t> node;  // empty for status and stop
     bool is_json = false;
 };
 

@@ -36,7 +36,7 @@ Uuid random_id(os::OsRandom& random) {
     return Uuid::version_4(high, low);
 }
 
-// Empty if the directory has no cluster.
+// The result is empty if the directory has no cluster.
 Expected<std::optional<Identities>, InputError> load_identities(const std::string& directory) {
     const std::string path = identities_path(directory);
     if (!os::path_exists(path)) return std::optional<Identities>();

@@ -80,12 +80,12 @@ struct UpRecord {
 
 std::string record_text(const UpRecord& record);
 
-// Empty if the text is not from record_text().
+// The result is empty if the text is not from record_text().
 std::optional<UpRecord> parse_record(std::string_view text);
 
 Expected<void, IoError> save_record(const std::string& directory, const UpRecord& record);
 
-// Empty if no cluster has run there.
+// The result is empty if no cluster has run there.
 std::optional<UpRecord> load_record(const std::string& directory);
 
 ProcessRecord own_process();

@@ -49,7 +49,7 @@ public:
     // Exit status of the last process that has ended.
     const os::ExitStatus& last_exit(std::size_t node) const { return members_[node].exit; }
 
-    // Without is_answering and has_answered.
+    // Leaves is_answering and has_answered unset.
     NodeFacts facts(std::size_t node) const;
     NodeRecord record(std::size_t node) const;
 

@@ -95,7 +95,7 @@ Expected<NodePlan, InputError> read_node(std::string_view text,
                                          const std::string& where,
                                          const std::string& directory);
 
-// The same for zoo.cfg, which does not contain the id.
+// Parses a zoo.cfg. The caller supplies the id, which the file does not contain.
 Expected<NodePlan, InputError> read_zookeeper_node(std::string_view text,
                                                    NodeId id,
                                                    const std::string& directory);

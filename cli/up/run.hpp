@@ -84,7 +84,7 @@ private:
     ClusterRows rows_;
     UpRecord record_;
     std::vector<Next> next_;
-    std::vector<Instant> kill_at_;  // of nodes that restart
+    std::vector<Instant> kill_at_;  // when each restarting node is killed
     Phase phase_ = Phase::starting;
     bool is_asked_to_stop_ = false;
     bool has_failed_ = false;

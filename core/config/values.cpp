@@ -13,7 +13,7 @@ namespace glasslog::config {
 
 namespace {
 
-// Enough for every float64.
+// This is enough for every float64.
 constexpr std::int64_t decimal_exponent_max = 324;
 constexpr std::size_t decimal_digits_max = 100;
 

@@ -29,7 +29,7 @@ namespace glasslog::sim {
 
 // Something that has gone wrong in the cluster although no fault explains it.
 struct ClusterProblem {
-    std::string name;  // the same for every seed: "the topics cannot be created"
+    std::string name;  // independent of the seed: "the topics cannot be created"
     std::string text;  // with the server and the error
 };
 

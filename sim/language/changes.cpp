@@ -14,7 +14,7 @@ namespace {
 template <typename T>
 using Read = Expected<T, InputError>;
 
-// Of changes, and of offers. Each one can cause another pass over the setup.
+// Limits both changes and offers, because each one can cause another pass over the setup.
 constexpr std::size_t changes_max = 100;
 
 // The lines of a file that are not empty. Changes and offers are read up to their names.
@@ -22,7 +22,7 @@ struct Lines {
     std::vector<TokenReader> changes;
     std::vector<TokenReader> offers;
     std::vector<TokenReader> others;
-    std::vector<TokenReader> setup;  // of `others`: those of print_setup()
+    std::vector<TokenReader> setup;  // those among `others` that print_setup() writes
     std::int32_t count = 0;
 };
 

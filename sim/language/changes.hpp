@@ -13,7 +13,7 @@
 
 namespace glasslog::sim {
 
-// Parses lines without `change` and `offer`. line_count: of the whole file.
+// Parses lines without `change` and `offer`. `line_count` is the length of the whole file.
 using LineParser = std::function<Expected<Scenario, InputError>(std::vector<TokenReader> lines,
                                                                 std::int32_t line_count)>;
 

@@ -25,7 +25,7 @@ struct Chaos {
     bool is_swarm = false;          // each seed omits some of the kinds
     bool is_paired = false;         // a fault is often followed by the same one on another node
     std::string event;              // one of event_words(); empty: at random times
-    std::int64_t percent = 0;       // of these events
+    std::int64_t percent = 0;       // the share of these events that cause a fault
     std::vector<ChaosKind> kinds;
     std::string targets = "servers";  // or "controllers", "brokers", "clients", "members", …
     std::int64_t at_most = 1;         // targets that may be faulty at a time: the fault budget

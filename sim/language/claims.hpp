@@ -18,7 +18,7 @@ struct Always {
 // Something that a campaign must reach in at least one run: an event, or else a condition.
 struct Sometimes {
     std::string event;
-    std::string node;  // of the event: "b1" or "{L}"; empty: any
+    std::string node;  // where the event happens: "b1" or "{L}"; empty: anywhere
     Condition condition;
 };
 
@@ -35,7 +35,7 @@ struct Eventually {
 struct ExpectViolation {
     std::string name;
     TextPlace place;
-    std::string load;  // that must have the anomaly; empty: any
+    std::string load;  // the load that must have the anomaly; empty: any
 };
 
 // Checked at the end, after all faults are healed and the logs are read.

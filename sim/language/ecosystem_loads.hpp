@@ -22,7 +22,7 @@ struct SchemaUse {
 
 // Copies the rows of a table to a topic, and stores its position in another topic.
 struct SourceLoad {
-    std::string positions;  // that topic
+    std::string positions;  // the name of that topic
     std::vector<std::string> rows;
     Duration every = Duration::milliseconds(500);  // the time to read a row
     std::int64_t store_every = 3;                  // rows
@@ -31,7 +31,7 @@ struct SourceLoad {
 
 // Counts the records of each key, and writes each new count to a topic.
 struct JobLoad {
-    std::string output;            // that topic
+    std::string output;            // the name of that topic
     std::int64_t store_every = 3;  // records between two checkpoints
     bool is_offset_only = false;   // its checkpoints lack the counts
 };

@@ -26,12 +26,12 @@
 
 namespace glasslog::sim {
 
-// At this time of the simulated world.
+// The block runs at this time of the simulated world.
 struct At {
     Duration time;
 };
 
-// At this time after the previous block.
+// The block runs this long after the previous block.
 struct After {
     Duration time;
 };
@@ -67,7 +67,7 @@ struct TopicSpec {
     Settings configs;
 };
 
-// Of a load that writes in transactions.
+// The options of a load that writes in transactions.
 struct TransactionOptions {
     std::string id;                // empty: the name of the load
     std::int64_t abort_every = 0;  // each such transaction is aborted; 0: none
@@ -83,7 +83,7 @@ struct ProduceLoad {
     std::string acks = "all";
     bool is_idempotent = false;
     bool is_keyed = false;              // each record has its number as key
-    std::string key;                    // of all records; empty: see is_keyed
+    std::string key;                    // one key for all records; empty: see is_keyed
     std::int64_t key_count = 0;         // the keys k0, k1, … are used in turn; 0: see key
     std::int64_t delete_every = 0;      // each such record is a tombstone; 0: none
     std::optional<std::int64_t> count;  // none: until the end
@@ -154,7 +154,7 @@ struct ReassignLoad {
     Duration every = Duration::seconds(1);
 };
 
-// How the trace has the value of each record (lessons/values.hpp): not at all, as "7", as "p1/7".
+// How the trace shows the value of a record (sim/history/values.hpp): never, as "7", or as "p1/7".
 enum class TracedValues : std::uint8_t { none, numbers, names };
 
 struct LoadSpec {
@@ -188,7 +188,7 @@ struct CoursePosition {
 
 // Words that are appended to the line of a load or topic, or to the cluster line.
 struct Change {
-    std::string name;   // of the load or topic, or "cluster"
+    std::string name;   // a load, a topic, or "cluster"
     std::string words;  // separated by one space
 
     bool operator==(const Change&) const = default;
@@ -201,7 +201,7 @@ struct Scenario {
     std::string about_pt;
     std::string task;  // what an exercise asks
     std::string task_pt;
-    std::vector<Change> offers;  // of an exercise: a student chooses one of these changes
+    std::vector<Change> offers;  // in an exercise, a student chooses one of these changes
     CoursePosition course;
     std::string level;
     std::int32_t minutes = 0;
@@ -212,15 +212,15 @@ struct Scenario {
     std::string focus;    // what the GUI shows first: a partition, "orders-0", or "quorum"
 
     std::vector<std::string> brokers;
-    std::vector<std::string> late_brokers;  // of `brokers`: started by a `restart` step
+    std::vector<std::string> late_brokers;  // those `brokers` that a `restart` step starts
     std::vector<std::string> controllers;   // empty: b1 is the only controller
     bool is_combined = false;               // `controllers` are the brokers
     std::vector<std::string> ensemble;      // ZooKeeper servers
     Settings ensemble_configs;              // keys of zoo.cfg
-    bool is_zookeeper_mode = false;         // of the brokers; then there are no `controllers`
+    bool is_zookeeper_mode = false;         // if true, there are no `controllers`
     std::int32_t reactors = 1;
-    std::int32_t directories = 1;  // of each broker: data, data2, …
-    std::string release;           // of all servers at the start, "3.9"; empty: the newest
+    std::int32_t directories = 1;  // log directories per broker: data, data2, …
+    std::string release;           // what all servers run at the start, "3.9"; empty: the newest
     Settings broker_configs;
     Latency latency = NetworkConfig{}.latency;
     DiskConfig disk;
@@ -231,8 +231,8 @@ struct Scenario {
     std::vector<Chaos> chaos;
     std::vector<TimedFault> timed_faults;
     std::vector<Use> uses;
-    Extensions extensions;  // that `uses` can name; set by the program, and not printed
-    std::span<const ConditionFunction> functions;  // that conditions can call; not printed
+    Extensions extensions;  // what `uses` can name; set by the program, and not printed
+    std::span<const ConditionFunction> functions;  // what conditions can call; not printed
 
     // The members above include the changes. `unchanged_setup` is print_setup() without them, so
     // that a change can be removed from the printed scenario; it is empty if there are no changes.
@@ -251,7 +251,7 @@ struct Scenario {
 // The names of all servers: brokers, then separate controllers, in the order of their node ids.
 std::vector<std::string> server_names(const Scenario& scenario);
 
-// The same, followed by the ZooKeeper servers.
+// Returns the names of the brokers and controllers, followed by those of the ZooKeeper servers.
 std::vector<std::string> all_server_names(const Scenario& scenario);
 
 // True if these configurations of a topic set a limit for its old records.
@@ -268,7 +268,7 @@ std::string print(const Condition& condition);
 std::string print(const Step& step);
 std::string print(const Use& use);
 
-// "p1 acks=all".
+// Prints a change, such as "p1 acks=all".
 std::string print(const Change& change);
 
 // The lines of the cluster, the network, the disks, the topics, the loads and their security.

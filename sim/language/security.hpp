@@ -13,10 +13,10 @@
 
 namespace glasslog::sim {
 
-// The super user as which servers and the simulator's own clients log in.
+// Servers and the simulator's own clients log in as this super user.
 inline constexpr const char* cluster_user = "cluster";
 
-// As whom a load logs in.
+// The credentials with which a load logs in.
 struct LoginSpec {
     std::string user;
     bool is_plain = false;      // instead of SCRAM-SHA-256

@@ -85,7 +85,7 @@ struct RevealStep {};
 
 enum class HighlightKind : std::uint8_t { node, log, high_watermark, last_stable, group, znode };
 
-// name: of a node as in FaultStep, of a partition, or of a group.
+// `name` refers to a node as in FaultStep, to a partition, or to a group.
 struct Highlight {
     HighlightKind kind = HighlightKind::node;
     std::string name;

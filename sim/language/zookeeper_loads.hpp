@@ -21,7 +21,7 @@ struct LockWork {
     bool is_herd = false;  // all waiters watch the holder, not their predecessors
     Duration hold = Duration::seconds(1);
     Duration rest = Duration::milliseconds(100);
-    std::optional<std::int64_t> count;  // of turns; none: until the end
+    std::optional<std::int64_t> count;  // the number of turns; none: until the end
     std::string resource;               // the load that the holder writes to; may be empty
     Duration every = Duration::milliseconds(200);  // between two writes
 };

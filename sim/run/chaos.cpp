@@ -11,7 +11,7 @@
 namespace glasslog::sim {
 namespace {
 
-// Between the two faults of a pair.
+// The time between the two faults of a pair.
 constexpr Duration pair_gap_max = Duration::milliseconds(300);
 
 }  // namespace

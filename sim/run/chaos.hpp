@@ -35,7 +35,7 @@ private:
 
     struct Line {
         const Chaos& chaos;
-        std::string key;  // of its random numbers
+        std::string key;  // selects its sequence of random numbers
         std::vector<std::string> nodes;
         Instant end;
         Budget* budget = nullptr;

@@ -44,7 +44,7 @@ private:
     FindNodes find_nodes_;
     Listener listener_;
     std::map<std::string, std::string> values_;  // "{L}": "b2"
-    std::optional<AskStep> question_;            // that is not revealed yet
+    std::optional<AskStep> question_;            // the question whose answer is not revealed yet
 };
 
 }  // namespace glasslog::sim

@@ -21,7 +21,7 @@ namespace glasslog::sim {
 enum class RunCode : std::uint8_t {
     holds = 0,
     violated = 1,
-    diverged = 3,     // the same seed gave another run
+    diverged = 3,     // two runs of one seed differed
     false_green = 4,  // it holds, but a fault of the scenario had no effect
 };
 
@@ -42,8 +42,8 @@ struct RunReport {
     std::vector<Problem> other_problems;  // those of `problems` that are not violations
     std::vector<Mark> marks;
     std::vector<FaultReport> faults;
-    std::vector<std::string> fault_texts;  // of `faults`, in the scenario language
-    std::vector<bool> are_random;          // of `faults`: injected by a chaos line
+    std::vector<std::string> fault_texts;  // each of `faults` in the scenario language
+    std::vector<bool> are_random;          // for each of `faults`: a chaos line injected it
     std::uint64_t hash = 0;
     std::uint64_t event_count = 0;
     Duration simulated;
@@ -63,7 +63,7 @@ struct RunOptions {
     // answers.
     UniqueFunction<void(Instant at, const std::string& en, const std::string& pt)> say;
 
-    // The same for logins, denials and what attackers do; repetitions are omitted.
+    // Called with a line for each login, denial and attack; repetitions are omitted.
     UniqueFunction<void(Instant at, const std::string& en, const std::string& pt)> note;
 
     // Called with each event; for comparing two runs.
@@ -125,10 +125,10 @@ RunReport run_scenario(const Scenario& scenario, std::uint64_t seed, RunOptions 
 // and the problem names the first event that differs.
 RunReport check_determinism(const Scenario& scenario, std::uint64_t seed);
 
-// As text: title, verdict, problems, faults with their effects, numbers.
+// Returns the report as text: title, verdict, problems, faults with their effects, numbers.
 std::string report_text(const RunReport& report);
 
-// One JSON object, one line.
+// Returns the report as one JSON object on one line.
 std::string report_json(const RunReport& report);
 
 }  // namespace glasslog::sim

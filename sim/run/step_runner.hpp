@@ -71,7 +71,7 @@ private:
         const FaultKind* kind = nullptr;
         NodeId node;  // the first one; no_node for a fault of the store
         FaultId id{0};
-        std::optional<AclStep> acl = {};  // that `change-acl` has chosen
+        std::optional<AclStep> acl = {};  // what `change-acl` has chosen
     };
 
     void arm(std::size_t block);

@@ -43,7 +43,7 @@ public:
     // What the loads of the scenario have done. It has the final logs when checkers conclude.
     const History& history() const { return context_.history; }
 
-    // After the name, in the `use` line.
+    // The words that follow the name in the `use` line.
     const std::vector<std::string>& words() const { return use_.words; }
 
     // True if the run writes a trace. That may change what an extension prints, but nothing else.

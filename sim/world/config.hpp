@@ -20,14 +20,14 @@ enum class Order : std::uint8_t { fifo, shuffled };
 
 struct NetworkConfig {
     Latency latency{Duration::microseconds(100), Duration::microseconds(500), Shape::exponential};
-    std::uint64_t bytes_per_second = 1'000'000'000;  // of each direction of a link
+    std::uint64_t bytes_per_second = 1'000'000'000;  // for each direction of a link
 
     // How often a message arrives in several chunks, cut at any byte, and the time between them.
     Ratio chunked{1, 4};
     std::int64_t chunks_max = 4;
     Latency chunk_gap{Duration{}, Duration::microseconds(50)};
 
-    std::size_t socket_buffer_bytes = 256 * 1024;  // of each side of each direction
+    std::size_t socket_buffer_bytes = 256 * 1024;  // for each side of each direction
     std::size_t backlog_max = 128;                 // connections waiting for accept
 
     // TCP retransmission, with the figures of Linux: the first delay, doubled at each attempt up to
@@ -73,7 +73,7 @@ struct NodeConfig {
 struct TimerConfig {
     Duration usual = Duration::microseconds(64);
     Duration late_max = Duration::milliseconds(20);
-    Ratio late{1, 64};  // of the periods
+    Ratio late{1, 64};  // the share of periods with such a wait
 };
 
 // Called for each random choice, with the number that the seed gives; returns the number to use.

@@ -1,7 +1,7 @@
 #pragma once
 
 // The core of delta debugging (Zeller and Hildebrandt 2002): removes parts of a list while the
-// rest still has a property, for example that a run violates a property.
+// rest still has a property, for example that it makes a run fail.
 
 #include <algorithm>
 #include <cstddef>

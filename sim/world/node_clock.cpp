@@ -74,7 +74,7 @@ void NodeClock::set_drift(std::int32_t parts_per_million) {
     plan_timers();
 }
 
-// Of several drifts the last one that is not healed is in force.
+// If drifts overlap, the last one that is not healed is in force.
 void NodeClock::follow_drifts() {
     const ActiveFault* const before = drifting_;
     drifting_ = drifts_.empty() ? nullptr : drifts_.back();
@@ -195,7 +195,7 @@ void NodeClock::link(Timer& timer) {
 }
 
 void NodeClock::unlink(Timer& timer) {
-    if (timer.previous_ == nullptr && first_ != &timer) return;  // not linked
+    if (timer.previous_ == nullptr && first_ != &timer) return;  // it is not in the list
     (timer.previous_ == nullptr ? first_ : timer.previous_->next_) = timer.next_;
     (timer.next_ == nullptr ? last_ : timer.next_->previous_) = timer.previous_;
     timer.next_ = timer.previous_ = nullptr;

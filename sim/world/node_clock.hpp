@@ -75,7 +75,7 @@ private:
     Instant anchor_world_;
     std::int64_t anchor_local_ = 0;
     std::int64_t booted_at_local_ = 0;
-    std::int64_t jumped_ = 0;  // of the monotonic clock alone, since boot
+    std::int64_t jumped_ = 0;  // the sum of the jumps of the monotonic clock since boot
 
     std::int64_t wall_base_ns_;  // at local 0
 
@@ -83,7 +83,7 @@ private:
     std::vector<ActiveFault*> drifts_;
     ActiveFault* drifting_ =
         nullptr;  // the one in force; nullptr also when it does not change the rate
-    std::vector<ActiveFault*> jumps_;  // of the monotonic clock, since boot
+    std::vector<ActiveFault*> jumps_;  // those that hit the monotonic clock since boot
     std::vector<ActiveFault*> wall_faults_;
     std::uint64_t timers_made_ = 0;
     Timer* first_ = nullptr;

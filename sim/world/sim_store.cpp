@@ -8,7 +8,7 @@
 namespace glasslog::sim {
 namespace {
 
-// Of each phase of a call.
+// The duration of each phase of a call.
 constexpr Latency store_latency{
     Duration::milliseconds(2), Duration::milliseconds(10), Shape::exponential};
 
@@ -90,7 +90,7 @@ private:
     SimStore& store_;
     runtime::Executor& executor_;
     runtime::Disk& disk_;
-    std::vector<std::unique_ptr<runtime::File>> files_;  // that are being read
+    std::vector<std::unique_ptr<runtime::File>> files_;  // the files that are being read
 };
 
 SimStore::SimStore(Engine& engine) : engine_(engine) {

@@ -27,7 +27,7 @@ public:
     // The fault applies until it is marked as healed.
     void inject(ActiveFault& fault) { faults_.push_back(&fault); }
 
-    // By key; also those that a get misses for now.
+    // The objects by key, including those that a get does not find yet.
     const std::map<std::string, Bytes>& objects() const { return objects_; }
 
 private:

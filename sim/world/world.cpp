@@ -32,7 +32,7 @@ struct World::Parts {
     std::vector<std::unique_ptr<Node>> nodes;
     std::deque<ActiveFault> faults;
     SimStore store{engine};  // after the nodes, because it can have files of theirs
-    std::map<NodeId, trace::EventId> last_crash;  // of each node: the event
+    std::map<NodeId, trace::EventId> last_crash;  // each node's last crash event
     Lane lane;
 };
 

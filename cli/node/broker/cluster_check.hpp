@@ -8,7 +8,7 @@
 // - the node is its own only voter, but other controllers already form its cluster;
 // - the node is a broker and cannot be needed for the quorum, and no controller responds, not even
 //   one that its metadata log names, in initial.broker.registration.timeout.ms.
-// Of the controllers only a new one that is a broker too, and not a voter, waits: a voter may be
+// A controller waits only if it is new, is also a broker, and is not a voter: a voter may be
 // needed for the quorum.
 
 #include "cli/node/broker/start_checks.hpp"

@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t relay_count_max = 2'000;
 constexpr std::size_t relay_read_bytes = 64 * 1024;
 
-// Of each direction. A chunk counts as at least 256 bytes.
+// Limits the bytes that wait in each direction. A chunk counts as at least 256 bytes.
 constexpr std::size_t relay_bytes_max = 1 << 20;
 
 std::size_t cost_of(const Bytes& bytes) {
@@ -70,7 +70,7 @@ void LinkProxy::accept(const runtime::Endpoint& endpoint, NodeId node) {
     if (listener == listeners_.end()) return;
     listener->second->accept(gate_.wrap([this, endpoint, node](auto accepted) {
         if (!accepted) {
-            // For example without descriptors. set_process() then listens again.
+            // This happens when descriptors run out, for example. set_process() then listens again.
             retries_[endpoint] = runtime_.executor.at(runtime_.clock.now(), [this, endpoint] {
                 listeners_.erase(endpoint);
             });
@@ -162,7 +162,7 @@ void LinkProxy::read(std::uint64_t id, Relay& relay, std::size_t side) {
         if (!bytes) return;
         end.has_ended = bytes->empty();
         end.bytes += cost_of(*bytes);
-        // A copy, because a few bytes would keep the whole buffer of the read.
+        // The bytes are copied, because a few of them would keep the whole read buffer alive.
         const Instant due = runtime_.clock.now() + state_of_(end.node, to).delay;
         end.chunks.push_back({due, Bytes::copy_of(bytes->view())});
     }));

@@ -46,7 +46,7 @@ public:
     void reset(const std::function<bool(NodeId, NodeId)>& is_chosen);
 
 private:
-    // Empty bytes: the end of the stream.
+    // A chunk without bytes marks the end of the stream.
     struct Chunk {
         Instant due;
         Bytes bytes;

@@ -84,7 +84,7 @@ private:
     std::map<NodeId, Poller> pollers_;
     client::ClusterView view_;
     std::map<std::string, Nodes> bound_;     // by `let`
-    std::map<std::uint64_t, Fault> faults_;  // not yet healed
+    std::map<std::uint64_t, Fault> faults_;  // those that are still active
     std::map<std::pair<NodeId, NodeId>, LinkState> reported_;
     std::uint64_t fault_count_ = 0;
     std::int32_t retry_count_ = 0;

@@ -40,7 +40,7 @@ private:
     // The escape sequence that removes the last table.
     std::string erased();
 
-    // Both, in this order.
+    // Erases the last table, and then draws the new one.
     std::string redrawn();
 
     Form form_;

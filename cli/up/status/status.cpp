@@ -40,7 +40,7 @@ void add_view(const client::QuorumView& view, NodeRow& row) {
     }
 }
 
-// Of two leaders, the one with the higher zxid counts.
+// If two servers claim to lead, the one with the higher zxid counts.
 void add_report(const NodeReport& report, NodeRow& row, ClusterRows& rows) {
     if (!is_running(row.state)) return;
     row.role = report.role;

@@ -18,9 +18,9 @@ enum class QuorumRole : std::uint8_t { unknown, leader, follower, observer };
 
 // What a node of a cluster with ZooKeeper reports about itself.
 struct NodeReport {
-    QuorumRole role = QuorumRole::unknown;  // of a ZooKeeper server
+    QuorumRole role = QuorumRole::unknown;  // only for a ZooKeeper server
     std::int64_t zxid = -1;
-    bool is_controller = false;  // of a broker
+    bool is_controller = false;  // only for a broker
 
     friend bool operator==(const NodeReport&, const NodeReport&) = default;
 };
@@ -34,10 +34,10 @@ struct NodeFacts {
     bool is_paused = false;
     bool has_answered = false;  // since this process began
     bool is_answering = false;
-    std::string ending;  // of the last process: "exited with 1; last log line: …"
+    std::string ending;  // how the last process ended: "exited with 1; last log line: …"
     std::int32_t starts = 0;
-    bool has_ended_well = true;  // of the last process that ended
-    int signal = 0;              // that ended the last process; 0 if none
+    bool has_ended_well = true;  // refers to the last process that ended
+    int signal = 0;              // the signal that ended the last process, or 0
     NodeReport report;
 };
 
@@ -90,7 +90,7 @@ std::vector<std::string> table(const ClusterRows& rows);
 // Ignores growing offsets.
 std::vector<std::string> changes(const ClusterRows& before, const ClusterRows& after);
 
-// The same as objects: {"event": "node", …}, {"event": "quorum", …}.
+// Returns these changes as JSON objects: {"event": "node", …}, {"event": "quorum", …}.
 std::vector<Json> change_objects(const ClusterRows& before, const ClusterRows& after);
 
 // The complete state, for --status --json.

@@ -15,7 +15,7 @@ Sequence sequence_after(Sequence first, std::size_t count) {
     return Sequence{static_cast<std::int32_t>(next & INT32_MAX)};
 }
 
-// Offsets of the producer's fields in a batch; see protocol/record_batch.hpp.
+// Offsets of the producer's fields in a batch; see protocol/batch/record_batch.hpp.
 constexpr std::size_t crc_at = 17;
 constexpr std::size_t producer_id_at = 43;
 constexpr std::size_t producer_epoch_at = 51;

@@ -304,7 +304,7 @@ void PartitionLog::State::apply_retention(WallTime now,
     // A tiered log rolls here, too, because only sealed segments are copied.
     if (verdict.count() == all.size()) begin_segment(log_end_);
     // A tiered log keeps each segment until the store has it. If the store is down, local retention
-    // would otherwise delete records that retention.ms promises to keep.
+    // would otherwise delete records that must be kept for retention.ms.
     if (config_.is_tiered) {
         input.high_watermark = std::min(high_watermark, std::max(copied_end_, log_start_));
         verdict = judge_retention(config_.retention, all, input);

@@ -325,7 +325,7 @@ bool is_symptom(const AnyKind& kind) {
 }
 
 Incident as_recorded(const Event& event, const Snapshot& names) {
-    std::string result;  // of a check
+    std::string result;  // what a check has found
     decode(event).match(
         [&](const kinds::InvariantViolated& k) {
             result = fmt::format("The property {} was violated: {}", k.name, k.text);

@@ -1,5 +1,5 @@
 // The advance widths of DejaVu Sans 2.37, from the tables "hmtx" of its regular and its bold font.
-// tests/gui/window/painter_test.cpp compares them with the font.
+// tests/gui/window/export_test.cpp compares them with the font.
 
 #include "gui/scene/drawing/letters.hpp"
 

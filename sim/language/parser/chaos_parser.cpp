@@ -27,7 +27,7 @@ std::vector<std::string> chaos_words() {
     return words;
 }
 
-// "..2s" or "50ms..2s".
+// Parses "..2s" or "50ms..2s".
 Read<void> take_lasting(TokenReader& line, ChaosKind& kind) {
     const std::string expected = "the maximum duration, such as ..2s, or a range such as 50ms..2s";
     const std::string_view text = line.peek().text;
@@ -58,7 +58,7 @@ Read<ChaosKind> take_kind(TokenReader& line) {
     return kind;
 }
 
-// After the word "from".
+// Parses what follows the word "from".
 Read<void> take_period(TokenReader& line, Chaos& chaos) {
     chaos.from = TRY(line.take_duration());
     TRY(line.take_one_of({"to"}));

@@ -9,7 +9,7 @@ namespace glasslog::sim {
 // Parses the rest of a line after the word "chaos", and adds it to the scenario.
 Expected<void, InputError> take_chaos(TokenReader& line, Scenario& scenario);
 
-// Whole lines, without the newline.
+// Returns whole lines, each without its newline.
 std::string print(const Chaos& chaos);
 std::string print(const TimedFault& fault);
 

@@ -19,7 +19,7 @@ Expected<void, InputError> take_cluster(TokenReader& line,
 // Reads a name that is not in `names`, and adds it.
 Expected<std::string, InputError> take_new_name(TokenReader& line, std::set<std::string>& names);
 
-// The same, but rejects the names of the nodes that the simulator adds to a cluster with brokers.
+// Reads and adds a new name, which must not be that of a node that the simulator adds by itself.
 Expected<std::string, InputError> take_node_name(TokenReader& line, std::set<std::string>& names);
 
 }  // namespace glasslog::sim

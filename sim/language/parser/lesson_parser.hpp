@@ -28,7 +28,7 @@ Expected<void, InputError> check_lesson_order(const TokenReader& line,
                                               const Step& step,
                                               const std::vector<Block>& blocks);
 
-// With the translation in a second, indented line.
+// A translation is printed on a second, indented line.
 std::string print_lesson_step(const SayStep& step);
 std::string print_lesson_step(const AskStep& step);
 std::string print_lesson_step(const RevealStep& step);

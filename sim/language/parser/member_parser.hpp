@@ -13,7 +13,7 @@ namespace glasslog::sim {
 Expected<MemberLoad, InputError> take_member_load(TokenReader& line,
                                                   const std::vector<std::string>& topics);
 
-// With all options, also those that have their default.
+// Prints all options, even those that have their default.
 std::string print_member_load(const MemberLoad& load);
 
 }  // namespace glasslog::sim

@@ -15,11 +15,11 @@ Expected<void, InputError> take_property(TokenReader& line,
                                          const Vocabulary& words,
                                          Scenario& scenario);
 
-// Without the first word.
+// The text does not include the first word.
 std::string print(const Sometimes& mark);
 std::string print(const Eventually& goal);
 
-// All such lines of the scenario.
+// Prints all such lines of the scenario.
 std::string print_properties(const Scenario& scenario);
 
 }  // namespace glasslog::sim

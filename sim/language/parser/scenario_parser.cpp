@@ -114,7 +114,7 @@ const std::vector<std::string>& openers() {
     return words;
 }
 
-// "2.3".
+// Parses a position in the course, such as "2.3".
 Read<CoursePosition> take_course(TokenReader& line) {
     const std::string expected = "a session and a position in it, from 1.1 to 99.99";
     const std::string_view text = line.peek().text;

@@ -40,7 +40,7 @@ struct Finish {};
 using Command = std::variant<RunUntil, RunFor, DoAt, Finish>;
 
 // "run until 3s", "run for 20ms", "crash b1", "at 3s crash b1", "end". `scenario` defines the
-// names. number: of the line, from 1.
+// names. `number` is the line number, counted from 1.
 Expected<Command, InputError> parse_command(std::string_view line,
                                             const Scenario& scenario,
                                             std::int32_t number = 1);

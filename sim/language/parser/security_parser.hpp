@@ -13,12 +13,12 @@ namespace glasslog::sim {
 // True for the first words of the lines `security`, `user`, `login`, `plaintext` and `acl`.
 bool is_security_line(std::string_view word);
 
-// After the first word.
+// Parses the rest of the line after its first word.
 Expected<void, InputError> take_security_line(TokenReader& line,
                                               const std::string& word,
                                               Scenario& into);
 
-// "allow alice write topic orders".
+// An ACL is written as "allow alice write topic orders".
 Expected<protocol::Acl, InputError> take_acl(TokenReader& line, const SecuritySpec& spec);
 
 // Returns an error if this line, step or fault needs a word that the `security` line lacks.

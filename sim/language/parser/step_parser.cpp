@@ -139,7 +139,7 @@ Expected<std::string, InputError> take_release(TokenReader& line) {
     return line.take_word(expected);
 }
 
-// "lose-unsynced+tear+names-keep".
+// A crash model is written as "lose-unsynced+tear+names-keep".
 Expected<CrashModel, InputError> take_crash_model(TokenReader& line) {
     static const std::vector<std::string> words{"keep",
                                                 "lose-unsynced",

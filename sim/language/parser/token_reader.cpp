@@ -26,7 +26,7 @@ struct Unit {
     std::int64_t nanoseconds;
 };
 
-// So that no sum of times in a scenario overflows.
+// This limit keeps every sum of times in a scenario from overflowing.
 constexpr Duration duration_max = Duration::seconds(100'000'000);
 constexpr Duration latency_max = Duration::seconds(60);
 
@@ -268,7 +268,7 @@ std::string duration_text(Duration duration) {
 }
 
 std::optional<std::int64_t> to_thousandths(std::string_view text) {
-    constexpr std::int64_t thousandth = 1'000'000;  // of a second, in nanoseconds
+    constexpr std::int64_t thousandth = 1'000'000;  // one millisecond in nanoseconds
     const auto seconds = to_duration(std::string(text) + "s");
     if (!seconds || seconds->nanoseconds() % thousandth != 0) return std::nullopt;
     return seconds->nanoseconds() / thousandth;

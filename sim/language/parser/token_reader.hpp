@@ -20,7 +20,7 @@ enum class TokenKind : std::uint8_t { word, text, sign, end };
 
 struct Token {
     TokenKind kind = TokenKind::end;
-    std::string text;  // of a text: without quotes
+    std::string text;  // a quoted text is stored without its quotes
     std::int32_t line = 0;
     std::int32_t column = 0;
 };
@@ -32,7 +32,7 @@ public:
     template <typename T>
     using Read = Expected<T, InputError>;
 
-    // number: of the line, from 1.
+    // `number` is the line number, counted from 1.
     static Read<TokenReader> split(std::string_view line,
                                    const std::string& where,
                                    std::int32_t number);
@@ -59,24 +59,24 @@ public:
     Read<std::string> take_word(const std::string& expected);
     Read<std::string> take_text();
 
-    // One of `words`.
+    // Takes one of `words`.
     Read<std::string> take_one_of(const std::vector<std::string>& words);
 
-    // One of `names`. `kind` describes them in error messages ("a topic").
+    // Takes one of `names`. `kind` describes them in error messages ("a topic").
     Read<std::string> take_name(const std::string& kind, const std::vector<std::string>& names);
     Read<void> take_sign(const std::string& sign);
     Read<std::int64_t> take_count(std::int64_t low, std::int64_t high = INT64_MAX);
 
-    // "1.5s", "20ms", "300us", "5ns"; at most three years.
+    // Takes a duration of at most three years: "1.5s", "20ms", "300us", "5ns".
     Read<Duration> take_duration();
 
-    // From 10 ms to `high`, for a timeout that is sent in milliseconds.
+    // Takes a duration in [10 ms, high], for a timeout that is sent in milliseconds.
     Read<Duration> take_timeout(Duration high = Duration::seconds(3600));
 
     // Also accepts "-5s".
     Read<Duration> take_signed_duration();
 
-    // "1ms..5ms" or "2ms"; at most a minute.
+    // Takes a latency of at most a minute: "1ms..5ms" or "2ms".
     Read<Latency> take_range();
     Read<void> take_end();
 

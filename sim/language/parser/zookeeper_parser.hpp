@@ -1,6 +1,6 @@
 #pragma once
 
-// Parses and prints the loads and steps of loads.hpp.
+// Parses and prints the loads and steps of zookeeper_loads.hpp.
 
 #include "sim/language/parser/step_parser.hpp"
 
@@ -21,7 +21,7 @@ Expected<void, InputError> take_zookeeper_load(TokenReader& line,
 // Reads the rest of a line after `zk`.
 Expected<Step, InputError> take_znode_step(TokenReader& line, const Vocabulary& words);
 
-// "/brokers/ids".
+// The path of a znode is written as "/brokers/ids".
 Expected<std::string, InputError> take_znode_path(TokenReader& line);
 
 // What follows `load NAME`, with all options.

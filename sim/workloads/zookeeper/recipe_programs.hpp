@@ -1,7 +1,7 @@
 #pragma once
 
-// The small programs of loads.hpp: a reader that watches a znode, a worker that shows its presence,
-// and a client that sends random requests.
+// The small programs of zookeeper_loads.hpp: a reader that watches a znode, a worker that shows its
+// presence, and a client that sends random requests.
 
 #include "sim/workloads/zookeeper/session_program.hpp"
 

@@ -31,7 +31,7 @@ using InodeId = Strong<struct InodeIdTag, std::uint64_t>;
 struct FileCrash {
     std::string path;
     std::uint64_t written_bytes = 0;  // unsynced before
-    std::uint64_t kept_bytes = 0;     // of them
+    std::uint64_t kept_bytes = 0;     // how many of these survived
     bool is_torn = false;
 };
 

@@ -38,7 +38,7 @@ public:
     // part of the write in progress reaches the page cache.
     void process_died();
 
-    // After process_died().
+    // Must be called after process_died().
     bool power_loss(const CrashModel& model);  // true: something was not synced
 
     DiskImage& image() { return image_; }

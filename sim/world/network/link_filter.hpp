@@ -27,9 +27,9 @@ struct Packet {
     NodeId to = no_node;
     std::int64_t connection = 0;
     bool is_from_opener = false;
-    std::int64_t position = 0;  // of its first byte in this direction of the stream
+    std::int64_t position = 0;  // the offset of its first byte in this direction of the stream
     std::size_t bytes = 0;
-    runtime::MessageTag tag;  // of the message that it is part of
+    runtime::MessageTag tag;  // identifies the message that it is part of
 };
 
 struct Pass {

@@ -7,7 +7,7 @@
 //
 // A message (one write) is cut into chunks at any byte. Each chunk waits for bandwidth on the link,
 // passes the filters, and arrives after the message's latency; the bytes of a stream stay in order.
-// Not modelled: separate acknowledgements (the way back of a one-way cut).
+// Separate acknowledgements (the way back of a one-way cut) are not modelled.
 
 #include "core/runtime/transport.hpp"
 #include "sim/world/active_fault.hpp"
@@ -37,7 +37,7 @@ public:
     // The number of connections that at least one side has not closed.
     std::size_t connection_count() const;
 
-    // For one reactor of one incarnation.
+    // Returns the transport for one reactor of one incarnation.
     std::unique_ptr<runtime::Transport> attach(Owner owner, ReactorId reactor);
 
     // Called when a process has crashed. Resets its connections.
@@ -68,12 +68,12 @@ private:
         std::int64_t message_position = 0;
         std::int64_t message_bytes = 0;
         bool is_last_of_message = false;
-        bool is_continued = false;  // not the first of its message: comes `latency` after it
+        bool is_continued = false;  // comes `latency` after an earlier chunk of its message
         trace::EventId sent_event;
         Duration latency;
         Instant first_try;
         Instant arrival;
-        bool is_lost = false;        // the last try was; the next one is planned
+        bool is_lost = false;        // the last attempt was lost; the next one is planned
         bool is_held = false;        // by a filter
         bool is_in_transit = false;  // stalled on its way, so it arrives without its sender
         bool is_drop_emitted = false;
@@ -90,9 +90,9 @@ private:
     // One direction of a connection, seen from its sender (side i writes pipes[i]).
     struct Pipe {
         std::deque<Write> unsent;
-        std::size_t queued_bytes = 0;  // of writes whose callback has not run
+        std::size_t queued_bytes = 0;  // in writes whose callback has not run
         std::size_t window_bytes = 0;  // sent and not yet read by the receiver
-        std::int64_t position = 0;     // of the next byte to be written
+        std::int64_t position = 0;     // the offset of the next byte to be written
         bool is_end_written = false;
         std::deque<Chunk> flying;
         Duration retry_gap;
@@ -257,7 +257,7 @@ private:
 
     Engine& engine_;
     NetworkConfig config_;
-    std::vector<Machine> machines_;  // of node i + 1
+    std::vector<Machine> machines_;  // index i is node i + 1
     std::vector<LinkFilter*> filters_;
     Tap tap_;
     std::vector<ActiveFault*> faults_;

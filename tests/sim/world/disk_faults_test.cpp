@@ -1,4 +1,4 @@
-// Every fault of the disk has its effect on files, and counts how often it bit.
+// Every fault of the disk acts on files, and counts its effects.
 
 #include "sim/world/world.hpp"
 #include "tests/sim/world/support.hpp"

@@ -1,4 +1,4 @@
-// Every kind of fault has its effect on clocks and processes, and counts how often it bit.
+// Every kind of fault acts on clocks and processes, and counts its effects.
 
 #include "core/trace/kinds.hpp"
 #include "sim/world/world.hpp"

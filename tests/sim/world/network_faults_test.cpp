@@ -1,4 +1,4 @@
-// Every fault of the network has its effect on bytes and messages, and counts how often it bit.
+// Every fault of the network acts on bytes and messages, and counts its effects.
 
 #include "core/timeline/fold/fold.hpp"
 #include "sim/world/world.hpp"
@@ -36,7 +36,7 @@ struct Timeline {
         delivered_as_held += is_known && !message->second.due ? 1 : 0;
     }
 
-    // Empty: up.
+    // An empty state means that the link is up.
     std::string link(NodeId from, NodeId to) const {
         for (const trace::LinkPicture& link : *now.links) {
             if (link.from == from && link.to == to) return link.state.text();
