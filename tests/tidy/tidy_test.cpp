@@ -315,7 +315,10 @@ TEST(TidyTest, FindsACommentThatIsAFragment) {
     const std::string finding = "core/log/x.cpp:1: write the comment as a whole sentence";
 
     EXPECT_EQ(first_finding("core/log/x.cpp", "// Of one check.\n"), finding);
-    EXPECT_EQ(first_finding("core/log/x.cpp", "int a = 0;  // the same for b\n"), finding);
+    EXPECT_EQ(first_finding("core/log/x.cpp",
+                            "int a = 0; "
+                            " // the same for b\n"),
+              finding);
     EXPECT_EQ(first_finding("core/log/x.cpp", "// Returns the end\n// of the log.\n"), "nothing");
     EXPECT_EQ(first_finding("core/log/x.cpp", "// Nothing follows.\n"), "nothing");
 }

@@ -46,6 +46,7 @@ bool OsExecutor::post_message(std::size_t sender, runtime::Task&& message, runti
     CausedTask caused{std::move(message), cause};
     const Inbox::Pushed pushed = inbox_.push_from(sender, std::move(caused));
     if (pushed == Inbox::Pushed::first) wake_for_inbox();
+    // NOLINTNEXTLINE(bugprone-use-after-move): a full inbox does not take the task.
     if (pushed == Inbox::Pushed::full) message = std::move(caused.task);
     return pushed != Inbox::Pushed::full;
 }

@@ -23,7 +23,7 @@ BIO* add_tls_to_http(BIO* plain, void* context, int is_connecting, int wants_tls
     BIO* const secure = BIO_new_ssl(tls, 1);
     if (secure == nullptr) return nullptr;
     SSL* ssl = nullptr;
-    BIO_ctrl(secure, BIO_C_GET_SSL, 0, &ssl);
+    BIO_ctrl(secure, BIO_C_GET_SSL, 0, static_cast<void*>(&ssl));
     if (char* const host = X509_VERIFY_PARAM_get0_host(SSL_CTX_get0_param(tls), 0))
         SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host);
     return BIO_push(secure, plain);

@@ -135,6 +135,7 @@ Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
     stage.emit(no_node, trace::kinds::PanesShown{"map quorum"});
     for (const kraft::Command& command : script.commands) {
         if (world.finding()) break;
+        // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the pacer changes the world.
         const kraft::World before = world;
         if (!pacer.apply(command)) continue;
         stage.pass_time(message_of(command));

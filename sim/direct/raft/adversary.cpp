@@ -128,7 +128,7 @@ private:
         return Duration::milliseconds(between(draw(Purpose::duration), low, high));
     }
 
-    std::size_t node_count() const { return world_.nodes().size(); }
+    std::uint8_t node_count() const { return static_cast<std::uint8_t>(world_.nodes().size()); }
 
     std::uint8_t any_node() {
         return static_cast<std::uint8_t>(1 + below(draw(Purpose::node), node_count()));

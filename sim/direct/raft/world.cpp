@@ -44,7 +44,7 @@ World::World(const WorldOptions& options) : options_(options) {
         Node& node = nodes_[i];
         node.id = NodeId(static_cast<std::int32_t>(i + 1));
         node.key = {node.id, directory_of(node.id, 0)};
-        node.can_vote = i < static_cast<std::size_t>(options.voters + options.spares);
+        node.can_vote = std::cmp_less(i, options.voters + options.spares);
         if (i < static_cast<std::size_t>(options.voters)) voters.push_back(voter_of(node, options));
     }
     const raft::VotersAt quorum{no_offset, raft::VoterSet(voters), options.kraft_version};

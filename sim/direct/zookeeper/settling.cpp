@@ -53,7 +53,7 @@ void World::settle() {
     check_sessions();
     // Finds differences from the model that no client has read yet.
     for (std::uint8_t who = 1; who <= clients_.size() && !checks_.finding(); ++who) {
-        for (std::uint8_t path = 0; path < paths.size(); ++path)
+        for (std::uint8_t path = 0; path < static_cast<std::uint8_t>(paths.size()); ++path)
             apply({Verb::reads, who, path, 0});
         deliver();
     }

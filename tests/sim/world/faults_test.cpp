@@ -100,7 +100,7 @@ TEST_F(ClockFaultTest, AJumpFiresTheTimersThatAreDueThen) {
     EXPECT_GT(effects(jump), 0U);
 }
 
-TEST_F(ClockFaultTest, AJumpBitesOnlyOnTheClockThatJumped) {
+TEST_F(ClockFaultTest, AJumpAffectsOnlyTheClockThatJumped) {
     const FaultId wall = world_.inject(ClockJump{node_, Duration(), Duration::seconds(1)});
     ignore(clock_->now(), "a reading");
     EXPECT_EQ(effects(wall), 0U);

@@ -18,7 +18,7 @@ std::int64_t bytes_of(const std::optional<std::string>& text) {
 std::int64_t bytes_of(const std::vector<std::string>& names) {
     std::int64_t bytes = 0;
     for (const std::string& name : names)
-        bytes += std::ssize(name) + std::int64_t{sizeof name};
+        bytes += std::ssize(name) + std::int64_t{sizeof(std::string)};
     return bytes;
 }
 
