@@ -320,10 +320,7 @@ std::string last_line(const std::string& log_file) {
     const std::size_t begin = text.rfind('\n');
     if (begin != std::string::npos) text.erase(0, begin + 1);
     // The line may contain text from a client.
-    std::ranges::replace_if(
-        text,
-        [](unsigned char c) { return c < ' '; },
-        '?');
+    std::ranges::replace_if(text, [](unsigned char c) { return c < ' '; }, '?');
     return text;
 }
 

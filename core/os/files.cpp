@@ -75,7 +75,7 @@ Expected<Bytes, IoError> read_tail(const std::string& path, std::size_t bytes_ma
     const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file) return Unexpected{io_error(errno, path, "open")};
 
-    struct stat facts {};
+    struct stat facts{};
 
     if (::fstat(file.get(), &facts) != 0) return Unexpected{io_error(errno, path, "read")};
     const off_t begin = std::max<off_t>(facts.st_size - static_cast<off_t>(bytes_max), 0);
@@ -124,7 +124,7 @@ Expected<std::string, IoError> make_temporary_directory(const std::string& prefi
 Expected<std::string, IoError> user_temporary_directory(const std::string& prefix) {
     const std::string path = TRY(temporary_path(prefix + "-" + std::to_string(::geteuid())));
 
-    struct stat status {};
+    struct stat status{};
 
     if ((::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) ||
         ::lstat(path.c_str(), &status) != 0)
@@ -163,9 +163,9 @@ void survive_closed_output() {
 
 Expected<void, IoError> write_all(int fd, ByteView bytes) {
     // A pipe without a reader must return an error, not kill the process by SIGPIPE.
-    struct sigaction ignoring {};
+    struct sigaction ignoring{};
 
-    struct sigaction before {};
+    struct sigaction before{};
 
     ignoring.sa_handler = SIG_IGN;
     ::sigaction(SIGPIPE, &ignoring, &before);

@@ -115,7 +115,7 @@ Expected<void, IoError> write_to_fifo(const std::string& path, std::string_view 
 
 // Facts about a process from /proc. Pids are reused; a pid with its start time is unique.
 struct ProcessFacts {
-    char state = '?';  // R running, S sleeping, D waiting for a disk, T stopped, Z ended, …
+    char state = '?';         // R running, S sleeping, D waiting for a disk, T stopped, Z ended, …
     std::uint64_t start = 0;  // clock ticks since the machine's start
 };
 

@@ -14,7 +14,7 @@ namespace glasslog::os {
 namespace {
 
 bool is_ignored(int signal) {
-    struct sigaction present {};
+    struct sigaction present{};
 
     return ::sigaction(signal, nullptr, &present) == 0 && present.sa_handler == SIG_IGN;
 }

@@ -322,11 +322,7 @@ void ServerConnection::trace_client_id(const protocol::RequestHeader& header) {
     // Again after a time without a trace, because the next reader has not seen it.
     if (std::exchange(is_client_id_traced_, is_recorded) || !is_recorded) return;
     std::string name = header.client_id.value_or("").substr(0, trace::kinds::client_name_bytes_max);
-    std::replace_if(
-        name.begin(),
-        name.end(),
-        [](char c) { return c < ' ' || c > '~'; },
-        '?');
+    std::replace_if(name.begin(), name.end(), [](char c) { return c < ' ' || c > '~'; }, '?');
     trace::emit(context_.runtime.trace,
                 trace::kinds::ClientNamed{.connection = static_cast<std::int64_t>(facts_.id),
                                           .name = std::move(name)});

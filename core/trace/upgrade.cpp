@@ -220,9 +220,7 @@ std::optional<Bytes> old_payload_of(const Event& event) {
         [&](const kinds::Expectation& k) {
             payload = encode(kinds::Expectation{k.text, k.is_met});
         },
-        [&](const kinds::Verdict& k) {
-            payload = encode(kinds::Verdict{k.is_held, k.text});
-        });
+        [&](const kinds::Verdict& k) { payload = encode(kinds::Verdict{k.is_held, k.text}); });
     return payload;
 }
 

@@ -47,11 +47,7 @@ void FirstContact::create_chroot() {
     }
     ClientOptions of_root = options_;
     of_root.ensemble.chroot.clear();
-    root_session_.emplace(
-        runtime_,
-        std::move(of_root),
-        [] {},
-        [](const WatchEvent&) {});
+    root_session_.emplace(runtime_, std::move(of_root), [] {}, [](const WatchEvent&) {});
     create_missing(*root_session_, std::move(creations), [this] {
         root_session_->close([] {});
         create_first_znodes();

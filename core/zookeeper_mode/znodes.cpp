@@ -45,7 +45,7 @@ Nodes nodes_of(const JsonMembers& object, const std::string& key) {
 }
 
 // "0":[1,2],"1":[0]; without the partitions whose list is empty.
-std::string lists_text(const metadata::Topic& topic, Nodes metadata::PartitionState::*list) {
+std::string lists_text(const metadata::Topic& topic, Nodes metadata::PartitionState::* list) {
     std::vector<std::string> entries;
     for (std::size_t at = 0; at < topic.partitions.size(); ++at) {
         const Nodes& nodes = topic.partitions[at].*list;

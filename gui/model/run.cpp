@@ -152,9 +152,7 @@ void Run::note_lesson(const trace::Event& event, const trace::AnyKind& kind) {
         },
         [&](const kinds::Revealed&) { stop_at(time).reveals = true; },
         [&](const kinds::Highlighted& k) { stop_at(time).highlights = split(k.targets, ' '); },
-        [&](const kinds::Suggested& k) {
-            stop_at(time).suggestion = {k.en, k.pt};
-        },
+        [&](const kinds::Suggested& k) { stop_at(time).suggestion = {k.en, k.pt}; },
         [&](const kinds::PanesShown& k) { panes_[time] = split(k.panes, ' '); });
 }
 

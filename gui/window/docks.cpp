@@ -246,10 +246,7 @@ bool Docks::eventFilter(QObject* object, QEvent* event) {
     } else {
         choose(name, false);
     }
-    QMetaObject::invokeMethod(
-        this,
-        [this] { host_.refresh(); },
-        Qt::QueuedConnection);
+    QMetaObject::invokeMethod(this, [this] { host_.refresh(); }, Qt::QueuedConnection);
     return false;
 }
 

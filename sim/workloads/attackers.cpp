@@ -21,10 +21,7 @@ constexpr std::size_t quoted_bytes_max = 16;
 
 std::string quoted_text(ByteView bytes) {
     std::string text(as_text(bytes).substr(0, quoted_bytes_max));
-    std::ranges::replace_if(
-        text,
-        [](char c) { return c < ' ' || c > '~'; },
-        '.');
+    std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '.');
     return text;
 }
 

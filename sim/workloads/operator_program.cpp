@@ -91,7 +91,7 @@ void OperatorProgram::change_acl(const AclStep& step) {
 void OperatorProgram::send_acl_change() {
     const protocol::Acl& acl = acl_changes_.front().acl;
     const auto send = [&]<typename Entry, typename Request>(Request request,
-                                                            std::vector<Entry> Request::*entries,
+                                                            std::vector<Entry> Request::* entries,
                                                             auto results) {
         (request.*entries)
             .push_back({static_cast<std::int8_t>(acl.type),

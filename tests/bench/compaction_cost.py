@@ -3,13 +3,21 @@ import random
 import shutil
 import time
 
-from confluent_kafka.admin import (AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource,
-                                   ResourceType)
-
 import measurement  # It comes first, because it makes the harness importable.
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, ResourceType
+from storage.test_compaction import (
+    CLEANER,
+    TOPIC,
+    compare,
+    folder,
+    is_clean,
+    kafka_on,
+    leftovers,
+    wait_until_clean,
+    write,
+)
+
 from harness import admins, topics
-from storage.test_compaction import (CLEANER, TOPIC, compare, folder, is_clean, kafka_on, leftovers,
-                                     wait_until_clean, write)
 
 
 def run(cluster, options, _scratch):

@@ -10,6 +10,7 @@ import time
 
 import measurement  # It comes first, because it makes the harness importable.
 from cluster.test_chaos import percentile
+
 from harness import admins, topics
 from harness.loads import traffic
 

@@ -9,9 +9,10 @@ import struct
 import time
 
 import measurement  # It comes first, because it makes the harness importable.
+
 from harness import admins
-from harness.protocol import wire
 from harness.cluster import random_id
+from harness.protocol import wire
 from harness.protocol.questions import Reader, compact_text, varint
 from harness.waiting import eventually
 

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 import measurement  # noqa: F401  It comes first, because it makes the harness importable.
 import raw
+
 from harness.broker import Broker
 
 

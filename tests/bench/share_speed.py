@@ -7,9 +7,10 @@ import time
 
 import measurement  # It comes first, because it makes the harness importable.
 from engines.nodes import Nodes
+from queues import common
+
 from harness import place
 from harness.cluster import Cluster
-from queues import common
 
 BROKERS = {"glasslog": "Glasslog", "kafka": "Apache Kafka"}
 WORKERS = (1, 10, 100)

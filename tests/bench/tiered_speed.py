@@ -6,11 +6,12 @@ import time
 
 import measurement  # It comes first, because it makes the harness importable.
 from engines.nodes import Nodes
-from harness.protocol import wire
-from harness.cluster import Cluster
 from queues.common import flush, wait_until
 from tiered import common
 from tiered.common import EARLIEST_LOCAL, LATEST_TIERED, MIB, Topic
+
+from harness.cluster import Cluster
+from harness.protocol import wire
 
 VALUE_BYTES = 10_000
 STEPS = ("copy to the store", "read from the store", "read from the local disk")

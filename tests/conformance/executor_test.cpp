@@ -111,7 +111,9 @@ TEST_F(ExecutorTest, RunsATimerInThePastAfterTheCurrentTask) {
 }
 
 TEST_F(ExecutorTest, DestructionOfATimerCancelsIt) {
-    { const auto timer = executor().at(in_milliseconds(1), note(1)); }
+    {
+        const auto timer = executor().at(in_milliseconds(1), note(1));
+    }
     const auto later = executor().at(in_milliseconds(2), note(2));
 
     ASSERT_TRUE(run_until_count(1));

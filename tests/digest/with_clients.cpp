@@ -118,9 +118,8 @@ private:
     }
 
     void move(const TopicPartition& partition, const std::vector<NodeId>& target) {
-        wait<client::PartitionResults>([&](auto done) {
-            replicas_.reassign({{partition, target}}, done);
-        });
+        wait<client::PartitionResults>(
+            [&](auto done) { replicas_.reassign({{partition, target}}, done); });
         wait_for_brokers(partition, [&](const auto& view) { return view.replicas == target; });
     }
 

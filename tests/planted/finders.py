@@ -7,6 +7,7 @@ import os
 import re
 
 from scratch import BUILD, Error
+
 from tables import rooms, simulator
 
 GLASSLOG = f"{BUILD}/bin/glasslog"

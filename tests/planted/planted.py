@@ -17,6 +17,7 @@ sys.dont_write_bytecode = True
 
 import finders  # noqa: E402 (no byte code in the sources)
 from scratch import ROOT, Error, Scratch  # noqa: E402
+
 from tables import Mutant, basic, partitions, raft, rooms, security, simulator, storage, transactions, zookeeper  # noqa: E402
 
 Table = collections.namedtuple("Table", "mutants find columns")

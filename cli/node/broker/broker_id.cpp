@@ -58,11 +58,7 @@ Expected<NodeId, IoError> generate_broker_id(const broker::Config& config, NodeI
     const mode::ModeOptions options = broker::zookeeper_options(config, {});
     os::OsNode node(os::OsNodeConfig{.reactors = 1, .worker_threads = 1});
     const runtime::Runtime runtime = node.runtimes().front();
-    mode::BrokerSession session(
-        runtime,
-        options.client,
-        [] {},
-        [](const auto&) {});
+    mode::BrokerSession session(runtime, options.client, [] {}, [](const auto&) {});
     std::optional<Expected<NodeId, IoError>> result;
     const auto connected = [&](const Expected<std::string, IoError>& cluster_id) {
         if (!cluster_id) {

@@ -36,10 +36,7 @@ std::string log_timestamp(WallTime time) {
 
 std::string text_log_line(const LogEntry& entry, WallTime time, std::string_view colour) {
     std::string words = entry.text;
-    std::ranges::replace_if(
-        words,
-        [](char c) { return static_cast<unsigned char>(c) < ' '; },
-        '?');
+    std::ranges::replace_if(words, [](char c) { return static_cast<unsigned char>(c) < ' '; }, '?');
     return fmt::format("{}{} {:5} {}: {}{}\n",
                        colour,
                        log_timestamp(time),

@@ -26,10 +26,7 @@ struct StudentAnswer {
 // Makes a text of a student safe for a table and a terminal.
 std::string excerpt_of(const std::string& text) {
     std::string out = text.substr(0, quoted_bytes_max);
-    std::ranges::replace_if(
-        out,
-        [](char c) { return c < ' ' || c > '~'; },
-        '?');
+    std::ranges::replace_if(out, [](char c) { return c < ' ' || c > '~'; }, '?');
     return text.size() > quoted_bytes_max ? out + "..." : out;
 }
 

@@ -94,7 +94,7 @@ bool trap_real_world() {
     std::array<void*, 1> frame{};
     backtrace(frame.data(), frame.size());  // the first call loads a library
 
-    struct sigaction handler {};
+    struct sigaction handler{};
 
     handler.sa_sigaction = report_trap;
     handler.sa_flags = SA_SIGINFO;

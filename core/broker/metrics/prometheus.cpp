@@ -57,13 +57,14 @@ std::string decimal_seconds(std::int64_t microseconds) {
 
 void write_topic_metrics(const NodeSample& sample, Exposition& to) {
     MetricWriter out(to, "kafka_server_brokertopicmetrics_");
-    const auto write = [&](const char* name, std::int64_t TopicTraffic::*member, const char* help) {
-        out.metric(name, help, "topic").value(sample.activity.all_topics.*member);
-        for (const auto& [id, traffic] : sample.activity.topics) {
-            const metadata::Topic* const topic = sample.image->find_topic(id);
-            if (topic != nullptr) out.value(traffic.*member, one_label("topic", topic->name));
-        }
-    };
+    const auto write =
+        [&](const char* name, std::int64_t TopicTraffic::* member, const char* help) {
+            out.metric(name, help, "topic").value(sample.activity.all_topics.*member);
+            for (const auto& [id, traffic] : sample.activity.topics) {
+                const metadata::Topic* const topic = sample.image->find_topic(id);
+                if (topic != nullptr) out.value(traffic.*member, one_label("topic", topic->name));
+            }
+        };
     write("messagesin_total", &TopicTraffic::produced_records, "Records accepted from producers");
     write("bytesin_total", &TopicTraffic::produced_bytes, "Bytes accepted from producers");
     write("bytesout_total", &TopicTraffic::fetched_bytes, "Bytes sent to consumers");
@@ -102,7 +103,7 @@ void write_replica_metrics(const NodeSample& sample, Exposition& to) {
 void write_partition_metrics(const NodeSample& sample, Exposition& to) {
     MetricWriter out(to, "kafka_");
     const auto write =
-        [&](const char* name, std::int64_t ReplicaSample::*member, const char* help) {
+        [&](const char* name, std::int64_t ReplicaSample::* member, const char* help) {
             out.metric(name, help, "topic, partition");
             for (const ReplicaSample& one : sample.replicas) {
                 out.value(one.*member,

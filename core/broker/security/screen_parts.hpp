@@ -112,7 +112,7 @@ void append_results(std::vector<Result>& results, std::vector<Result>& denied) {
 // Appends `denied` to the member `results` of the response.
 template <typename Body, typename Result>
 Screening<Body> appending(std::vector<Result> denied,
-                          std::vector<Result> Body::Response::*results) {
+                          std::vector<Result> Body::Response::* results) {
     if (denied.empty()) return {};
     return {.amend = [denied = std::move(denied), results](typename Body::Response& out) mutable {
         append_results(out.*results, denied);

@@ -32,7 +32,7 @@ template <typename Body, typename Result>
 Screening<Body> screen_settings(const Access& access,
                                 AclOperation operation,
                                 Body& body,
-                                std::vector<Result> Body::Response::*results) {
+                                std::vector<Result> Body::Response::* results) {
     std::vector<Result> denied;
     remove_denied(access, body.resources, [&](const auto& asked) {
         const AclResource resource = resource_of_settings(asked);

@@ -55,7 +55,7 @@ Expected<std::vector<runtime::DirectoryEntry>, IoError> list_directory(const std
         const std::string entry_name = entry->d_name;
         if (entry_name == "." || entry_name == "..") continue;
 
-        struct stat status {};
+        struct stat status{};
 
         if (::fstatat(::dirfd(directory.get()), entry->d_name, &status, 0) != 0) {
             if (errno == ENOENT) continue;  // removed since readdir()
@@ -70,7 +70,7 @@ Expected<std::vector<runtime::DirectoryEntry>, IoError> list_directory(const std
 }
 
 Expected<WallTime, IoError> modification_time(const std::string& path) {
-    struct stat status {};
+    struct stat status{};
 
     if (::stat(path.c_str(), &status) != 0)
         return Unexpected{io_error(errno, path, "read the attributes")};
@@ -93,7 +93,7 @@ Expected<std::unique_ptr<runtime::DirectoryLock>, IoError> lock_file(const std::
 }
 
 Expected<runtime::Disk::Space, IoError> free_space(const std::string& path) {
-    struct statvfs status {};
+    struct statvfs status{};
 
     if (::statvfs(path.c_str(), &status) != 0)
         return Unexpected{io_error(errno, path, "read the attributes")};

@@ -24,7 +24,7 @@ FileNode::~FileNode() {
 Expected<std::shared_ptr<FileNode>, IoError> FileTable::adopt(const std::string& path,
                                                               Descriptor descriptor,
                                                               Access access) {
-    struct stat status {};
+    struct stat status{};
 
     if (::fstat(descriptor.get(), &status) != 0) return Unexpected{io_error(errno, path, "open")};
     if (!S_ISREG(status.st_mode)) return Unexpected{io_error(EISDIR, path, "open as a file")};
@@ -58,7 +58,7 @@ Expected<std::shared_ptr<Descriptor>, IoError> FileTable::descriptor(FileNode& n
         again = Descriptor(::open(node.path.c_str(), mode | O_CLOEXEC));
     if (!again) return Unexpected{io_error(errno, node.path, "reopen")};
 
-    struct stat status {};
+    struct stat status{};
 
     if (::fstat(again.get(), &status) != 0 || identity_of(status) != node.identity_) {
         return Unexpected{IoError{.code = IoCode::not_found,

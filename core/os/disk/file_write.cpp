@@ -63,7 +63,7 @@ int FileWrite::append() {
     }
     if (::ftruncate(fd, static_cast<off_t>(end)) == 0) return error;
 
-    struct stat status {};
+    struct stat status{};
 
     if (::fstat(fd, &status) == 0) end = static_cast<std::uint64_t>(status.st_size);
     return error;

@@ -131,10 +131,7 @@ Result<Fields> handle(std::optional<Schemas>& schemas, const Fields& request) {
 // Errors quote records and responses, and are printed on terminals.
 std::string printable(const std::string& text) {
     std::string line = text.substr(0, error_bytes_max);
-    std::ranges::replace_if(
-        line,
-        [](unsigned char c) { return c < ' ' || c == 0x7f; },
-        ' ');
+    std::ranges::replace_if(line, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
     return line;
 }
 

@@ -5,6 +5,7 @@ from collections import Counter
 from pathlib import Path
 
 import servers
+
 from kit import connect, install, java
 from kit.example import run
 from kit.traffic import traffic

@@ -5,8 +5,7 @@ The compacted topic FEEDS is a table. Its key is the customer, and the latest va
 import json
 import sys
 
-from confluent_kafka import (OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, Producer,
-                             TopicPartition)
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
 FEED_LENGTH = 3
 

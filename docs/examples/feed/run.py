@@ -6,6 +6,7 @@ from collections import Counter
 from pathlib import Path
 
 from feed import read_table
+
 from kit.example import run
 from kit.sender import Sender
 from kit.shop import CUSTOMERS, PRICES

@@ -7,6 +7,7 @@ from collections import Counter
 from pathlib import Path
 
 import opensearch
+
 from kit import rest
 from kit.example import run
 from kit.traffic import traffic

@@ -1,12 +1,13 @@
 """MirrorMaker 2 copies a topic from Apache Kafka to Glasslog and back, with offsets of groups."""
 from collections import Counter
 
+from orders import PARTITIONS, fingerprint_of_orders, fingerprint_of_records, number_of
+from topics import Topic
+
 from kit import connect, java, kafka
 from kit.example import run
 from kit.processes import Failure, free_port
 from kit.traffic import traffic
-from orders import PARTITIONS, fingerprint_of_orders, fingerprint_of_records, number_of
-from topics import Topic
 
 # MirrorMaker records only some pairs of offsets, and translates to the nearest earlier one. Near
 # the end of a partition, that is at most a few transactions of 500 records away.

@@ -4,9 +4,9 @@ import time
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from orders import PARTITIONS, order
 
 from kit.processes import Failure
-from orders import PARTITIONS, order
 
 SILENCE_SECONDS_MAX = 180
 

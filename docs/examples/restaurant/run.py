@@ -6,10 +6,10 @@ from collections import Counter
 from pathlib import Path
 
 from confluent_kafka import Consumer, KafkaException
+from pantry import CRATE, MINIMUM, RECIPES, load
 
 from kit.example import run
 from kit.sender import Sender, pairs
-from pantry import CRATE, MINIMUM, RECIPES, load
 
 ORDER_COUNT = 3000
 HANG_AT = 20

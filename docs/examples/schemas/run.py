@@ -4,8 +4,8 @@ import json
 from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.error import SchemaRegistryError
 from confluent_kafka.serialization import MessageField, SerializationContext
-
 from formats import FORMATS, avro, compile_order
+
 from kit.cluster import glasslog
 from kit.example import run
 from kit.processes import Failure

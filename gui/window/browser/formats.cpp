@@ -76,10 +76,7 @@ QString hex_dump(ByteView bytes) {
     for (qsizetype at = 0; at < all.size(); at += width) {
         QByteArray part = all.mid(at, width);
         const QByteArray hex = part.toHex('\t') + QByteArray(width - part.size() + 1, '\t');
-        std::ranges::replace_if(
-            part,
-            [](char c) { return c < ' ' || c > '~'; },
-            '.');
+        std::ranges::replace_if(part, [](char c) { return c < ' ' || c > '~'; }, '.');
         lines << QStringLiteral("%1\t").arg(at, 4, 16, QLatin1Char('0')) +
                      QString::fromLatin1(hex + part);
     }

@@ -33,19 +33,19 @@ void set_fast(PacedOptions& options, std::uint64_t ms) {
 }
 
 // `latency` and `sync-time` are the longest times of messages and syncs, in nanoseconds.
-template <Duration Pace::*bound>
+template <Duration Pace::* bound>
 std::uint64_t get_bound(const PacedOptions& options) {
     return static_cast<std::uint64_t>((options.pace.*bound).nanoseconds());
 }
 
 // A bound is at least 1 ms, so that it stays above the shortest time.
-template <Duration Pace::*bound>
+template <Duration Pace::* bound>
 void set_bound(PacedOptions& options, std::uint64_t ns) {
     const Duration time = Duration::nanoseconds(static_cast<std::int64_t>(ns));
     options.pace.*bound = std::max(time, Duration::milliseconds(1));
 }
 
-template <Duration Pace::*bound>
+template <Duration Pace::* bound>
 constexpr Field pace_field(std::string_view name) {
     return {name, 0, hour_ms * 1'000'000, Shrinking::keep, get_bound<bound>, set_bound<bound>};
 }

@@ -18,7 +18,7 @@ namespace {
 struct SubjectNames {
     Subject subject;
     const char* text;
-    std::vector<std::string> Vocabulary::*names;  // null if any path is allowed
+    std::vector<std::string> Vocabulary::* names;  // null if any path is allowed
 };
 
 constexpr SubjectNames subject_names[]{

@@ -263,18 +263,20 @@ public:
     void lock(const std::string& path,
               runtime::IoDone<std::unique_ptr<runtime::DirectoryLock>> done) override {
         using Result = Expected<std::unique_ptr<runtime::DirectoryLock>, IoError>;
-        plan<std::unique_ptr<
-            runtime::
-                DirectoryLock>>(path, std::move(done), [this, path]() -> std::optional<Result> {
-            if (drive_.locks_.contains(path)) {
-                return Unexpected{IoError{IoCode::exists, path, 0, "another process has the lock"}};
-            }
-            if (!drive_.image_.find(path) && !drive_.pass_boundary()) return std::nullopt;
-            const auto inode = drive_.image_.open(path, runtime::OpenMode::create_or_append);
-            if (!inode) return Unexpected{inode.error()};
-            drive_.locks_.insert(path);
-            return Result(std::make_unique<Lock>(drive_, owner_, path));
-        });
+        plan<std::unique_ptr<runtime::DirectoryLock>>(
+            path,
+            std::move(done),
+            [this, path]() -> std::optional<Result> {
+                if (drive_.locks_.contains(path)) {
+                    return Unexpected{
+                        IoError{IoCode::exists, path, 0, "another process has the lock"}};
+                }
+                if (!drive_.image_.find(path) && !drive_.pass_boundary()) return std::nullopt;
+                const auto inode = drive_.image_.open(path, runtime::OpenMode::create_or_append);
+                if (!inode) return Unexpected{inode.error()};
+                drive_.locks_.insert(path);
+                return Result(std::make_unique<Lock>(drive_, owner_, path));
+            });
     }
 
     void space(const std::string& path, runtime::IoDone<Space> done) override {

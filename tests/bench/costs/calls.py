@@ -4,6 +4,7 @@ import struct
 import time
 
 import raw
+
 from harness.protocol import wire
 from harness.protocol.questions import Reader
 

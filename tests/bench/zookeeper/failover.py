@@ -26,9 +26,10 @@ sys.dont_write_bytecode = True
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "system"))
 
 import plot  # noqa: E402
+
 from harness import place  # noqa: E402
-from harness.protocol import questions  # noqa: E402
 from harness.cluster import Node  # noqa: E402
+from harness.protocol import questions  # noqa: E402
 from harness.zookeeper.brokers import WAIT_SECONDS, Brokers, ZooKeeperBrokers  # noqa: E402
 from harness.zookeeper.ensemble import Ensemble  # noqa: E402
 

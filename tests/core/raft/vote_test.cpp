@@ -126,9 +126,7 @@ TEST_F(VoteTest, InvalidRequestsReturnTheReason) {
               WireError::fenced_leader_epoch);
     EXPECT_EQ(error_of([](VoteRequest& one) { one.voter.id = NodeId(2); }),
               WireError::invalid_voter_key);
-    EXPECT_EQ(error_of([](VoteRequest& one) {
-                  one.voter.directory = Uuid{5, 5};
-              }),
+    EXPECT_EQ(error_of([](VoteRequest& one) { one.voter.directory = Uuid{5, 5}; }),
               WireError::invalid_voter_key);
     EXPECT_EQ(raft.state().epoch, LeaderEpoch(3)) << "a rejected request changes nothing";
 }

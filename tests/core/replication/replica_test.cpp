@@ -86,8 +86,7 @@ protected:
     }
 
     // Adds "answer <sequence>" to events_, then calls `next`.
-    void append(
-        int sequence, UniqueFunction<void()> next = [] {}) {
+    void append(int sequence, UniqueFunction<void()> next = [] {}) {
         replica_->append({.partition = {},
                           .records = make_batch({.producer = 7, .sequence = sequence}),
                           .acks = -1,

@@ -125,9 +125,8 @@ public:
     bool append(const BatchSpec& spec) {
         const Bytes batch = make_batch(spec);
         const auto facts = facts_of(batch);
-        const auto done = await<void>([&](auto callback) {
-            log_->append({batch, facts}, std::move(callback));
-        });
+        const auto done =
+            await<void>([&](auto callback) { log_->append({batch, facts}, std::move(callback)); });
         return done.has_value() && done->has_value();
     }
 

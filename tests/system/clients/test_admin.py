@@ -2,8 +2,8 @@
 import pytest
 
 from harness import admins, topics
-from harness.loads import records
 from harness.admins import FIRST, NEXT
+from harness.loads import records
 from harness.waiting import eventually, now_ms
 
 ROWS = 3_000

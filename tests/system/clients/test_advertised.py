@@ -2,9 +2,9 @@
 import struct
 
 import pytest
+from judges.codec import Schema
 
 from harness.protocol import wire
-from judges.codec import Schema
 
 PRODUCE = 0
 # Kafka advertises Produce from version 0 for old clients, but rejects 0 to 2.

@@ -10,12 +10,12 @@ import time
 import zlib
 
 import pytest
-
-from harness.protocol import wire
-from harness.waiting import eventually
 from judges.batches import crc32c
 from judges.codec import Schema
 from judges.recordings import GOLDEN
+
+from harness.protocol import wire
+from harness.waiting import eventually
 
 ANSWERS = GOLDEN / "wire" / "answers_of_kafka_4.4.txt"
 PLUGIN = "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin"

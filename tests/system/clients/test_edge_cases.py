@@ -4,9 +4,9 @@ import subprocess
 import sys
 
 import pytest
+from judges.behaviour.report import AREAS, EXCEPTIONS, name, problems_of, read_exceptions
 
 from harness import place
-from judges.behaviour.report import AREAS, EXCEPTIONS, name, problems_of, read_exceptions
 
 # The cases that need a controller's listener; each must be in the report.
 AT_CONTROLLER = {("admin", 641), ("wire", 707), ("wire", 708)}

@@ -19,10 +19,10 @@ import time
 import pytest
 
 from harness import admins, topics
-from harness.loads import traffic
-from harness.protocol import batches, lies, wire
 from harness.cluster import Cluster
+from harness.loads import traffic
 from harness.ports import free_port
+from harness.protocol import batches, lies, wire
 from harness.protocol.questions import compact_text
 from harness.waiting import eventually
 

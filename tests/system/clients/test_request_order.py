@@ -9,11 +9,11 @@ import json
 import struct
 
 import pytest
+from judges import batches, codec
 
 from harness.protocol import wire
 from harness.protocol.requests import NOT_YET
 from harness.waiting import eventually
-from judges import batches, codec
 
 SCHEMA = codec.Schema()
 TRANSACTIONAL, TOPIC, ACCEPT = 0x10, 2, 1

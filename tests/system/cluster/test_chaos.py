@@ -14,10 +14,10 @@ import time
 import pytest
 
 from harness import topics
-from harness.protocol import batches
-from harness.loads.chaos import Workload
 from harness.cluster import FAULTS
+from harness.loads.chaos import Workload
 from harness.network import Network
+from harness.protocol import batches
 
 ROUNDS = 4
 ROUNDS_FULL = 100

@@ -5,12 +5,12 @@ import subprocess
 import time
 
 import pytest
+from storage.common import dump
 
 from harness import place
-from harness.protocol import batches
 from harness.loads.chaos import Workload
+from harness.protocol import batches
 from harness.waiting import eventually
-from storage.common import dump
 
 # A snapshot after a few topics.
 CONFIG = {"metadata.log.max.record.bytes.between.snapshots": "4000",

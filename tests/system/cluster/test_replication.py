@@ -14,10 +14,10 @@ import time
 import pytest
 
 from harness import admins, clients, topics
-from harness.loads import traffic
-from harness.protocol import batches
 from harness.cluster import FAULTS
+from harness.loads import traffic
 from harness.network import Network
+from harness.protocol import batches
 
 ROUNDS = 4
 ROUNDS_FULL = 200

@@ -5,8 +5,8 @@ import shutil
 import subprocess
 
 import pytest
-
 from docs.rules import SITE
+
 from harness.place import ROOT
 
 pytestmark = [pytest.mark.quick,

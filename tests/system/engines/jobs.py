@@ -11,8 +11,8 @@ import sys
 from pathlib import Path
 
 from harness import place
-from harness.protocol import wire
 from harness.ports import free_port
+from harness.protocol import wire
 
 KAFDROP = Path(os.environ.get("KAFDROP", "")).resolve()
 

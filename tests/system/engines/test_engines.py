@@ -9,7 +9,6 @@ import time
 from typing import NamedTuple
 
 import pytest
-
 from engines.jobs import JOBS, KAFDROP
 from engines.nodes import Nodes
 

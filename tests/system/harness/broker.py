@@ -9,9 +9,9 @@ import time
 import pytest
 
 from harness import place
-from harness.protocol import wire
 from harness.ports import free_port
 from harness.programs import Command
+from harness.protocol import wire
 from harness.waiting import eventually
 
 START_SECONDS = 60

@@ -11,10 +11,10 @@ import subprocess
 import time
 
 from harness import place
-from harness.protocol import questions
 from harness.broker import Process, is_failure
 from harness.ports import free_port
 from harness.programs import Command
+from harness.protocol import questions
 
 ROLES = {"combined": "broker,controller", "controller": "controller", "broker": "broker"}
 # Java's heap is small here.

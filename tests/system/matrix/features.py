@@ -1,15 +1,16 @@
 """One check for each feature. It fails unless the client has really used the feature."""
+from judges.batches import decode_batches
+from matrix.tap import Tap
+from queues import common as queues
+from queues import workers
+from transactions import common as transactions
+
 from harness import admins, topics
 from harness.loads import members
 from harness.ports import free_address
 from harness.protocol import batches
 from harness.secured import CLUSTER_ID
 from harness.waiting import eventually
-from judges.batches import decode_batches
-from matrix.tap import Tap
-from queues import common as queues
-from queues import workers
-from transactions import common as transactions
 
 MECHANISMS = ("SCRAM-SHA-256", "SCRAM-SHA-512")
 SASL_AUTHENTICATION_FAILED = 58

@@ -5,9 +5,10 @@ import socket
 import struct
 import threading
 
+from judges.codec import Schema
+
 from harness.ports import free_port
 from harness.protocol import wire
-from judges.codec import Schema
 
 
 @functools.cache

@@ -2,10 +2,10 @@
 import re
 
 import pytest
+from matrix import features, table
 
 from harness import place
 from harness.loads.members import command_of
-from matrix import features, table
 
 ONLY_IN_SOAK = "the clients for Go run in the tier soak"
 CELLS = [pytest.param(client, feature, id=f"{client.name}-{feature.replace(' ', '_')}")

@@ -2,7 +2,6 @@
 broker also run on Apache Kafka 4.4."""
 import pytest
 from confluent_kafka import Consumer, TopicPartition
-
 from queues import common
 from queues.common import Cli, wait_until
 

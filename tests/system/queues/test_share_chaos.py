@@ -10,11 +10,11 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 import pytest
+from queues import common
+from queues.common import DELIVERY_LIMIT, LOCK_SECONDS, SESSION_SECONDS, wait_until
 
 from harness.protocol import questions
 from harness.tools import Tools
-from queues import common
-from queues.common import DELIVERY_LIMIT, LOCK_SECONDS, SESSION_SECONDS, wait_until
 
 TOPIC, GROUP = "jobs", "workers"
 PARTITIONS, PROCESSES, THREADS = 6, 2, 10

@@ -1,6 +1,5 @@
 """Glasslog's own share consumer: a group's progress survives a stop and kill -9 of the broker."""
 import pytest
-
 from queues.common import Cli, broker_config
 
 TOPIC, GROUP = "jobs", "workers"

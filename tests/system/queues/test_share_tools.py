@@ -5,12 +5,12 @@ import subprocess
 import time
 
 import pytest
-
-from harness import place
-from harness.tools import CLASSES, SECONDS
 from queues import common, workers
 from queues.common import LOCK_SECONDS, rows_of, wait_until
 from queues.workers import VALUES, acknowledge, exchange
+
+from harness import place
+from harness.tools import CLASSES, SECONDS
 
 pytestmark = pytest.mark.manual
 

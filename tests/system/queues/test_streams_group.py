@@ -6,7 +6,6 @@ import random
 
 import pytest
 from confluent_kafka import Consumer
-
 from queues import common
 from queues.common import rows_of, wait_until
 

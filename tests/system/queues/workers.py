@@ -3,10 +3,10 @@ import queue
 import time
 
 from confluent_kafka import AcknowledgeType, ShareConsumer
-
-from harness import place
 from queues import common
 from queues.common import DELIVERY_LIMIT, wait_until
+
+from harness import place
 
 VALUES = list("abcd")
 

@@ -3,11 +3,11 @@
 With --kafka they run on Apache Kafka, and a failure shows that it has the fault.
 """
 import pytest
+from reports.clusters import HostedCluster
 
 from harness import admins, topics
 from harness.cluster import kafka_command
 from harness.tools import Tools
-from reports.clusters import HostedCluster
 
 # The timers that tests wait for take a fraction of a second.
 CONFIG = {

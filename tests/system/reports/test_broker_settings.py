@@ -2,12 +2,12 @@
 import shutil
 
 import pytest
+from reports.clusters import restart, start_error
 
-from harness.protocol import wire
 from harness.ports import free_port
+from harness.protocol import wire
 from harness.protocol.requests import APPEND, TOPIC, Peer, batch, until
 from harness.waiting import now_ms
-from reports.clusters import restart, start_error
 
 pytestmark = pytest.mark.manual
 

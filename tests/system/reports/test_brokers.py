@@ -2,10 +2,10 @@
 import random
 
 import pytest
+from reports.clusters import restart
 
 from harness.protocol.requests import GZIP, TOPIC, Peer, batch, records_in, until
 from harness.waiting import now_ms
-from reports.clusters import restart
 
 pytestmark = pytest.mark.manual
 

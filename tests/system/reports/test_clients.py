@@ -6,13 +6,13 @@ import time
 
 import kafka
 import pytest
+from reports import console
 
 from harness import place
 from harness.loads import members, records
 from harness.protocol import wire
 from harness.protocol.requests import WAIT_SECONDS, Peer, batch, holds_within, message_class, plain, until
 from harness.waiting import now_ms
-from reports import console
 
 pytestmark = pytest.mark.manual
 

@@ -6,11 +6,11 @@ import struct
 
 import pytest
 from kafka.record import MemoryRecords
+from reports import console
+from reports.clusters import restart
 
 from harness.protocol import wire
 from harness.protocol.requests import BROKER, TOPIC, WAIT_SECONDS, Peer, batch, settled, until
-from reports import console
-from reports.clusters import restart
 
 pytestmark = pytest.mark.manual
 

@@ -5,10 +5,10 @@ import struct
 
 import pytest
 from confluent_kafka.admin import NewTopic
+from reports import console
 
 from harness.protocol.questions import compact_text, varint
 from harness.protocol.requests import WAIT_SECONDS, Peer, holds_within, plain, until
-from reports import console
 
 pytestmark = pytest.mark.manual
 

@@ -6,10 +6,10 @@ import json
 import runpy
 
 import pytest
+from reports import console
 
 from harness import place
 from harness.protocol.requests import Peer, batch
-from reports import console
 
 pytestmark = pytest.mark.manual
 

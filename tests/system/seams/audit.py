@@ -1,11 +1,11 @@
 """The checks with which every pair ends. Each replica becomes leader in turn, so that its indexes
 and producer state are read, too, and each replica of an internal topic becomes the coordinator."""
 from confluent_kafka import IsolationLevel
-
-from harness.protocol import batches
-from harness.loads.group_history import check_commits
 from seams import checks, loads
 from seams.site import HOME, OFFSETS, STATES
+
+from harness.loads.group_history import check_commits
+from harness.protocol import batches
 
 
 def audit(site, transactors=(), members=(), compacted=()):

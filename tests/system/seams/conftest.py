@@ -1,6 +1,5 @@
 """Pairs of features that meet, each on a cluster of its own, with kill -9 in the middle."""
 import pytest
-
 from seams.site import CONFIG, KINDS, Site
 
 

@@ -9,10 +9,10 @@ import threading
 import time
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from seams.checks import Record
 
 from harness.loads import traffic
 from harness.logs import quiet_log
-from seams.checks import Record
 
 SECONDS = 120
 BATCH_BYTES = 4096

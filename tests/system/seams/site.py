@@ -5,10 +5,10 @@ import time
 
 from confluent_kafka import ConsumerGroupTopicPartitions, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic, OffsetSpec
-
-from harness.protocol import batches
 from seams import loads
 from seams.loads import PARTITIONS, SECONDS
+
+from harness.protocol import batches
 
 OFFSETS, STATES = "__consumer_offsets", "__transaction_state"
 # Segments roll every second, so the internal topics are compacted during every test. With small

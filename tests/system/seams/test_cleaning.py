@@ -3,7 +3,6 @@ import time
 
 import pytest
 from confluent_kafka import KafkaError
-
 from seams import checks
 from seams.audit import audit
 from seams.loads import PARTITIONS, Member, Transactor, Writer

@@ -3,7 +3,6 @@ import json
 import time
 
 import pytest
-
 from seams import checks
 from seams.audit import audit, check_transactions
 from seams.loads import PARTITIONS, Member, Transactor, Writer

@@ -2,12 +2,12 @@
 import time
 
 import pytest
-
-from harness.loads.group_history import check_commits
 from seams import checks
 from seams.audit import audit, check_transactions, wait_for_copies
 from seams.loads import BATCH_BYTES, PARTITIONS, Copier, Member, Transactor, Writer
 from seams.site import HOME, OFFSETS
+
+from harness.loads.group_history import check_commits
 
 pytestmark = [pytest.mark.manual, pytest.mark.timeout(1800)]
 

@@ -4,7 +4,6 @@ import subprocess
 from pathlib import Path
 
 import pytest
-
 from seams import checks
 from seams.audit import audit, check_transactions, wait_for_copies
 from seams.loads import SECONDS, Copier, Member, Transactor, Writer

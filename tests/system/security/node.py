@@ -5,13 +5,13 @@ import shutil
 import subprocess
 
 import pytest
+from judges.security import jwt
+from judges.security.client import logged_in
 
 from harness import place
 from harness.broker import Broker
 from harness.cluster import KAFKA_CONFIG, kafka_command
 from harness.ports import free_port
-from judges.security import jwt
-from judges.security.client import logged_in
 
 LISTENERS = {
     "PLAINTEXT": "PLAINTEXT",

@@ -4,10 +4,10 @@ import re
 import subprocess
 
 import pytest
-
-from harness import place, tools
 from judges.security import clients
 from security.node import JAVA, SecureNode, make_world
+
+from harness import place, tools
 
 pytestmark = pytest.mark.manual
 TOOLS = {**tools.CLASSES, "delegation-tokens": "org.apache.kafka.tools.DelegationTokenCommand"}

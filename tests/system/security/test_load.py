@@ -8,11 +8,11 @@ import time
 from pathlib import Path
 
 import pytest
-
-from harness.waiting import eventually
 from judges.batches import encode_batch
 from judges.behaviour.connection import request_bytes
 from security.node import SecureNode, make_world
+
+from harness.waiting import eventually
 
 pytestmark = [pytest.mark.manual, pytest.mark.serial]
 

@@ -12,8 +12,16 @@ import urllib.request
 
 import pytest
 
-from harness.secured import (CLUSTER_ID, OWN_STORES, RECORDS, free_ports, launch_traced, refusal,
-                             wait_until_listening, write)
+from harness.secured import (
+    CLUSTER_ID,
+    OWN_STORES,
+    RECORDS,
+    free_ports,
+    launch_traced,
+    refusal,
+    wait_until_listening,
+    write,
+)
 
 pytestmark = pytest.mark.timeout(240)
 

@@ -3,7 +3,6 @@
 import re
 
 import pytest
-
 from judges.security import authorization, logins, rules
 from security.node import SecureNode, make_world
 

@@ -8,8 +8,19 @@ import pytest
 
 from harness.place import kcat_command
 from harness.ports import free_address
-from harness.secured import (API_VERSIONS, CLUSTER_ID, OWN_STORES, RECORDS, SECONDS_MAX, STORES,
-                             free_ports, launch_traced, new_node, refusal, wait_until_listening)
+from harness.secured import (
+    API_VERSIONS,
+    CLUSTER_ID,
+    OWN_STORES,
+    RECORDS,
+    SECONDS_MAX,
+    STORES,
+    free_ports,
+    launch_traced,
+    new_node,
+    refusal,
+    wait_until_listening,
+)
 
 pytestmark = pytest.mark.timeout(240)
 

@@ -6,9 +6,20 @@ import subprocess
 import pytest
 
 from harness.place import kcat_command
-from harness.secured import (API_VERSIONS, CLUSTER_ID, OWN_STORES, RECORDS, SECONDS_MAX, STORES,
-                             free_ports, launch_traced, new_node, refusal, wait_until_listening,
-                             write)
+from harness.secured import (
+    API_VERSIONS,
+    CLUSTER_ID,
+    OWN_STORES,
+    RECORDS,
+    SECONDS_MAX,
+    STORES,
+    free_ports,
+    launch_traced,
+    new_node,
+    refusal,
+    wait_until_listening,
+    write,
+)
 
 pytestmark = pytest.mark.timeout(240)
 

@@ -1,6 +1,5 @@
 """How the report of the judge is evaluated, without a broker."""
 import pytest
-
 from judges.behaviour.report import EXCEPTIONS, problems_of, read_exceptions
 
 pytestmark = pytest.mark.quick

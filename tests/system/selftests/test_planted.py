@@ -11,6 +11,7 @@ sys.path.append(str(ROOT / "tests" / "planted"))
 import finders  # noqa: E402
 import planted  # noqa: E402
 from scratch import Error, Scratch  # noqa: E402
+
 from tables import Mutant, rooms  # noqa: E402
 
 pytestmark = pytest.mark.quick

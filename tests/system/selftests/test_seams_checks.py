@@ -1,9 +1,7 @@
 """Each check of seams/checks.py finds its violation."""
 
 import pytest
-
-from seams.checks import (Record, check_acknowledged, check_atomic, check_copies,
-                                  check_delivered, check_table)
+from seams.checks import Record, check_acknowledged, check_atomic, check_copies, check_delivered, check_table
 
 pytestmark = pytest.mark.quick
 

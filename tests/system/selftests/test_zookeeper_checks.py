@@ -1,9 +1,9 @@
 """Each condition of zookeeper/faults/checks.py finds a violation that is planted in a history."""
 import pytest
-
-from harness.zookeeper.client import BAD_VERSION
 from zookeeper.faults.checks import CHECKS
 from zookeeper.faults.history import History, Step
+
+from harness.zookeeper.client import BAD_VERSION
 
 pytestmark = pytest.mark.quick
 

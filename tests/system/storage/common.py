@@ -7,9 +7,9 @@ import time
 import pytest
 
 from harness import place
-from harness.protocol import wire
 from harness.broker import Process
 from harness.ports import free_port
+from harness.protocol import wire
 
 START_SECONDS = 120
 

@@ -4,12 +4,12 @@ import random
 import time
 
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from storage.common import Kafka, dump
+from transactions.common import check_client, transactional_producer
 
 from harness import admins, topics
 from harness.loads import records
 from harness.protocol import batches
-from storage.common import Kafka, dump
-from transactions.common import check_client, transactional_producer
 
 TOPIC = "table"
 SECONDS = 600

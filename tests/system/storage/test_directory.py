@@ -1,7 +1,8 @@
 """Kafka starts on a data directory of Glasslog and writes to it; then Glasslog starts again."""
+from storage.common import Kafka
+
 from harness import admins, clients, topics
 from harness.loads import records
-from storage.common import Kafka
 
 COUNT = 20_000
 

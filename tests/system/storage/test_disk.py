@@ -7,9 +7,9 @@ import subprocess
 import time
 
 import pytest
+from storage.common import mount, separate_mounts
 
 from harness.broker import Broker
-from storage.common import mount, separate_mounts
 
 WAIT_SECONDS = 60
 

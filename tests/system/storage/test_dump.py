@@ -1,9 +1,10 @@
 """Apache Kafka's own dump tool reads every file of the data directory without an error."""
 import re
 
+from storage.common import dump
+
 from harness import admins, clients, topics
 from harness.loads import records
-from storage.common import dump
 
 METADATA = "__cluster_metadata-0"
 MANY = 60_000

@@ -7,10 +7,10 @@ import random
 import time
 
 import pytest
+from storage.writer import Writer, verify
 
 from harness import admins, clients, topics
 from harness.loads import records
-from storage.writer import Writer, verify
 
 ROUNDS = 50
 # Records sent just before each kill, so that requests are in flight when it happens.

@@ -10,11 +10,11 @@ import subprocess
 import time
 
 import pytest
+from storage.common import mount, separate_mounts
 
 from harness.loads import traffic
 from harness.protocol.questions import compact_array, compact_text
 from harness.tools import Tools
-from storage.common import mount, separate_mounts
 
 TOPIC = "orders"
 PARTITIONS = 6

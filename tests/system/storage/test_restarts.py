@@ -8,10 +8,11 @@ import subprocess
 import threading
 import time
 
+from storage.writer import Writer, describe, verify
+
 from harness import admins, clients, topics
 from harness.loads import records
 from harness.waiting import eventually
-from storage.writer import Writer, describe, verify
 
 ROUNDS = 12
 FULL_ROUNDS = 100

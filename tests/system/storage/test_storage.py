@@ -6,11 +6,11 @@ import re
 import subprocess
 
 import pytest
+from storage.common import Kafka, dump
 
 from harness import place
 from harness.broker import Broker
 from harness.ports import free_port
-from storage.common import Kafka, dump
 
 STORAGE = "kafka.tools.StorageTool"
 CLUSTER = "MkU3OEVBNTcwNTJENDM2Qg"

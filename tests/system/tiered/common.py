@@ -5,12 +5,11 @@ import time
 from typing import NamedTuple
 
 from confluent_kafka import Producer
-from confluent_kafka.admin import (AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource,
-                                   NewTopic, ResourceType)
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
+from queues.common import flush, wait_until
 
 from harness import place
 from harness.protocol import questions, wire
-from queues.common import flush, wait_until
 
 LATEST, EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL, LATEST_TIERED, PENDING_UPLOAD = range(-1, -7, -1)
 MIB = 1 << 20

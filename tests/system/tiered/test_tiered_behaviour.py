@@ -5,13 +5,10 @@ import time
 
 import pytest
 from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
-from confluent_kafka.admin import (AlterConfigOpType, ConfigEntry, ConfigResource, NewPartitions,
-                                   ResourceType)
-
+from confluent_kafka.admin import AlterConfigOpType, ConfigEntry, ConfigResource, NewPartitions, ResourceType
 from queues.common import WAIT_SECONDS, wait_until
 from tiered import common
-from tiered.common import (EARLIEST, EARLIEST_LOCAL, LATEST, LATEST_TIERED, MAX_TIMESTAMP,
-                           PENDING_UPLOAD, TIERED, Topic)
+from tiered.common import EARLIEST, EARLIEST_LOCAL, LATEST, LATEST_TIERED, MAX_TIMESTAMP, PENDING_UPLOAD, TIERED, Topic
 
 OFFSET_OUT_OF_RANGE = 1
 NOTHING_LOCAL = {"local.retention.ms": 1}

@@ -10,7 +10,6 @@ import time
 import pytest
 from confluent_kafka import Consumer, ElectionType, KafkaError, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
-
 from queues.common import WAIT_SECONDS, flush, wait_until
 from tiered import common
 from tiered.common import MIB

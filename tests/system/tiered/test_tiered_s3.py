@@ -7,12 +7,12 @@ import time
 
 import pytest
 from confluent_kafka.admin import ConfigResource, ResourceType
-
-from harness import topics
 from queues.common import wait_until
 from tiered import common, s3_server
 from tiered.common import EARLIEST_LOCAL, TIERED, Topic
 from tiered.s3_server import S3Server
+
+from harness import topics
 
 SECRET_KEY = "rsm.config.s3.secret.access.key"
 STOP_SECONDS = 15  # half of the default of rsm.config.timeout.ms

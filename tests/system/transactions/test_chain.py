@@ -16,11 +16,11 @@ from typing import NamedTuple
 
 import pytest
 from confluent_kafka import KafkaError, Producer, TopicPartition
+from transactions.common import CONFIG, reader
 
 from harness import admins
 from harness.protocol import batches
 from harness.waiting import now_ms
-from transactions.common import CONFIG, reader
 
 NODES = {**CONFIG, "offsets.topic.replication.factor": 3, "min.insync.replicas": 2,
          "broker.session.timeout.ms": 1200, "broker.heartbeat.interval.ms": 200,

@@ -11,12 +11,11 @@ import time
 
 import pytest
 from confluent_kafka import Producer, TopicPartition
+from transactions.common import CONFIG, SECONDS, check_client, committed, read, reader, transactional_producer
 
 from harness import admins, place, topics
 from harness.tools import CLASSES, Tools
 from harness.waiting import eventually
-from transactions.common import (CONFIG, SECONDS, check_client, committed, read, reader,
-                                 transactional_producer)
 
 CLIENTS = ("confluent", "kafka-python", "java", "kafkajs")
 ONE_NODE = {**CONFIG, "offsets.topic.replication.factor": 1,

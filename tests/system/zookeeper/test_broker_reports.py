@@ -6,9 +6,9 @@ import json
 import pytest
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
-from harness.protocol import requests
 from harness.cluster import random_id
 from harness.logs import quiet_log
+from harness.protocol import requests
 from harness.protocol.requests import TOPIC, batch
 from harness.zookeeper.brokers import BROKERS, ENSEMBLE, REPLICAS, WAIT_SECONDS, ZooKeeperBrokers
 

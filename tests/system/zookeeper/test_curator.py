@@ -1,8 +1,8 @@
 """Curator's recipes (java/Recipes.java), with kill -9 of the leader in the middle of each."""
 import pytest
+from zookeeper.dialog import Dialog
 
 from harness import place
-from zookeeper.dialog import Dialog
 
 pytestmark = pytest.mark.manual
 

@@ -1,6 +1,5 @@
 """45 edge cases, asked with plain bytes and compared with the responses of Apache ZooKeeper."""
 import pytest
-
 from judges.zookeeper import edges
 
 

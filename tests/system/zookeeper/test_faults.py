@@ -4,13 +4,13 @@ import random
 import time
 
 import pytest
+from zookeeper.faults import workers
+from zookeeper.faults.checks import CHECKS
+from zookeeper.faults.history import History
 
 from harness.cluster import FAULTS
 from harness.network import Network
 from harness.zookeeper import client as zk
-from zookeeper.faults import workers
-from zookeeper.faults.checks import CHECKS
-from zookeeper.faults.history import History
 
 SESSION_SECONDS = 2
 # Snapshots are frequent, so that restarts load them and servers that lag receive them.

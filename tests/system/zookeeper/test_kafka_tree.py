@@ -7,9 +7,9 @@ import signal
 import pytest
 
 from harness import place
-from harness.protocol import questions
 from harness.logs import quiet_log
 from harness.ports import free_port
+from harness.protocol import questions
 from harness.tools import Tools
 from harness.zookeeper.brokers import WAIT_SECONDS, ZooKeeperBrokers
 

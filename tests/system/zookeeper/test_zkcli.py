@@ -5,7 +5,6 @@ import re
 import time
 
 import pytest
-
 from zookeeper.dialog import Dialog
 
 pytestmark = pytest.mark.manual

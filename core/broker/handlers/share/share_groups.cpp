@@ -101,19 +101,20 @@ void handle_alter_share_offsets(Reactor& reactor,
             response.responses.back().partitions.push_back({index, error});
         }
     }
-    change_share_offsets(
-        reactor,
-        std::move(call),
-        std::move(change),
-        [response](const ShareWork&, const ShareErrors& errors) mutable {
-            for (auto& topic : response.responses) {
-                for (auto& partition : topic.partitions) {
-                    const auto found = errors.find({topic.topic_id, partition.partition_index});
-                    if (found != errors.end()) partition.error_code = found->second;
-                }
-            }
-            return response;
-        });
+    change_share_offsets(reactor,
+                         std::move(call),
+                         std::move(change),
+                         [response](const ShareWork&, const ShareErrors& errors) mutable {
+                             for (auto& topic : response.responses) {
+                                 for (auto& partition : topic.partitions) {
+                                     const auto found =
+                                         errors.find({topic.topic_id, partition.partition_index});
+                                     if (found != errors.end())
+                                         partition.error_code = found->second;
+                                 }
+                             }
+                             return response;
+                         });
 }
 
 void handle_delete_share_offsets(Reactor& reactor,

@@ -81,9 +81,12 @@ bool is_valid_epoch(const Step& step, const Commit& request, const NewOffsets& o
         const std::int32_t own =
             row_or_empty(step.group.stored.streams.assignments, request.member_id).member_epoch;
         return epoch == own ||
-               (epoch < own && std::ranges::all_of(offsets, [&](const auto& entry) {
-                    return has_task_since(step.group, request.member_id, entry.first, epoch);
-                }));
+               (epoch < own &&
+                std::ranges::all_of(
+                    offsets,
+                    [&](const auto& entry) {
+                        return has_task_since(step.group, request.member_id, entry.first, epoch);
+                    }));
     }
     const CurrentAssignment& current = step.group.stored.assignment_of(request.member_id);
     // The coordinator has never given this member a higher epoch, so one proves no ownership.

@@ -60,9 +60,7 @@ std::vector<AlterCase> alter_cases() {
          WireError::stale_broker_epoch},
         {"an unknown topic",
          {1, 2},
-         [](Request& r) {
-             r.topics[0].topic_id = Uuid{5, 5};
-         },
+         [](Request& r) { r.topics[0].topic_id = Uuid{5, 5}; },
          WireError::unknown_topic_id},
         {"an unknown partition",
          {1, 2},

@@ -48,17 +48,13 @@ TEST(MembershipTest, RejectsRegistrationsLikeKafka) {
          WireError::invalid_registration},
         {"no directory", [](Request& r) { r.log_dirs.clear(); }, WireError::invalid_registration},
         {"a reserved directory",
-         [](Request& r) {
-             r.log_dirs = {Uuid{0, 1}};
-         },
+         [](Request& r) { r.log_dirs = {Uuid{0, 1}}; },
          WireError::invalid_registration},
         {"a directory twice",
          [](Request& r) { r.log_dirs.push_back(r.log_dirs[0]); },
          WireError::invalid_registration},
         {"a directory of another broker",
-         [](Request& r) {
-             r.log_dirs = {Uuid{9, 101}};
-         },
+         [](Request& r) { r.log_dirs = {Uuid{9, 101}}; },
          WireError::invalid_registration},
         {"a feature below the finalized level",
          [](Request& r) { r.features.back().max_supported_version = 1; },
@@ -67,14 +63,10 @@ TEST(MembershipTest, RejectsRegistrationsLikeKafka) {
          [](Request& r) { r.features.clear(); },
          WireError::unsupported_version},
         {"a feature twice, once below the finalized level",
-         [](Request& r) {
-             r.features.push_back({"metadata.version", 7, 8});
-         },
+         [](Request& r) { r.features.push_back({"metadata.version", 7, 8}); },
          WireError::unsupported_version},
         {"a feature without a level",
-         [](Request& r) {
-             r.features.push_back({"my.feature", 5, 2});
-         },
+         [](Request& r) { r.features.push_back({"my.feature", 5, 2}); },
          WireError::unsupported_version},
         {"from ZooKeeper",
          [](Request& r) { r.is_migrating_zk_broker = true; },

@@ -116,9 +116,8 @@ void CompactionLab::write(const KeyedBatch& batch) {
     written_.push_back(builder.build());
     end_ = facts(written_.back()).last_offset + 1;
     const auto all = facts_of(written_.back());
-    const auto done = await<void>([&](auto callback) {
-        log().append({written_.back(), all}, std::move(callback));
-    });
+    const auto done = await<void>(
+        [&](auto callback) { log().append({written_.back(), all}, std::move(callback)); });
     EXPECT_TRUE(done && *done);
 }
 

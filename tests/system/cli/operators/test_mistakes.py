@@ -5,8 +5,17 @@ import urllib.request
 
 import pytest
 
-from harness.operators import (CLUSTER, IMPATIENT, QUORUM, SECONDS_MAX, copy_of, fill, formatted,
-                               new_node, times_of_change)
+from harness.operators import (
+    CLUSTER,
+    IMPATIENT,
+    QUORUM,
+    SECONDS_MAX,
+    copy_of,
+    fill,
+    formatted,
+    new_node,
+    times_of_change,
+)
 from harness.ports import free_address
 from harness.terminal import until
 

@@ -5,9 +5,9 @@ import subprocess
 import time
 
 from harness import place
-from harness.protocol import questions
 from harness.cluster import Cluster, Node
 from harness.logs import quiet_log
+from harness.protocol import questions
 from harness.zookeeper import jars
 
 # Which of the three are Apache's.

@@ -3,8 +3,9 @@ import bisect
 import collections
 import itertools
 
-from harness.zookeeper.client import BAD_VERSION
 from zookeeper.faults.history import number_of, token_of
+
+from harness.zookeeper.client import BAD_VERSION
 
 READS = ("read", "synced-read", "watch")
 WRITES = ("join", "count", "lock", "unlock", "guarded", "put", "take", "set")

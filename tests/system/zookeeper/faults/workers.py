@@ -6,8 +6,9 @@ import threading
 import time
 import traceback
 
-from harness.zookeeper import client as zk
 from zookeeper.faults.history import Step, number_of
+
+from harness.zookeeper import client as zk
 
 PATHS = ("/counter", "/journal", "/lock", "/guarded", "/queue", "/members", "/setting")
 CHILDREN_CHANGED = 4
