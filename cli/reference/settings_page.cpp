@@ -23,7 +23,7 @@ bold and the settings that begin with `glasslog.`.
 A change of the file needs a restart. A setting that is marked as dynamic can also be changed with
 `glasslog config` while the cluster runs, and so can every setting of a topic or a group.
 
-Blanks around values, repeated words in a list, and the case of `true`, `false` and the names of
+Spaces around values, repeated words in a list, and the case of `true`, `false` and the names of
 listeners do not count. A backslash begins an escape, as in Java's properties files.
 
 )";

@@ -236,6 +236,17 @@ Expected<Input, QString> input_of(const QCommandLineParser& parser, const Simula
         QString("--lesson '%1': expected one of %2").arg(parser.value("lesson"), names.join(", "))};
 }
 
+QString unknown_command(const MainWindow& window, const QString& name) {
+    QStringList names;
+    for (const QAction* const action : window.findChildren<QAction*>()) {
+        const QString known = action->objectName();
+        if (!known.isEmpty() && !known.startsWith('_')) names << known;  // Qt's own begin with _.
+    }
+    names.sort();
+    return QString("--press: there is no command %1; expected one of %2")
+        .arg(name, names.join(", "));
+}
+
 // What the command line says about the moment that is shown first.
 struct Start {
     std::optional<Instant> time;
@@ -268,9 +279,7 @@ Outcome go_to_start(MainWindow& window, const QCommandLineParser& parser, const 
     for (const QString& name : parser.value("press").split(',', Qt::SkipEmptyParts)) {
         window.refresh();
         auto* const action = window.findChild<QAction*>(name);
-        if (action == nullptr)
-            return Unexpected{"--press: there is no command " + name +
-                              "; see docs/how-to/use-the-window.md"};
+        if (action == nullptr) return Unexpected{unknown_command(window, name)};
         action->trigger();
         if (!session.branch().is_live()) session.wait_for(Instant::never());
     }

@@ -293,7 +293,7 @@ constexpr ConditionRow rows[]{
      "the transactional id has no coordinator at this time"},
 
     {{"assigned", Subject::member},
-     "The partitions whose owner it believes to be.",
+     "The partitions that it believes it owns.",
      [](Asked c) -> Answer {
          return std::ssize(c.run.group_history().application(c.argument).owned);
      }},
