@@ -78,7 +78,7 @@ TEST(ChaosTest, TheSecondFaultOfAPairBeginsWhileTheFirstLasts) {
         three_brokers + "chaos from 1s to 9s paired { pause 0.3/s } on brokers at-most 2\n"));
 
     ASSERT_GE(faults.size(), 2U);
-    EXPECT_NE(faults[0].step.first, faults[1].step.first);
+    EXPECT_NE(faults[0].step.nodes.front(), faults[1].step.nodes.front());
     EXPECT_LT(faults[1].time, faults[0].time + *faults[0].step.lasting);
 }
 
