@@ -125,7 +125,8 @@ Expected<void, InputError> read_advertised(const std::string& where, Config& con
     const std::string* text = config.find(settings::advertised_listeners);
     if (text == nullptr) return {};
     for (const std::string_view part : split_list(*text, ',')) {
-        const auto parsed = TRY(parse_listener(part, place_of_key(where, "advertised.listeners")));
+        const auto parsed =
+            TRY(parse_listener(part, place_of_key(where, settings::advertised_listeners.key)));
         if (ListenerAddress* listener = find_listener(config, parsed.name)) {
             listener->advertised = parsed.endpoint;
         } else if (config.roles.is_broker && parsed.name != config.quorum.listener_name) {
@@ -223,7 +224,7 @@ Expected<void, InputError> read_listeners(const std::string& where, Config& conf
     const std::string normal_names = normal_name(config.get(settings::controller_listener_names));
     const auto controller_names = split_list(normal_names, ',');
     for (const std::string_view part : split_list(value, ',')) {
-        const auto bind = TRY(parse_listener(part, place_of_key(where, "listeners")));
+        const auto bind = TRY(parse_listener(part, place_of_key(where, settings::listeners.key)));
         const bool is_controllers = std::ranges::count(controller_names, bind.name) > 0;
         auto& group = is_controllers ? config.quorum.listeners : config.listeners;
         if (find_listener(config, bind.name) != nullptr) {

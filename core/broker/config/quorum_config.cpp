@@ -60,13 +60,14 @@ Expected<ConfiguredVoter, InputError> voter_from(const std::string& where, std::
 
 Expected<void, InputError> read_voters(const std::string& where, Config& config) {
     if (const std::string* text = config.find(settings::controller_quorum_bootstrap_servers)) {
-        const std::string key = place_of_key(where, "controller.quorum.bootstrap.servers");
+        const std::string key =
+            place_of_key(where, settings::controller_quorum_bootstrap_servers.key);
         for (const std::string_view part : split_list(*text, ','))
             config.quorum.bootstrap_servers.push_back(TRY(endpoint_from(key, part)));
     }
     const std::string* text = config.find(settings::controller_quorum_voters);
     if (text == nullptr) return {};
-    const std::string key = place_of_key(where, "controller.quorum.voters");
+    const std::string key = place_of_key(where, settings::controller_quorum_voters.key);
     for (const std::string_view part : split_list(*text, ',')) {
         const ConfiguredVoter voter = TRY(voter_from(key, part));
         const bool is_twice =

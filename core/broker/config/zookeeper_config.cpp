@@ -83,7 +83,7 @@ Expected<void, InputError> read_zookeeper(const std::string& where, Config& conf
     auto ensemble = zookeeper::parse_ensemble(connect);
     if (!ensemble) {
         InputError error = std::move(ensemble).error();
-        error.where = place_of_key(where, "zookeeper.connect");
+        error.where = place_of_key(where, settings::zookeeper_connect.key);
         return Unexpected{std::move(error)};
     }
     TRY(check_combination(where, config));
