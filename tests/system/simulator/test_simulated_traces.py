@@ -28,7 +28,7 @@ def test_why_explains_a_violation(terminal):
     terminal("sim run --trace lesson.trace", ROOT / "scenarios/lessons/power-loss.scenario")
     violations = terminal("sim trace show lesson.trace --kind invariant_violated")
 
-    story = terminal("sim trace why lesson.trace", re.search(r'" +#(\d+)', violations).group(1))
+    story = terminal("sim trace why lesson.trace", re.search(r"  #(\d+)", violations).group(1))
 
     assert "b1 lost power" in story
     assert "b1 had not synced" in story
