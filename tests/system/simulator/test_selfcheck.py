@@ -82,8 +82,8 @@ def test_without_a_leak_nothing_is_found(check):
 
 def test_simulated_code_calls_no_banned_function(programs):
     build = programs.build
-    libraries = [one for one in [*build.glob("core/**/lib*.a"), *build.glob("sim/lib*.a")]
-                 if one.relative_to(build).parts[1] not in ("os", "cli", "schema")]
+    libraries = [one for one in [*build.glob("core/libcore_*.a"), *build.glob("sim/libsim_*.a")]
+                 if not one.name.startswith(("libcore_os", "libcore_schema"))]
     assert len(libraries) > 20
     assert {one.name: found for one in libraries if (found := banned_symbols(one))} == {}
     assert "getrandom" in " ".join(banned_symbols(programs["leaky"]))
