@@ -22,7 +22,7 @@ public:
     Checker& operator=(const Checker&) = delete;
     virtual ~Checker() = default;
 
-    // Receives the events that describe the state of a node, before the conditions see them.
+    // Receives all events of the levels `log` and `state`, before the conditions see them.
     virtual void see(NodeId /*node*/, const trace::AnyKind& /*kind*/) {}
 
     // Receives every event, without the cost of decoding it. trace::decode<Kind> selects one kind.

@@ -19,42 +19,6 @@ namespace {
 
 namespace kinds = trace::kinds;
 
-constexpr std::array relevant{
-    kinds::NodeStarted::kind.number,        kinds::NodeCrashed::kind.number,
-    kinds::NodeStopped::kind.number,        kinds::LogOpened::kind.number,
-    kinds::RecoveryCut::kind.number,        kinds::RecoveryFinished::kind.number,
-    kinds::BatchAppended::kind.number,      kinds::LogSynced::kind.number,
-    kinds::HighWatermarkMoved::kind.number, kinds::LogStartMoved::kind.number,
-    kinds::LogTruncated::kind.number,       kinds::LeaderChanged::kind.number,
-    kinds::IsrChanged::kind.number,         kinds::MetadataCommitted::kind.number,
-    kinds::QuorumRoleChanged::kind.number,  kinds::QuorumVoteAnswered::kind.number,
-    kinds::QuorumCommitted::kind.number,    kinds::RecordConsumed::kind.number,
-    kinds::GroupChanged::kind.number,       kinds::GroupLoaded::kind.number,
-    kinds::MemberJoined::kind.number,       kinds::MemberAssigned::kind.number,
-    kinds::MemberRemoved::kind.number,      kinds::OffsetCommitted::kind.number,
-    kinds::CommitRefused::kind.number,      kinds::PartitionsChanged::kind.number,
-    kinds::ReadingResumed::kind.number,     kinds::RecordProcessed::kind.number,
-    kinds::CommitAnswered::kind.number,     kinds::LogLine::kind.number,
-    kinds::MarkerAppended::kind.number,     kinds::LastStableOffsetMoved::kind.number,
-    kinds::OffsetPending::kind.number,      kinds::SegmentsCompacted::kind.number,
-    kinds::DiskFailed::kind.number,         kinds::PartitionDeleted::kind.number,
-    kinds::ZnodeChanged::kind.number,       kinds::ZnodeWriteRejected::kind.number,
-    kinds::SessionChanged::kind.number,     kinds::WatchFired::kind.number,
-    kinds::SessionSeen::kind.number,        kinds::RoleClaimed::kind.number,
-    kinds::TokenChecked::kind.number,       kinds::ShareLoaded::kind.number,
-    kinds::ShareChanged::kind.number,       kinds::WorkReported::kind.number,
-    kinds::SegmentCopied::kind.number,      kinds::RemoteSegmentDeleted::kind.number,
-    kinds::LocalStartMoved::kind.number,    kinds::RemoteRead::kind.number,
-    kinds::StartedFromStore::kind.number};
-
-// Indexed by kind number; the last entry stands for all higher numbers.
-constexpr auto is_relevant = [] {
-    std::array<bool, 512> flags{};
-    for (const std::uint16_t number : relevant)
-        flags[number] = true;
-    return flags;
-}();
-
 bool compare(std::int64_t left, Relation relation, std::int64_t right) {
     switch (relation) {
         case Relation::equal:
@@ -114,7 +78,8 @@ void interpret(Mismatch& mismatch, const Comparison& comparison) {
 }  // namespace
 
 trace::AnyKind decode_if_relevant(const trace::Event& event) {
-    if (!is_relevant[std::min<std::size_t>(event.kind.value(), is_relevant.size() - 1)]) return {};
+    const trace::KindType* const type = trace::find_kind(event.kind.value());
+    if (type == nullptr || type->facts.level > trace::Level::state) return {};
     return trace::decode(event);
 }
 

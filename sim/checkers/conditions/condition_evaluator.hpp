@@ -158,8 +158,8 @@ private:
     std::map<std::string, std::string> state_partitions_;  // by load
 };
 
-// Decodes the event if conditions or checkers use its kind. Otherwise the result is empty: most
-// events need no decoding.
+// Decodes an event of the levels `log` and `state`. For the others the result is empty, because
+// they are most of a trace, and describe no state.
 trace::AnyKind decode_if_relevant(const trace::Event& event);
 
 }  // namespace glasslog::sim

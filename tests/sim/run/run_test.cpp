@@ -4,6 +4,7 @@
 
 #include "core/timeline/query/diff.hpp"
 #include "core/trace/file/reader.hpp"
+#include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/sent_message.hpp"
 #include "sim/run/serve.hpp"
@@ -11,6 +12,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -202,6 +204,23 @@ TEST(RunTest, FindsTheBytesOfAMessageAndOfItsRetransmission) {
         EXPECT_EQ(static_cast<std::int64_t>(message->bytes.size()), message->event.bytes);
     }
     EXPECT_FALSE(find_sent_message(scenario_with(cut), 1, trace::EventId(1)).has_value());
+}
+
+// A property about a kind that checkers do not receive would always hold.
+TEST(RunTest, CheckersReceiveEveryKindOfEventAboutState) {
+    std::set<std::string_view> received;
+    std::set<std::string_view> withheld;
+    RunOptions options;
+    options.observe = [&](const trace::Event& event) {
+        const trace::KindFacts& facts = trace::find_kind(event.kind.value())->facts;
+        if (facts.level > trace::Level::state) return;
+        (decode_if_relevant(event).empty() ? withheld : received).insert(facts.name);
+    };
+
+    run_scenario(scenario_with(""), 1, std::move(options));
+
+    EXPECT_THAT(received, Contains("broker_registered"));
+    EXPECT_THAT(withheld, testing::IsEmpty());
 }
 
 }  // namespace
