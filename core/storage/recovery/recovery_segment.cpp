@@ -205,8 +205,9 @@ Step RecoveryJob::scan_broke(const BrokenBatch& broken) {
                         segment_file_name(segment_.base, SegmentFile::log),
                         broken.reason,
                         broken.position));
-    // Later segments are deleted before the file is cut, so a crash in between leaves the same bad
-    // batch for the next start to find.
+    // Later segments are deleted before the file is cut, so a crash in between leaves only a
+    // longer log, which is cut again. In the other order, segment 0 could end at offset 8 while
+    // segment 10 still exists, and the replica would claim offsets 8 and 9 without having them.
     RecoveryReport& report = result_->report;
     report.reason = fmt::format("{}: {} at position {}",
                                 segment_file_name(segment_.base, SegmentFile::log),

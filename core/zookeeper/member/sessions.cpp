@@ -43,9 +43,11 @@ MemberEffects Member::greet(Instant now,
         close(id);
         return finish();
     }
-    // Suppose that a client has written x on server 1, and reconnects to server 2, which has not
-    // applied that write yet. It would read the value from before its own write. `checks_zxid` is
-    // false only with that planted mistake.
+    // A client must not see an older tree than it has seen. With a quorum, the greeting waits for
+    // the log (below), which covers a server that only lags. This test is for where that cannot
+    // help: a read-only server answers from its own tree, and an ensemble whose data was deleted
+    // has lost the client's writes. The planted mistake (`checks_zxid` false) skips the test and
+    // the wait.
     if (checks_zxid && request->last_zxid_seen > tree_.state().zxid) {
         close(id,
               fmt::format("the client has seen zxid {}, and this server only {}; it must try "
