@@ -104,7 +104,7 @@ concept Model = requires(typename M::Options options,
 
     // A world changes only by commands, and checks its properties after every step. If apply()
     // returns false, the world must be unchanged: such commands are left out of scripts.
-    typename M::World{options};
+    requires std::constructible_from<typename M::World, const typename M::Options&>;
     { world.apply(command) } -> std::same_as<bool>;
     { world.finding() } -> std::convertible_to<std::optional<Finding>>;
     { world.steps() } -> std::same_as<std::uint64_t>;
