@@ -100,6 +100,7 @@ public:
         if (!added.scenario.empty() || added.acts.empty() || added.acts.front().time <= pause)
             return false;
         added_ = scenario_text(added);
+        first_added_ns_ = (added.acts.front().time - Instant()).nanoseconds();
         resume_run(scenario.data(), scenario.size(), run_);
         return true;
     }
@@ -117,16 +118,24 @@ public:
 
     gui::Batch take() override {
         batch_.header = reader_.header();
-        if (batch_.header) batch_.header->configuration += added_;
+        if (batch_.header) add_branches(*batch_.header);
         return std::exchange(batch_, {});
     }
 
     bool may_be_endless() const override { return false; }
 
 private:
+    // A paused run has written its header before it got the branches with which it resumes.
+    void add_branches(trace::TraceHeader& header) const {
+        header.configuration += added_;
+        if (header.scenario && header.scenario->first_branch_ns < 0)
+            header.scenario->first_branch_ns = first_added_ns_;
+    }
+
     Workers& workers_;
     std::string scenario_;
     std::string added_;  // the lines that the header does not have
+    std::int64_t first_added_ns_ = -1;
     std::int64_t pause_ms_;
     int run_;
     trace::TraceReader reader_;
