@@ -79,6 +79,21 @@ def test_replicas_are_described_elected_and_reassigned(client, tmp_path):
     assert "there is no broker 9" in client("reassign orders-0 --to 9", code=2)
 
 
+def test_reassign_leaves_partitions_that_have_the_replication_factor(terminal, cluster):
+    nodes = cluster(["combined", "broker"])
+    nodes.wait_until_calm()
+    client = terminal.at(nodes.bootstrap())
+    client("topic create orders --replica-assignment 1:2,1:2")
+    nodes.wait_until_in_sync("orders")
+
+    assert "to change: 0, unchanged: 2" in client("reassign orders --replication-factor 2")
+    assert "to change: 1, unchanged: 1" in client("reassign orders --brokers 1,2 --dry-run")
+
+
+def test_reassign_counts_only_the_partitions_that_it_changes(client):
+    assert "started: 0\ndone: 0\n" in client("reassign orders-0 --to 1 --wait")
+
+
 def test_a_topic_is_created_with_an_assignment(client):
     refusal = client("topic create odd --replica-assignment 1,1:2", code=2)
     assert "different numbers of replicas" in refusal
