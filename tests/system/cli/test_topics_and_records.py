@@ -68,7 +68,7 @@ def test_produce_applies_acks_partition_and_headers(client):
 def test_replicas_are_described_elected_and_reassigned(client, tmp_path):
     assert "partition  leader  epoch  replicas  isr  elr  lag" in client("topic describe orders")
     assert client("topic describe --under-replicated --offline") == ""
-    assert "new leader: 0" in client("elect --all")
+    assert "partitions that got a new leader: 0" in client("elect --all")
     assert "there is no such topic" in client("elect nothing", code=2)
 
     (tmp_path / "plan").write_text(client.stdout("reassign orders --brokers 1 --dry-run --json"))

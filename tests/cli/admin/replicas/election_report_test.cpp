@@ -43,9 +43,10 @@ TEST(ElectionReportTest, NamesOldAndNewLeaders) {
     const auto report =
         report_election(scene(ElectionType::preferred), {orders(0), orders(2)}, {{orders(0), {}}});
 
-    EXPECT_THAT(election_text(ElectionType::preferred, report),
-                ElementsAre("orders-0: leader 1, before 2",
-                            "new leader: 1, already had the preferred leader: 1"));
+    EXPECT_THAT(
+        election_text(ElectionType::preferred, report),
+        ElementsAre("orders-0: leader 1, before 2",
+                    "partitions that got a new leader: 1, already had the preferred leader: 1"));
 }
 
 TEST(ElectionReportTest, ExplainsWhyThePreferredLeaderCannotLead) {
@@ -61,7 +62,8 @@ TEST(ElectionReportTest, ExplainsWhyThePreferredLeaderCannotLead) {
                     "try again when it has caught up",
                     "orders-1: no election: its preferred leader, node 3, is not running; restart "
                     "it",
-                    "new leader: 0, already had the preferred leader: 0, no election: 2"));
+                    "partitions that got a new leader: 0, already had the preferred leader: 0, no "
+                    "election: 2"));
 }
 
 TEST(ElectionReportTest, ExplainsFailedUncleanElections) {
@@ -73,8 +75,9 @@ TEST(ElectionReportTest, ExplainsFailedUncleanElections) {
 
     EXPECT_THAT(
         election_text(ElectionType::unclean, report),
-        ElementsAre("orders-3: no election: none of its replicas is running; restart node 3",
-                    "new leader: 0, already had a leader: 1, no election: 1"));
+        ElementsAre(
+            "orders-3: no election: none of its replicas is running; restart node 3",
+            "partitions that got a new leader: 0, already had a leader: 1, no election: 1"));
     EXPECT_EQ(json_of(ElectionType::unclean, report)["partitions"][1]["result"], "failed");
 }
 
