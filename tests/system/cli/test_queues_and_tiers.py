@@ -45,5 +45,6 @@ def test_the_tiers_of_a_topic_and_a_missing_store_are_reported(terminal, cluster
     node.logged("topic events is tiered, but this broker has no store")
     client.soon("KAFKA_STORAGE_ERROR: events-0",
                 "consume events --from-beginning -n 1 --timeout 1000", code=1)
+    assert "KAFKA_STORAGE_ERROR" in client("consume events --from-beginning --timeout 2000", code=1)
     node.stop()
     assert (node.data / ".kafka_cleanshutdown").exists()
