@@ -79,6 +79,21 @@ def test_a_first_controller_of_another_cluster_ends_when_the_others_run(nodes, v
     assert not re.search("directory (for this node|with the id of that cluster)", logs)
 
 
+def test_a_controller_is_unregistered_only_after_it_has_left_the_quorum(terminal, cluster):
+    nodes = cluster(3, release="4.4")
+    leader = nodes.node(nodes.wait_until_calm()[0].leader)
+    follower = next(node for node in nodes.running() if node is not leader)
+    client = terminal.at(leader.broker)
+
+    refusal = client("quorum unregister", follower.id, code=1)
+
+    assert f"controller {follower.id} is a voter" in refusal
+    assert "glasslog quorum remove" in refusal
+    client("quorum remove", follower.id)
+    follower.stop()
+    assert "unregistered controller" in client("quorum unregister", follower.id)
+
+
 def test_a_producer_names_the_replicas_that_its_leader_waits_for(nodes, voters):
     start(nodes, voters)
     leader = nodes[1]
