@@ -29,19 +29,20 @@ bool is_throttled(const std::vector<client::ConfigEntry>& configs) {
     });
 }
 
+Assignment changed_part(const Assignment& before, Assignment target) {
+    std::erase_if(target, [&](const auto& one) { return before.at(one.first) == one.second; });
+    return target;
+}
+
 void print_changes(const Assignment& before, const Assignment& target) {
-    std::size_t unchanged_count = 0;
-    for (const auto& [partition, replicas] : target) {
+    const Assignment changed = changed_part(before, target);
+    for (const auto& [partition, replicas] : changed) {
         const std::vector<NodeId>& old = before.at(partition);
-        if (old == replicas) {
-            ++unchanged_count;
-            continue;
-        }
         fmt::print("{}: {} -> {}\n", partition.text(), nodes_text(old), nodes_text(replicas));
     }
     fmt::print("partitions to change: {}, unchanged: {}, replicas to copy: {}\n",
-               target.size() - unchanged_count,
-               unchanged_count,
+               changed.size(),
+               target.size() - changed.size(),
                copy_count(before, target));
 }
 
@@ -113,7 +114,14 @@ Expected<Assignment, InputError> Reassigner::balanced_target(const Situation& si
         std::ranges::copy_if(situation.brokers,
                              std::back_inserter(wish.brokers),
                              [](const client::BrokerView& broker) { return !broker.is_fenced; });
-        return balance(wish);
+        // Without --brokers, the user asks only for a number of replicas. A partition that has it
+        // keeps its replicas and its preferred leader.
+        std::erase_if(wish.current, [&](const auto& one) {
+            return one.second.size() == wish.replication_factor;
+        });
+        Assignment target = TRY(balance(wish));
+        target.insert(chosen.begin(), chosen.end());
+        return target;
     }
     const std::vector<NodeId> ids = TRY(parse_nodes(flags_.brokers, "--brokers"));
     TRY(check_brokers(situation.brokers, {{TopicPartition(), ids}}, "--brokers"));
@@ -171,8 +179,9 @@ ExitCode Reassigner::start() {
         }
         return ExitCode::done;
     }
+    const Assignment changed = changed_part(before, *target);
     for (const client::BrokerView& broker : situation->brokers) {
-        const bool is_target = std::ranges::any_of(*target, [&](const auto& one) {
+        const bool is_target = std::ranges::any_of(changed, [&](const auto& one) {
             return std::ranges::count(one.second, broker.id) > 0;
         });
         if (!broker.is_fenced || !is_target) continue;
@@ -185,6 +194,7 @@ ExitCode Reassigner::start() {
 }
 
 Reassigner::Result<client::PartitionResults> Reassigner::send(const Assignment& target) {
+    if (target.empty()) return client::PartitionResults();
     std::map<TopicPartition, std::optional<std::vector<NodeId>>> targets(target.begin(),
                                                                          target.end());
     return session_.wait<client::PartitionResults>(
@@ -214,7 +224,7 @@ ExitCode Reassigner::carry_out(const Situation& situation,
             apply(throttle(before, target, situation.ongoing, *flags_.throttle), situation);
         if (!throttled) return report(throttled.error());
     }
-    const auto results = send(target);
+    const auto results = send(changed_part(before, target));
     if (!results) return report(results.error());
     if (flags_.is_json) {
         Json json;
@@ -224,13 +234,17 @@ ExitCode Reassigner::carry_out(const Situation& situation,
     } else {
         print_changes(before, target);
     }
-    std::set<TopicPartition> started;
+    std::set<TopicPartition> moving;
     for (const auto& [partition, result] : *results) {
-        if (result.error == WireError::none) started.insert(partition);
+        if (result.error == WireError::none) moving.insert(partition);
+    }
+    // A repeated command starts nothing, but still waits for the moves of the first one.
+    for (const auto& [partition, reassignment] : situation.ongoing) {
+        if (target.contains(partition) && !results->contains(partition)) moving.insert(partition);
     }
     const ExitCode code = report_results(*results, "started");
     if (flags_.waits) {
-        const ExitCode waited = wait_for(started);
+        const ExitCode waited = wait_for(moving);
         return code == ExitCode::done ? waited : code;
     }
     if (flags_.throttle && !flags_.is_json)
