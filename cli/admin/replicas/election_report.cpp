@@ -95,7 +95,7 @@ std::vector<std::string> election_text(ElectionType type,
     const auto count = [&](ElectionEnd end) {
         return std::ranges::count(elections, end, &PartitionElection::end);
     };
-    std::string sum = fmt::format("new leader: {}, {}: {}",
+    std::string sum = fmt::format("partitions that got a new leader: {}, {}: {}",
                                   count(ElectionEnd::elected),
                                   kind_text(type),
                                   count(ElectionEnd::not_needed));
