@@ -55,6 +55,10 @@ std::optional<std::string> Consumer::outage() const {
     return fetcher_->outage();
 }
 
+std::optional<ClientError> Consumer::storage_error() const {
+    return fetcher_->storage_error();
+}
+
 void Consumer::seek(const TopicPartition& partition, StartAt start) {
     fetcher_->seek(partition, start);
 }

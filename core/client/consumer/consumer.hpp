@@ -98,6 +98,10 @@ public:
     // not report outages; it only retries.
     std::optional<std::string> outage() const;
 
+    // Returns KAFKA_STORAGE_ERROR for the first assigned partition whose last Fetch got it. poll()
+    // retries this error without a limit.
+    std::optional<ClientError> storage_error() const;
+
     // The last error of a Fetch, even if a retry has succeeded.
     const std::optional<ClientError>& last_refusal() const;
 

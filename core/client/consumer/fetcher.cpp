@@ -94,6 +94,14 @@ std::optional<std::string> Consumer::Fetcher::outage() const {
     return std::nullopt;
 }
 
+std::optional<ClientError> Consumer::Fetcher::storage_error() const {
+    for (const auto& [partition, position] : positions_) {
+        if (position.last_fetch_error == protocol::WireError::kafka_storage_error)
+            return refused(position.last_fetch_error, partition.text());
+    }
+    return std::nullopt;
+}
+
 Consumer::Fetcher::Position* Consumer::Fetcher::find(const Asked& asked) {
     const auto found = positions_.find(asked.partition);
     if (found == positions_.end() || found->second.generation != asked.generation) return nullptr;
@@ -309,6 +317,7 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     using protocol::WireError;
     Position* const position = find(asked);
     if (position == nullptr) return;
+    position->last_fetch_error = answer.error_code;
     if (answer.error_code == WireError::offset_out_of_range) {
         if (asked.leader_epoch >= position->start_epoch)
             return out_of_range(asked.partition, *position);

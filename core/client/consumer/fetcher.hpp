@@ -65,6 +65,7 @@ public:
     std::optional<Offset> high_watermark(const TopicPartition& partition) const;
     std::optional<Offset> last_stable_offset(const TopicPartition& partition) const;
     std::optional<std::string> outage() const;
+    std::optional<ClientError> storage_error() const;
 
     const std::optional<ClientError>& last_refusal() const { return last_refusal_; }
 
@@ -85,6 +86,7 @@ private:
         LeaderEpoch consumed_epoch = no_leader_epoch;
         LeaderEpoch start_epoch = no_leader_epoch;  // until the first Fetch succeeds
         std::uint64_t passed_over_count = 0;  // responses in a row without room for its records
+        protocol::WireError last_fetch_error = protocol::WireError::none;
         std::optional<Offset> high_watermark;
         std::optional<Offset> last_stable_offset;
         std::deque<ConsumedRecord> records;
