@@ -334,11 +334,9 @@ private:
                    *outage);
     }
 
-    // The consumer retries this error without a limit.
     void report_storage_error() {
-        const std::optional<client::ClientError>& error = consumer().last_refusal();
-        if (!error || error->code != protocol::WireError::kafka_storage_error) return;
-        if (std::exchange(has_reported_storage_, true)) return;
+        const std::optional<client::ClientError> error = consumer().storage_error();
+        if (!error || std::exchange(has_reported_storage_, true)) return;
         fmt::print(stderr,
                    "glasslog {}: {}\n  its leader could not read its disk, or the store of a "
                    "tiered topic; the log of that broker has the cause\n",
@@ -406,8 +404,10 @@ private:
         warn_if_not_joined();
         if (is_outside_group()) return ExitCode::failed;
         if (!flags_.messages_max.has_value() && flags_.stops_at_end) return report_unread();
-        if (!flags_.messages_max.has_value())
-            return consumer().outage() ? ExitCode::failed : ExitCode::done;
+        if (!flags_.messages_max.has_value()) {
+            const bool may_miss_records = consumer().outage() || consumer().storage_error();
+            return may_miss_records ? ExitCode::failed : ExitCode::done;
+        }
         fmt::print(stderr,
                    "glasslog {}: received {} of {} records, then none for {} ms (--timeout)\n",
                    command_,
