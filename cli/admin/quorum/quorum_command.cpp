@@ -82,7 +82,8 @@ std::string advice_on_time(const client::ClientError& error, const Asked& asked)
 }
 
 std::string advice_on_invalid(const Asked& asked) {
-    if (asked.command == "quorum unregister") return "stop the controller first";
+    if (asked.command == "quorum unregister")
+        return "first remove it with glasslog quorum remove ID, and stop it";
     if (asked.command == "quorum remove")
         return "the last voter cannot be removed: add another one first, with glasslog quorum add";
     return "a voter needs an id from 0 on, a directory id, the endpoint of a controller (not the "
@@ -361,7 +362,13 @@ ExitCode unregister(const QuorumFlags& flags) {
     using Done = Expected<void, client::ClientError>;
     const NodeId id(*flags.node);
     const auto work = [&](Session& session, QuorumAdmin& admin, Asked& asked) -> Done {
-        TRY(ask_view(session, admin));
+        // An upgrade checks only the registered controllers. It could enable a feature that an
+        // unregistered voter does not support, and the quorum would lose that voter.
+        const QuorumView view = TRY(ask_view(session, admin));
+        if (view.find_voter(id) != nullptr) {
+            return Unexpected{client::refused(protocol::WireError::invalid_request,
+                                              fmt::format("controller {} is a voter", id))};
+        }
         asked.is_change = true;
         TRY(session.wait<void>(
             [&](auto done) { admin.unregister_controller(id, std::move(done)); }));
