@@ -134,31 +134,6 @@ TEST_F(CleanerTest, DoesNotMergeTheSegmentAtWhichRecoveryWouldBegin) {
     EXPECT_THAT(file_names(), HasSubstr("00000000000000000001.log"));
 }
 
-TEST_F(CleanerTest, RecoveryDoesNotReopenATransactionFromAnOlderSnapshot) {
-    lab_.write({.words = {"a=1"}});
-    lab_.write({.words = {"a=2"}, .producer = 10});
-    lab_.write({.words = {"c=1"}});
-    lab_.roll();
-    lab_.write({.producer = 10, .marker = Kind::abort});
-    lab_.write({.words = {"b=1"}});
-    lab_.roll();
-    LogConfig config = lab_.log().config();
-    config.segment_bytes = 100;  // the segments are not merged, so both snapshots stay
-    lab_.log().set_config(config);
-    lab_.log().expire_producers(WallTime::from_milliseconds(INT64_MAX / 2));
-    lab_.log().recovery_point_saved(Offset(5));
-    compact_after(0);
-    compact_after(1000);
-    ASSERT_THAT(lab_.text(), Not(HasSubstr("abort")));
-    lab_.crash(std::nullopt);
-    lab_.put_file(lab_.path(Offset(5), SegmentFile::snapshot), as_bytes("damaged"));
-
-    lab_.checkpoints.recovery_point = Offset(5);
-    lab_.reopen(Shutdown::unclean);
-
-    EXPECT_EQ(lab_.log().producers().first_open_transaction(), std::nullopt);
-}
-
 TEST_F(CleanerTest, StopsAtATransactionWhoseMarkerIsNotCommitted) {
     lab_.write({.words = {"a=1", "a=2"}});
     lab_.write({.words = {"a=3"}, .producer = 10});
@@ -331,6 +306,70 @@ TEST_F(CleanerTest, LeavesACorruptLogAsItIs) {
     EXPECT_EQ(as_text(lab_.contents(Offset(0), SegmentFile::log).view()), bytes);
     EXPECT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
     EXPECT_FALSE(lab_.log().failure().has_value());
+}
+
+// The segments begin at 0, 3 and 5. A transaction is open in the snapshot at 3, and its marker is
+// the first batch of that segment.
+class ExpiredMarkerTest : public CleanerTest {
+protected:
+    void SetUp() override {
+        lab_.write({.words = {"a=1"}});
+        lab_.write({.words = {"a=2"}, .producer = 10});
+        segment({"c=1"});
+        lab_.write({.producer = 10, .marker = Kind::abort});
+        segment({"b=1"});
+        LogConfig config = lab_.log().config();
+        config.segment_bytes = 100;  // the segments are not merged, so both snapshots stay
+        lab_.log().set_config(config);
+    }
+
+    // Returns whether the marker is gone after its producer and its horizon have expired.
+    bool compacts_marker() {
+        lab_.log().expire_producers(WallTime::from_milliseconds(INT64_MAX / 2));
+        compact_after(0);
+        compact_after(1000);
+        return lab_.text().find("abort") == std::string::npos;
+    }
+
+    void truncate_active_segment() {
+        lab_.write({.words = {"d=1"}});
+        lab_.truncate(Offset(5));
+    }
+
+    std::optional<Offset> open_transaction_after_recovery_from(Offset recovery_point) {
+        lab_.checkpoints.recovery_point = recovery_point;
+        lab_.reopen(Shutdown::unclean);
+        return lab_.log().producers().first_open_transaction();
+    }
+};
+
+TEST_F(ExpiredMarkerTest, StaysAfterATruncationUntilTheCheckpointHasPassedIt) {
+    lab_.log().recovery_point_saved(Offset(3));
+    truncate_active_segment();
+    EXPECT_FALSE(compacts_marker());
+
+    lab_.log().recovery_point_saved(Offset(5));
+
+    EXPECT_TRUE(compacts_marker());
+}
+
+TEST_F(ExpiredMarkerTest, EndsItsTransactionAfterATruncationAndACrash) {
+    lab_.log().recovery_point_saved(Offset(3));
+    truncate_active_segment();
+    compacts_marker();
+
+    lab_.crash(std::nullopt);
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(3)), std::nullopt);
+}
+
+TEST_F(ExpiredMarkerTest, IsNotNeededIfTheNewestSnapshotIsDamaged) {
+    ASSERT_TRUE(compacts_marker());
+    lab_.crash(std::nullopt);
+
+    lab_.put_file(lab_.path(Offset(5), SegmentFile::snapshot), as_bytes("damaged"));
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(5)), std::nullopt);
 }
 
 // Kafka renames the log before its indexes, and renames the old segments to `.deleted`. Its new
