@@ -33,7 +33,7 @@
 // 5. No read and no other change of the files overlaps a swap (Cleaner::read, is_busy).
 //
 // A reader that lags by more than delete.retention.ms can miss a tombstone or a marker, as in
-// Kafka. Cleaner::plan_of describes a case in which recovery misses a marker.
+// Kafka.
 //
 // Sources: KIP-58, KIP-98, KIP-534; docs/explanation/compaction.md.
 //

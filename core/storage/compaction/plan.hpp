@@ -31,9 +31,9 @@ struct CompactionPlan {
     Offset log_start;
     DirtyRange dirty;
     bool has_expired_horizon = false;  // the pass is useful even if no record is dirty
-    // The base of the segment that holds the saved recovery point. After a crash, recovery loads
-    // the producer snapshot at this offset and replays the log from here, so the markers from here
-    // on are kept. Cleaner::plan_of says when the value is too high.
+    // The base of the segment that holds the lowest recovery point that the checkpoint file can
+    // contain. After a crash, recovery loads the producer snapshot at this offset or a later one,
+    // and replays the log from there, so the markers from here on are kept.
     Offset replay_start;
     std::map<ProducerId, LastBatch> producers;
     std::uint64_t segment_bytes = 0;

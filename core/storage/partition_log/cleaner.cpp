@@ -102,13 +102,12 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
               log_.rules_.compaction == CompactionRule::beyond_high_watermark,
           "uncommitted records would replace others");
     plan.has_expired_horizon = horizon_ && *horizon_ <= request.now;
-    // This needs a lower bound of the recovery point in the checkpoint file. saved_recovery_point_
-    // is one as long as the recovery point only grows, but not between a truncation and the next
-    // checkpoint: rebuilt() may raise it, and the file may get a lower value. A pass that is
-    // planned then can remove a marker, or merge a segment, that recovery needs, and a crash can
-    // leave a transaction open on this replica. This is a known defect
-    // (docs/reference/limitations.md).
-    plan.replay_start = log_.segments_[log_.segment_holding(log_.saved_recovery_point_)].base;
+    // Recovery replays from the recovery point that it finds in the checkpoint file, so the pass
+    // assumes the lowest one possible. Suppose that the file says 20, the log has reached 40, and
+    // the marker at 25 ends a transaction that is open in the snapshot at 20. If the pass went by
+    // 40 and removed the marker, a crash would leave that transaction open for ever.
+    CHECK(log_.saved_recovery_point_min_ <= log_.recovery_point_, "a checkpoint could be lower");
+    plan.replay_start = log_.segments_[log_.segment_holding(log_.saved_recovery_point_min_)].base;
     for (const auto& [id, producer] : log_.producers_.producers()) {
         const auto batches = producer.batches();
         plan.producers[id] = {producer.epoch,

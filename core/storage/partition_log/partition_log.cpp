@@ -67,7 +67,7 @@ void PartitionLog::State::open(OpenLog how, runtime::IoDone<Loaded> done) {
     is_open_ = true;
     how.producer_count_max = config_.producer_count_max;
     how.is_tiered = config_.is_tiered;
-    saved_recovery_point_ = how.recovery_point;
+    saved_recovery_point_ = saved_recovery_point_min_ = how.recovery_point;
     if (how.shutdown == Shutdown::unclean) {
         trace::emit(runtime_.trace,
                     kinds::RecoveryStarted{.topic = name_.topic,
@@ -123,6 +123,7 @@ void PartitionLog::State::adopt(RecoveredLog& recovered) {
     log_end_ = recovered.log_end;
     synced_end_ = log_end_;
     recovery_point_ = log_end_;
+    saved_recovery_point_min_ = std::min(saved_recovery_point_min_, recovery_point_);
     unsaved_epochs_ = Offset(INT64_MAX);
     is_named_ = !recovered.is_new;
     snapshot_end_ = recovered.snapshot_end;
@@ -472,6 +473,8 @@ std::size_t PartitionLog::expire_producers(WallTime now) {
 
 void PartitionLog::recovery_point_saved(Offset point) {
     state_->saved_recovery_point_ = point;
+    // If the log was truncated while `point` was written, the next checkpoint can be lower.
+    state_->saved_recovery_point_min_ = std::min(point, recovery_point());
 }
 
 void PartitionLog::set_config(const LogConfig& config) {

@@ -227,7 +227,8 @@ public:
     // Called every producer.id.expiration.check.interval.ms.
     std::size_t expire_producers(WallTime now);
 
-    // Called when recovery_point() was written to recovery-point-offset-checkpoint.
+    // Called when recovery_point() was written to recovery-point-offset-checkpoint. The value
+    // for the next checkpoint must be read after this call.
     void recovery_point_saved(Offset point);
 
     void set_config(const LogConfig& config);
