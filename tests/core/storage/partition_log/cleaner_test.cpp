@@ -372,6 +372,43 @@ TEST_F(ExpiredMarkerTest, IsNotNeededIfTheNewestSnapshotIsDamaged) {
     EXPECT_EQ(open_transaction_after_recovery_from(Offset(5)), std::nullopt);
 }
 
+TEST_F(ExpiredMarkerTest, IsNotNeededIfATransactionIndexIsDamaged) {
+    ASSERT_TRUE(compacts_marker());
+    lab_.crash(std::nullopt);
+
+    lab_.put_file(lab_.path(Offset(3), SegmentFile::txn_index), as_bytes("damaged"));
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(5)), std::nullopt);
+}
+
+// The scan begins in the first segment, which has a snapshot only after retention.
+TEST_F(ExpiredMarkerTest, IsNotNeededIfTheEpochCheckpointIsDamaged) {
+    ASSERT_TRUE(compacts_marker());
+    lab_.log().advance_log_start(Offset(3));
+    lab_.log().apply_retention(lab_.request.now, Offset(5), [](const auto&) {});
+    lab_.lab().run();
+    lab_.crash(std::nullopt);
+
+    lab_.put_file(std::string(log_folder) + "/leader-epoch-checkpoint", as_bytes("damaged"));
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(5)), std::nullopt);
+}
+
+// A tiered log is never compacted, and its first snapshot is all that it has of earlier batches.
+TEST_F(ExpiredMarkerTest, ATieredLogTrustsItsFirstSnapshotAfterDamage) {
+    lab_.write({.words = {"e=1"}, .producer = 11});
+    lab_.roll();
+    lab_.log().advance_log_start(Offset(6));
+    lab_.log().apply_retention(lab_.request.now, Offset(6), [](const auto&) {});
+    lab_.lab().run();
+    lab_.crash(std::nullopt);
+    lab_.config().is_tiered = true;
+
+    lab_.put_file(std::string(log_folder) + "/leader-epoch-checkpoint", as_bytes("damaged"));
+
+    EXPECT_EQ(open_transaction_after_recovery_from(Offset(6)), Offset(5));
+}
+
 // Kafka renames the log before its indexes, and renames the old segments to `.deleted`. Its new
 // segment can end before the last old one.
 class SwapOfKafkaTest : public CleanerTest {
