@@ -205,6 +205,7 @@ Step RecoveryJob::load_epochs() {
             plan_.open.shutdown = Shutdown::unclean;
             plan_.open.recovery_point = Offset(0);
             must_write_epochs_ = true;
+            has_damaged_snapshot_ = true;
         }
     }
     return load_aborted();
@@ -222,6 +223,7 @@ Step RecoveryJob::load_aborted() {
         // must still cover everything from the saved recovery point on.
         const bool fits = entries && (entries->empty() || is_last() ||
                                       entries->back().last_offset < found_[current_ + 1].base);
+        has_damaged_snapshot_ |= !fits;
         if (fits) {
             found.aborted = std::move(*entries);
         } else if (std::exchange(plan_.open.shutdown, Shutdown::unclean) == Shutdown::clean) {
@@ -267,14 +269,16 @@ Step RecoveryJob::load_snapshot() {
     if (is_missing_ || !entries) return next_snapshot();
     // Compaction keeps the markers from the segment of the saved recovery point on
     // (CompactionPlan::replay_start). The first snapshot that is tried is normally at the base of
-    // that segment or later, so the replay ends each of its transactions that has ended. Damage
-    // forces recovery further back, where a marker may be gone and its transaction would stay open
-    // for ever. So it goes on to a snapshot without open transactions, or replays from the first
-    // segment; there, a removed marker has no batches left that could open one.
-    // This guard does not notice a snapshot file that was deleted, or a recovery point that
-    // load_epochs() or load_aborted() has lowered.
+    // that segment or later, so the replay ends each of its transactions that has ended. A damaged
+    // snapshot, .txnindex or epoch checkpoint forces recovery further back, where a marker may be
+    // gone and its transaction would stay open for ever. So it goes on to a snapshot without open
+    // transactions, or replays from the first segment; there, a removed marker has no batches left
+    // that could open one. A tiered log is never compacted, and needs its snapshot for the
+    // transactions that began in the store. This guard does not notice that a snapshot file or the
+    // saved recovery point is missing.
     const auto is_open = [](const auto& entry) { return entry.transaction_start != no_offset; };
-    if (has_damaged_snapshot_ && std::ranges::any_of(*entries, is_open)) return next_snapshot();
+    const bool may_lack_markers = has_damaged_snapshot_ && !plan_.open.is_tiered;
+    if (may_lack_markers && std::ranges::any_of(*entries, is_open)) return next_snapshot();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
     log::load(result_->producers, *entries);
     producers_end_ = *candidate_;
