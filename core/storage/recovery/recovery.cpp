@@ -205,7 +205,7 @@ Step RecoveryJob::load_epochs() {
             plan_.open.shutdown = Shutdown::unclean;
             plan_.open.recovery_point = Offset(0);
             must_write_epochs_ = true;
-            has_damaged_snapshot_ = true;
+            has_damaged_file_ = true;
         }
     }
     return load_aborted();
@@ -223,7 +223,7 @@ Step RecoveryJob::load_aborted() {
         // must still cover everything from the saved recovery point on.
         const bool fits = entries && (entries->empty() || is_last() ||
                                       entries->back().last_offset < found_[current_ + 1].base);
-        has_damaged_snapshot_ |= !fits;
+        has_damaged_file_ |= !fits;
         if (fits) {
             found.aborted = std::move(*entries);
         } else if (std::exchange(plan_.open.shutdown, Shutdown::unclean) == Shutdown::clean) {
@@ -265,7 +265,7 @@ Step RecoveryJob::next_snapshot() {
 
 Step RecoveryJob::load_snapshot() {
     const auto entries = log::decode_snapshot(*content_);
-    has_damaged_snapshot_ |= is_missing_ || !entries;
+    has_damaged_file_ |= is_missing_ || !entries;
     if (is_missing_ || !entries) return next_snapshot();
     // Compaction keeps the markers from the segment of the saved recovery point on
     // (CompactionPlan::replay_start). The first snapshot that is tried is normally at the base of
@@ -277,7 +277,7 @@ Step RecoveryJob::load_snapshot() {
     // transactions that began in the store. This guard does not notice that a snapshot file or the
     // saved recovery point is missing.
     const auto is_open = [](const auto& entry) { return entry.transaction_start != no_offset; };
-    const bool may_lack_markers = has_damaged_snapshot_ && !plan_.open.is_tiered;
+    const bool may_lack_markers = has_damaged_file_ && !plan_.open.is_tiered;
     if (may_lack_markers && std::ranges::any_of(*entries, is_open)) return next_snapshot();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
     log::load(result_->producers, *entries);

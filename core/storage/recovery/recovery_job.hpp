@@ -130,7 +130,7 @@ private:
     bool has_epochs_ = false;
     bool must_write_epochs_ = false;
     std::optional<Offset> candidate_;  // snapshot being read
-    bool has_damaged_snapshot_ = false;
+    bool has_damaged_file_ = false;    // a snapshot, a .txnindex or the epoch checkpoint
     Offset producers_end_{0};          // where the snapshot in use ends; later batches are replayed
     std::size_t first_recovered_ = 0;  // index into found_: segments from here on are recovered
     std::size_t first_replayed_ = 0;   // index into found_: batches from here on are read
